@@ -1,8 +1,7 @@
-"""Require the user's confirmation before the cluster under test (the target) is disrupted.
+"""Require the user's confirmation before the target is disrupted.
 
-The user must name the cluster on the command line. In addition, the cluster's identity (the UID of its
-kube-system namespace) must match ``cluster.identity`` in the inventory. The lab, a disposable local cluster, is
-exempt.
+The user must name the cluster on the command line. In addition, the cluster's identity (the UID of its kube-system
+namespace) must match ``cluster.identity`` in the inventory. The lab is exempt.
 """
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 

@@ -1,9 +1,8 @@
 """Provision a cluster by running a dependency graph of units in parallel.
 
-A unit is one provisioning step, such as starting a service. It belongs to a layer (a stage of the build), and
-begins as soon as the units that it needs are ready. A unit waits for its artifacts (downloaded or compiled
-files), runs its ``start`` function and then polls its gate, which is its readiness check. Supervised processes
-are checked during polling, so that a dead process fails the build at once instead of after the gate's timeout.
+A unit begins as soon as the units that it needs are ready. It waits for its artifacts, runs its ``start`` function
+and then polls its gate. Supervised processes are checked during polling, so that a dead process fails the build at
+once instead of after the gate's timeout.
 """
 
 from __future__ import annotations

@@ -61,7 +61,7 @@ def load_kube_context(inventory: Inventory, *, server: str = "") -> Kubeconfig:
     """Return the kubeconfig context of the inventory's cluster. For `server`, see `kubeconfig.find`.
 
     Raises:
-        Refusal: The context belongs to a lab (a local test cluster), but requests would be sent from outside
+        Refusal: The context belongs to a lab, but requests would be sent from outside
             that lab's network. Also raised if the current context is used by default and does not match
             `cluster.name`.
 

@@ -1,9 +1,4 @@
-"""The progress events of a cluster build, their listeners, and the event log file.
-
-A unit is one provisioning step, such as starting a service. Each unit belongs to a layer (a stage of the
-build). A unit first waits for its artifacts (downloaded or compiled files), then starts, and then polls its
-gate (its readiness check).
-"""
+"""The progress events of a cluster build, their listeners, and the event log file."""
 
 from __future__ import annotations
 

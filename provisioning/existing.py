@@ -1,8 +1,6 @@
 """The provider that attaches to a running cluster. It never builds or destroys one.
 
-A provider supplies the cluster under test (the target). A cluster's identity is the UID of its kube-system
-namespace; the inventory can record it so that the wrong cluster is never tested. A vantage point is a machine
-or network from which requests are sent, such as the operator's workstation.
+The inventory can record the cluster's identity so that the wrong cluster is never tested.
 """
 
 from __future__ import annotations

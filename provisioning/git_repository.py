@@ -1,7 +1,6 @@
 """Authenticates to the platform's Git repository, and pushes and deletes test branches.
 
-The `vantage` argument is the environment in which git runs, such as the operator's workstation. It must share
-this machine's file system.
+Git runs at `vantage`, which must share this machine's file system.
 """
 
 from __future__ import annotations

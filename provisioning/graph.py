@@ -1,7 +1,6 @@
 """Defines, validates and prints the dependency graph of a cluster bootstrap.
 
-A unit is one provisioning step, such as starting a service. Its gate is its readiness check, and its needs are
-the units that it depends on. ``converge.py`` runs the units, after the whole graph has been validated.
+``converge.py`` runs the units, after the whole graph has been validated.
 """
 
 from __future__ import annotations
@@ -22,7 +21,10 @@ ANYWHERE = "anywhere"
 
 
 class Layer(Enum):
-    """The stages of the bootstrap, in order. A unit must not depend on a unit of a later layer."""
+    """The stages of the bootstrap, in order. A unit must not depend on a unit of a later layer.
+
+    Layer 00 holds the state that survives a rebuild, such as the Sealed Secrets key pair.
+    """
 
     PERSISTENT_AUTH = "00-persistent-auth"
     INFRASTRUCTURE = "01-infrastructure"

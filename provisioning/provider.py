@@ -1,7 +1,6 @@
 """Defines the interface of providers and selects the provider for a test run.
 
-A provider builds or connects to the target, which is the cluster under test: an existing cluster, the lab (a test
-cluster on this machine), or a user's cluster that is rebuilt first.
+A provider attaches to an existing cluster, builds the lab, or rebuilds a user's cluster first.
 """
 
 from __future__ import annotations

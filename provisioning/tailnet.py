@@ -1,6 +1,6 @@
-"""Sets up queries to the tailnet (the Tailscale network) that connects the public VPS to the cluster.
+"""Sets up queries to the tailnet, the Tailscale network that connects the VPS to the cluster.
 
-Used by scenarios, fault injection and the readiness checks of the local test cluster.
+Used by scenarios, fault injection and the lab's gates.
 """
 
 from __future__ import annotations

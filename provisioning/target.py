@@ -60,7 +60,7 @@ class Target:
 
     Attributes:
         name: The name of the target.
-        provider: "lab" only for the local test cluster that this checkout manages. Any other cluster, including a
+        provider: "lab" only for the lab that this checkout manages. Any other cluster, including a
             lab that is accessed like a user's cluster, is "existing".
         inventory: The description of the cluster.
         kubeconfig: The path of the kubeconfig. For an existing cluster, this is an in-memory copy that always

@@ -1,8 +1,4 @@
-"""Create vantage points from the inventory's `[vantages]`, and from pods.
-
-A vantage point is a network location from which scenarios send requests and run commands: the operator's
-workstation, the VPS (the public server in front of the cluster), the internet, a pod or a node.
-"""
+"""Create vantage points from the inventory's `[vantages]`, and from pods."""
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations

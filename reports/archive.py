@@ -4,9 +4,6 @@ For each target, ``results.json`` is kept for the last 400 runs and for the last
 runs still leave a long history. The record, evidence and pages are kept for the last 20 runs, for every run in which
 a scenario started failing, and for the run in which that scenario last passed. The fingerprint is kept for those runs
 and for the last 100.
-
-A target is the tested cluster. The record is ``run.json``, and the fingerprint is a snapshot of the cluster's
-desired state. ``out`` is the output folder that holds all saved runs.
 """
 
 from __future__ import annotations

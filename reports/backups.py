@@ -1,7 +1,6 @@
 """Builds the report's backup table from the observations of the backup scenario.
 
-The table has one row for each PVC or database. An observation is a value that a scenario recorded: `what` is its
-name, and `fact` is its JSON data.
+The table has one row for each PVC or database.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""The short form of a result, for programs and coding agents. Its schema is ``brief.schema.json``.
-
-The input is the digest, the summary of a run that all report formats share. A gap is a group of objects or
-scenarios that was not checked, and a flaw is a reason why the run as a whole did not pass. A suspect is a possible
-cause that no observation confirms.
-"""
+"""The short form of a result, for programs and coding agents. Its schema is ``brief.schema.json``."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """Converts between a `Finding` and the `Cause` that stores it in a run record.
 
-A finding is a problem with one cluster object. Its dependency path is the chain of objects from what a user
-requests, such as a website, to the broken object. Each element of the path is a `Link` in memory and a `Hop` in the
-record. `reports.model.Cause` describes the fields.
+Each element of the dependency path is a `Link` in memory and a `Hop` in the record.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """The difference between a run and earlier runs: pure functions over their summaries.
 
-"Green" means that a run or scenario passes, and "red" that it fails or could not be checked. Parameters named
-``then`` belong to the earlier run, and those named ``now`` to the later run.
+Parameters named ``then`` belong to the earlier run, and those named ``now`` to the later run.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe.
-
-The input is the digest, the summary of a run that all report formats share. An entry is one problem or warning, a
-gap is a group of objects or scenarios that was not checked, and a flaw is a reason why the run as a whole did not
-pass. A suspect is a possible cause that no observation confirms.
-"""
+"""Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe."""
 
 from __future__ import annotations
 

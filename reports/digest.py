@@ -2,10 +2,6 @@
 
 Outages that affect users come first, then the other causes by severity, scenarios that could not be observed,
 warnings, unchecked objects, and finally the pass counts.
-
-"Green" means that a run or scenario passes, and "red" that it fails or could not be checked. A suspect is a
-possible cause that no observation confirms. ``judged`` is the evaluation of the run: its verdict and the result of
-each scenario.
 """
 
 from __future__ import annotations

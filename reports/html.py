@@ -45,8 +45,6 @@ def render(
 ) -> str:
     """Render the report page. Evidence is read from ``folder`` and redacted again.
 
-    ``judged`` is the evaluation of the run: its verdict and the result of each scenario.
-
     In the template's variables, ``chapters`` are scenario categories, ``stories`` are the scenarios' histories,
     ``strip`` is a bar chart of recent verdicts, ``pinned`` counts the expected scenarios, ``data`` is the backup
     table, and ``mood`` selects the page's colour.

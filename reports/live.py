@@ -1,7 +1,7 @@
 """Updates the report files of a run in progress, from a background thread of the main pytest process.
 
-"The page" is ``index.html``, which is rewritten every few seconds. The other files, such as ``results.json``, are
-rewritten at most once a minute.
+``index.html`` is rewritten every few seconds. The other files, such as ``results.json``, are rewritten at most once
+a minute.
 """
 
 from __future__ import annotations

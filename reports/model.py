@@ -42,7 +42,7 @@ class Verdict(Enum):
     FAIL = "fail"
     """The observation contradicts the specification. Red."""
     NOT_RUN = "not-run"
-    """A prerequisite is missing: a provisioning task did not become ready, or the run ended early. Red."""
+    """A prerequisite is missing: a bootstrap unit did not become ready, or the run ended early. Red."""
     PLANNED = "planned"
     """An item of the roadmap that is not built yet. Neither green nor red."""
     UNSUPPORTED = "unsupported"
@@ -332,7 +332,7 @@ class Application:
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """One execution of a provisioning task (``unit``). ``build`` distinguishes the builds of one run.
+    """One execution of a bootstrap unit. ``build`` distinguishes the builds of one run.
 
     ``outcome`` is ``ready``, ``unchanged``, ``failed`` or another outcome of provisioning.
     """

@@ -23,7 +23,7 @@ class PastRun:
         faults: The faults that were deliberately injected for the run.
         chapters: The category of each scenario.
         causes: The cause of each failed scenario whose cause is known.
-        measured: The seconds taken by cluster builds, their provisioning tasks (units) and the scenarios' waits.
+        measured: The seconds taken by cluster builds, their units and the scenarios' waits.
         settings: The flattened inventory.
         objects: The last change of each cluster object. Empty if the summary comes from the SQLite index.
 

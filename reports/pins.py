@@ -1,8 +1,6 @@
 """Compares a run with its expected results (the pins file).
 
-A pin is one entry of that file. It says whether a scenario is expected to run, is planned (not built yet), is
-unsupported on this cluster, or is known to fail. Pins make a run fail when a scenario silently stops running.
-Profiles (such as `conformance`) and tiers (such as `smoke`) are groups of scenarios, selected with ``-m``.
+Pins make a run fail when a scenario silently stops running.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``.
-
-``out`` is the output folder that holds all saved runs. "The page" is ``index.html``, and evidence is the files that
-scenarios attached.
-"""
+"""Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 """Renders ``results.json``, the machine-readable result of a run. Its schema is ``results.schema.json``.
 
-``judged`` is the evaluation of the run: its verdict and the result of each scenario. The JSON keys are a stable
-interface, and the schema describes each of them. In particular, ``roots`` are root causes, ``chapter`` is a
-scenario's category, ``stand_ins`` are test doubles, ``attention`` holds notes for the reader, and ``red`` means
-that the run failed.
+The JSON keys are a stable interface, and the schema describes each of them.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
 
-A "root" is one root cause with its scenarios. A red scenario is one that failed, is unknown or was not run. A
-suspect is a possible cause that no observation confirms. A cause is "blamed" if it is only the object that the
-failed step named, with no deeper cause confirmed. An `Incident` describes a known issue, which a slug identifies.
+A cause is "blamed" if it is only the object that the failed step named, with no deeper cause confirmed.
 """
 
 from __future__ import annotations

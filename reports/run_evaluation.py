@@ -11,10 +11,9 @@ A run is red if:
 * the suite itself has a problem, such as a feature without a test;
 * the run is empty, no scenario passed, or the run did not finish.
 
-A "planned" scenario tests a feature that is not built yet. If it passes, the run gets a note and does not fail.
-A "pinned" scenario is listed in the file of expected results (the pins file). A profile is a group of scenarios.
-A known failure is caused by the known issue that the pins file names, or only by findings that the user lists in
-``[[accepted]]``. Known failures are counted separately, as neither green nor red.
+A planned scenario that passes only adds a note to the run. A known failure is caused by the known issue that the
+pins file names, or only by findings that the user lists in ``[[accepted]]``. Known failures are counted separately,
+as neither green nor red.
 """
 
 from __future__ import annotations

@@ -4,8 +4,7 @@ The report merges such causes into one problem. Two cases are covered: failures 
 certificate, and the same failure on every node.
 
 A cause is a `suspect` if no observation confirms it, `blamed` if it is only the object that a failed step named,
-`shallow` if it says where a request fails but not why, and `conclusive` if it is neither a suspect nor shallow. Its
-`affects` field lists the hosts that are down.
+`shallow` if it says where a request fails but not why, and `conclusive` if it is neither a suspect nor shallow.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """SARIF 2.1.0: the findings of repository checks, for tools that display them beside the code.
 
-A violation is reported as an error, and a check that was not possible as a warning. A finding is "waived" if the
-user has exempted it from its rule. GitHub ignores SARIF suppressions, so files written by ``--sarif`` omit waived
-findings.
+A violation is reported as an error, and a check that was not possible as a warning. GitHub ignores SARIF
+suppressions, so files written by ``--sarif`` omit waived findings.
 
 Source: OASIS, Static Analysis Results Interchange Format 2.1.0.
 """

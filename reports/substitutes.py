@@ -1,12 +1,6 @@
 """Determines what a roadmap line was tested against: the product that it names, or a substitute.
 
 The absence of a substitute proves nothing. A product counts as tested only if the run observed it.
-
-The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
-test it. A line "holds" if these scenarios pass.
-
-A substitute (`StandIn`) replaces a product in the test cluster. It is another build of the same product, a
-different real product, an imitation (a simulator), or a canned response (a stub with a fixed reply).
 """
 
 from __future__ import annotations

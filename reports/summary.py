@@ -1,8 +1,6 @@
 """Formats the root causes of a failed run as plain text, for example for notifications.
 
-The text says which hosts are down, which object is broken, why, and how to fix it. A `RootCause` is one root cause with
-the scenarios that it explains; its `incident.cure` is the remediation. A suspect is a possible cause that no
-observation confirms.
+The text says which hosts are down, which object is broken, why, and how to fix it.
 """
 
 from __future__ import annotations

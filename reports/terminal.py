@@ -1,8 +1,4 @@
-"""Formats the difference between two runs, and the failure history of a scenario, for the terminal.
-
-A scenario is "red" if it failed, is unknown or was not run. ``incidents`` maps the slug of each known issue to its
-description. A suspect is a possible cause that no observation confirms.
-"""
+"""Formats the difference between two runs, and the failure history of a scenario, for the terminal."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Lays out the Gantt chart of a cluster build for the HTML report.
 
-A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
-record of one execution of a unit. The chart has a band for each layer, a lane for each unit and a bar for each
-phase. Positions are percentages of the build's wall-clock time.
+The chart has a band for each layer, a lane for each unit and a bar for each phase. Positions are percentages of the
+build's wall-clock time.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping.
-
-A scenario is "red" in a run if it failed or could not be checked.
-"""
+"""Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ _MAX_DETAILED_ITEMS = 12
 class Bootstrap:
     """The state of the cluster build at the start of a run.
 
-    `units` is the number of provisioning tasks. `failure` is the error message if the build failed.
+    `units` is the number of bootstrap units. `failure` is the error message if the build failed.
     """
 
     units: int

@@ -1,9 +1,7 @@
 """Builds the view models that the templates of the HTML report display.
 
-The report nests categories (called chapters), features, scenarios and steps. Evidence is the files that scenarios
-attached; reading it from the run's folder is the only I/O here. A ``story`` is a scenario's history over earlier
-runs, and a ``strip`` is a bar chart of past verdicts. ``took`` is a formatted duration, ``vantage`` is the network
-location that a request was sent from, and "red" means failed, unknown or not run.
+Reading evidence from the run's folder is the only I/O here. A ``story`` is a scenario's history over earlier runs,
+and a ``strip`` is a bar chart of past verdicts.
 """
 
 from __future__ import annotations

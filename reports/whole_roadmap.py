@@ -2,11 +2,6 @@
 
 In each place, a scenario's result comes from the newest run that includes it. A partial run therefore neither hides a
 failure nor discards a pass.
-
-The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
-test it. A line "holds" if these scenarios pass, and is "red" if one failed, is unknown or was not run. Its
-provenance says whether it was tested against the real product or a substitute (stand-in). A lab variant is one
-configuration of the local test cluster.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Type aliases and protocols for the pytest fixtures that step definitions use.
-
-The target is the cluster under test, and the inventory is the file that describes it. A vantage point (`Vantage`)
-is a machine or pod in which commands run and from which requests are sent.
-"""
+"""Type aliases and protocols for the pytest fixtures that step definitions use."""
 
 from __future__ import annotations
 
@@ -177,7 +173,7 @@ class GitBranch(Protocol):
 
 
 class Phase(Protocol):
-    """The record of running one unit, a single provisioning task, during a bootstrap.
+    """The record of running one unit during a bootstrap.
 
     Attributes:
         layer: The provisioning layer that contains the unit.

@@ -1,7 +1,7 @@
 """Finds the kubeconfig contexts that a command would use, and the clusters behind them.
 
 `clusterspec rebuild` and `clusterspec verify` use this to make sure that a user-supplied command acts on the
-cluster that the user confirmed. A cluster's identity is the UID of its kube-system namespace.
+cluster that the user confirmed.
 """
 
 from __future__ import annotations

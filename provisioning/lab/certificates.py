@@ -1,4 +1,4 @@
-"""Create X.509 CAs for the lab (the local test cluster), and issue certificates with them."""
+"""Create X.509 CAs for the lab, and issue certificates with them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Check a lab's inventory against the values that are hard-coded in the platform repository and pins.toml.
 
-The lab (the local test cluster) is built from the manifests in platform/k8s, so its inventory cannot freely
-choose values such as namespaces and address pools. pins.toml lists the available Kubernetes versions.
+The lab is built from the manifests in platform/k8s, so its inventory cannot freely choose values such as namespaces
+and address pools. pins.toml lists the available Kubernetes versions.
 """
 
 from __future__ import annotations

@@ -2,8 +2,6 @@
 
 `setup.sh` runs this file before installing anything, so it imports only the standard library and must also work with
 the older Python of an unsupported system.
-
-The lab is a disposable test cluster whose nodes run in Linux namespaces on this machine.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Adjust the host's kernel settings for the lab (the local test cluster). The changes last until a reboot."""
+"""Adjust the host's kernel settings for the lab. The changes last until a reboot."""
 
 from __future__ import annotations
 

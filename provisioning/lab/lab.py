@@ -1,11 +1,4 @@
-"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API.
-
-The lab is the disposable test cluster that clusterspec builds on the local machine. Its machines are simulated
-with Linux namespaces; the one with the role "parent" holds the Git server and the backup store. A unit is one
-provisioning step, such as starting a service. A variant is an optional lab configuration, and artifacts are the
-cached programs and images. Layer 00 is the persistent provisioning layer, which holds keys and other state that
-survives a rebuild.
-"""
+"""The `Lab` context that every bootstrap unit receives: paths, and access to the machines and Kubernetes API."""
 
 from __future__ import annotations
 

@@ -1,10 +1,4 @@
-"""The provider that builds the lab, attaches to it and destroys it.
-
-The lab is a test cluster whose machines are Linux namespaces on this host. Its bootstrap consists of steps (units),
-grouped into Terraform root modules (layers). The first layer, layer 00, holds the keys that survive a rebuild.
-Artifacts are the cached programs and images that the lab runs. Variants are optional changes to the default lab,
-such as another CNI plugin.
-"""
+"""The provider that builds the lab, attaches to it and destroys it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Remove everything that labs (local test clusters) have put on this machine, including their keys and the cache.
+"""Remove everything that labs have put on this machine, including their keys and the cache.
 
 The cache folder comes from an environment variable, so it could be a checkout or a symlink to a home directory.
 Therefore only entries that the cache demonstrably created are removed.

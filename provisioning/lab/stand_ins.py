@@ -1,8 +1,6 @@
 """The substitutes and simulators (`StandIn`) that the lab runs instead of the platform's real products.
 
-Reports list them, so that readers know which products were not really tested. Each entry gives what the lab runs,
-the product that it replaces, the reason, and a kind: another real product (PRODUCT), a different build of the same
-product (BUILD), or a simulator (IMITATION). Variants, the optional lab configurations, add and remove entries.
+Reports list them, so that readers know which products were not really tested.
 """
 
 from __future__ import annotations

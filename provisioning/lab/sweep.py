@@ -1,4 +1,4 @@
-"""Remove everything that a lab (a local test cluster) left on this machine, even after a crash.
+"""Remove everything that a lab left on this machine, even after a crash.
 
 Every process, namespace, cgroup and file of a lab carries the lab's name, so no record of them is needed. The
 cleanup (sweep) can be interrupted and repeated.

@@ -1,8 +1,6 @@
 """Saves a rebuild plan (the agreement) and ties the user's confirmation to its exact content.
 
-A layer is a Terraform root module. The rebuild destroys the ephemeral layers and must not change the persistent
-ones. The `RebuildContext` holds the layers, the Git checkout and the other rebuild settings. The agreement is stored
-next to the journal, the on-disk log of one rebuild.
+The agreement is stored next to the rebuild's journal.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Checks that a rebuilt cluster is new and has all the GitOps resources of the old cluster.
 
 These checks apply when `clusterspec rebuild` uses the user's own destroy command. They compare the cluster with the
-`RebuildPlan`, the plan that the user confirmed. Its "delivered" entry lists the Flux and Argo CD resources that were
-ready before the destroy.
+confirmed plan. Its "delivered" entry lists the Flux and Argo CD resources that were ready before the destroy.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Starts or resumes a two-command rebuild, which runs the user's destroy command and bootstrap command.
 
-The bootstrap command is called the procedure. Before anything runs, the user confirms a `RebuildPlan`: a saved plan
-whose content (the terms) names the cluster, the commands and the data that will be lost. The `Journal` records the
-progress on disk, so that an interrupted rebuild can resume.
+Before anything runs, the user confirms a saved plan (see `terms`).
 """
 
 from __future__ import annotations
@@ -129,7 +127,7 @@ def _resume_rebuild(
 def _correct_journal(record: Journal, reachable_cluster: str, *, again: bool) -> None:
     """Update the journal's destroy phases to match the result of `_identify_cluster`.
 
-    `again` is True if the destroy command is about to run again. The "residue" phase checks for leftover resources.
+    `again` is True if the destroy command is about to run again.
     """
     for phase in (teardown.PHASE, "residue"):
         if reachable_cluster == "by hand" and not record.done(phase):

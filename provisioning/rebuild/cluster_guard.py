@@ -1,8 +1,7 @@
 """Decides which cluster a rebuild's commands may reach: first the old one, then none, then the new one.
 
-Before each command, the guard checks the kubeconfig contexts that the command would use. A cluster's identity is
-the UID of its kube-system namespace. The journal, the on-disk log of the rebuild, shows which cluster to expect:
-its "procedure" phase runs the user's bootstrap command, and its "converge" phase waits for the new nodes.
+Before each command, the guard checks the kubeconfig contexts that the command would use. The journal shows which
+cluster to expect: the new one appears during the "procedure" phase.
 """
 
 from __future__ import annotations

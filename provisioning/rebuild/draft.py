@@ -1,7 +1,6 @@
 """Generates a draft of the inventory's `[rebuild]` section from a checkout and its Terraform plans.
 
-Each folder with a Terraform state becomes a layer. A rebuild destroys the ephemeral layers and keeps the persistent
-ones. It then runs the procedure, which is the user's bootstrap script.
+Each folder with a Terraform state becomes a layer.
 """
 
 from __future__ import annotations

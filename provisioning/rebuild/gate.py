@@ -2,8 +2,6 @@
 
 The plan is the JSON of `tofu show -json` or `terraform show -json`, format 1.x:
 https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu's has no `complete`.
-
-A layer is a Terraform root module listed in the inventory's `[rebuild]`. Persistent layers must survive a rebuild.
 """
 
 from __future__ import annotations

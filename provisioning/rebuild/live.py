@@ -1,7 +1,4 @@
-"""Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness.
-
-A cluster's identity is the UID of its kube-system namespace, so a rebuilt cluster has a new identity.
-"""
+"""Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness."""
 
 from __future__ import annotations
 

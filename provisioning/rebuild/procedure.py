@@ -1,7 +1,6 @@
-"""Runs the user's bootstrap procedure and determines what it built, even if the rebuild was killed meanwhile.
+"""Runs `rebuild.procedure` and determines what it built, even if the rebuild was killed meanwhile.
 
-The procedure is the command in the inventory's `rebuild.procedure`. It must recreate the ephemeral layers, which
-are the Terraform root modules that the rebuild has destroyed.
+The procedure must recreate every ephemeral layer.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`).
-
-A layer is a Terraform root module. A rebuild destroys the ephemeral layers, keeps the persistent ones, and then
-runs the procedure, which is the user's bootstrap command.
-"""
+"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`)."""
 
 from __future__ import annotations
 

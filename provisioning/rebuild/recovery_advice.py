@@ -1,7 +1,6 @@
 """Explains a failed rebuild: the state of the cluster and the command to continue with.
 
-The advice is based on the journal, the on-disk log of the rebuild's phases. After the destroy, "residue" checks for
-leftover resources, "procedure" runs the user's bootstrap command, and "converge" waits for the new nodes.
+The advice is based on the phases in the journal, which `run` describes.
 """
 
 from __future__ import annotations

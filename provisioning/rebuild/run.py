@@ -1,7 +1,6 @@
 """The phases of a rebuild. Each is journaled, so an interrupted rebuild resumes at the first unfinished phase.
 
-A layer is a Terraform root module; ephemeral layers are destroyed and persistent layers must not change. If
-`site.by_commands` is set, there are no layers and the user's own command destroys the cluster.
+If `site.by_commands` is set, there are no layers and the user's own command destroys the cluster.
 
 The phases run in this order. "sentinels" writes marker values that must survive the rebuild. "destroy" removes the
 cluster, and "residue" checks for leftover resources. "procedure" runs the user's bootstrap command. "converge"

@@ -1,8 +1,4 @@
-"""The resources that a rebuild operates on, and its preflight checks.
-
-A layer is a Terraform root module. A rebuild destroys the ephemeral layers and keeps the persistent ones. It then
-runs the procedure, which is the user's bootstrap command.
-"""
+"""The resources that a rebuild operates on, and its preflight checks."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan.
-
-`Consent` holds these two values from the command line. A `RebuildPlan` is the saved plan, a `RebuildContext` holds the
-resolved `[rebuild]` settings, and a `Journal` is the on-disk log from which an interrupted rebuild resumes. The
-procedure is the user's bootstrap command.
-"""
+"""The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan."""
 
 from __future__ import annotations
 

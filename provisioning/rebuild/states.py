@@ -1,8 +1,6 @@
 """Reads the layers' Terraform state files, without running commands or writing anything.
 
 Only local states are read: https://opentofu.org/docs/language/settings/backends/local/.
-
-A layer is a Terraform root module listed in the inventory's `[rebuild]`. Persistent layers must survive a rebuild.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Runs the user's destroy command: once per confirmation, and only while the confirmed cluster is reachable.
 
-The `RebuildPlan` is the rebuild plan that the user confirmed. The `Journal`, the rebuild's on-disk log, records which
-agreements have already been used.
+The journal records which confirmed plans have already been used.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """The terms that a user confirms for a two-command rebuild: the cluster, the commands, and the data to be lost.
 
-A two-command rebuild runs the user's own destroy command and then the user's bootstrap command. The terms are saved
-as a `RebuildPlan`, and are compared with the live cluster again just before the destroy.
+The terms are saved as a `RebuildPlan`, and are compared with the live cluster again just before the destroy.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Runs OpenTofu or Terraform. Plans are stored privately and applied exactly as they were validated.
 
-A layer is a Terraform root module. Commands run only in ephemeral layers, which are those that a rebuild destroys.
+Commands run only in ephemeral layers.
 """
 
 from __future__ import annotations

@@ -71,7 +71,7 @@ class TimedStage:
 
 @dataclass(slots=True, eq=False)
 class UnitsStage:
-    """A stage whose progress is measured by the number of provisioning tasks (units) that are ready.
+    """A stage whose progress is measured by the number of units that are ready.
 
     `ends` maps each unit to the seconds after which it was ready in an earlier build. `total` is the number of
     units in this build. `Stage` describes the other public fields.
@@ -111,7 +111,7 @@ class TimeEstimator:
     """Tracks the stages of a command and estimates the remaining time.
 
     `stage` is the current stage, and `ahead` lists the stages that have not started. This class is not thread-safe;
-    ``Display`` guards it with a lock.
+    ``ProgressDisplay`` guards it with a lock.
     """
 
     def __init__(

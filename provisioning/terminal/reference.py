@@ -1,7 +1,7 @@
 """Durations measured on a reference machine, so that even a first run can estimate its remaining time.
 
-They cover building and testing the lab, the local test cluster. ``python -m bench.durations`` regenerates
-``reference.json`` from the newest run and the artifact cache.
+They cover building and testing the lab. ``python -m bench.durations`` regenerates ``reference.json`` from the
+newest run and the artifact cache.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ class ReferenceTimings:
         removal: The time to remove the lab.
         commands: The duration of each make target, excluding artifact builds.
         artifacts: The build of each artifact.
-        units: The time from the start of the lab build until each provisioning task (unit) is ready.
+        units: The time from the start of the lab build until each unit is ready.
         scenarios: The duration of each scenario.
 
     """

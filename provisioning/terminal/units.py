@@ -1,8 +1,4 @@
-"""Shows the progress of a lab build, with one line for each unit.
-
-The lab is the local test cluster that clusterspec builds. A unit is one provisioning task, such as installing one
-component. Units are grouped into layers.
-"""
+"""Shows the progress of a lab build, with one line for each unit."""
 
 from __future__ import annotations
 

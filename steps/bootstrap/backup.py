@@ -1,7 +1,6 @@
 """Steps that create a user and a Git commit, and back up both before the platform is destroyed.
 
-The steps in `restore.py` later check that the rebuilt platform can restore them. `blaming(RULE, object)` reports a
-failure inside its block under that rule and object.
+The steps in `restore.py` later check that the rebuilt platform can restore them.
 """
 
 from __future__ import annotations

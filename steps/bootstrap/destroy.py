@@ -1,9 +1,4 @@
-"""Steps that destroy and rebuild the platform, and check that only layer 00 survives.
-
-Layer 00 is the persistent provisioning layer. It holds the data that survives a rebuild, such as the Sealed Secrets
-key pair. The `provider` fixture builds and destroys the cluster. `blaming(RULE, object)` reports a failure inside
-its block under that rule and object.
-"""
+"""Steps that destroy and rebuild the platform, and check that only layer 00 survives."""
 
 from __future__ import annotations
 
@@ -112,7 +107,7 @@ def _read_unsealed_secrets(api: Api, inventory: Planned) -> Mapping[str, SecretD
 def _must_have_sealed_secrets(inventory: Planned) -> bool:
     """Return whether the cluster is expected to use Sealed Secrets.
 
-    The inventory of the lab (the local test cluster) lists all services. A user's inventory may omit this service, so
+    The lab's inventory lists all services. A user's inventory may omit this service, so
     the presence of layer 00 decides.
     """
     if inventory.cluster.provider == "lab":

@@ -1,9 +1,4 @@
-"""Steps that check that the bootstrap started every component after its dependencies were ready.
-
-A unit is one provisioning task, such as installing one component. `bootstrap.needs` maps each unit to its
-dependencies, and `bootstrap.phases` records when each unit ran. `blaming(RULE, object)` reports a failure inside
-its block under that rule and object.
-"""
+"""Steps that check that the bootstrap started every component after its dependencies were ready."""
 
 from __future__ import annotations
 

@@ -1,9 +1,7 @@
 """Steps that check that a user's account and Git repository can be restored after a cluster rebuild.
 
-The steps in `backup.py` made the backups; `pushed` describes the commit that they backed up. A user's subject is
-the OIDC `sub` claim. The `provider` fixture bootstraps the cluster and is unrelated to the identity provider. A
-`LoginSession` is an HTTP client with cookies. `blaming(RULE, object)` reports a failure inside its block under that
-rule and object.
+The steps in `backup.py` made the backups. A user's subject is the OIDC `sub` claim. The `provider` fixture
+bootstraps the cluster and is unrelated to the identity provider.
 """
 
 from __future__ import annotations

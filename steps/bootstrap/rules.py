@@ -1,9 +1,4 @@
-"""Rules reported by the bootstrap, destroy and rebuild steps.
-
-A unit is one provisioning task, such as installing one component. The plan lists all units with their dependencies,
-grouped into layers. Layer 00 is the persistent provisioning layer. It holds the data that survives a rebuild, such
-as the Sealed Secrets key pair.
-"""
+"""Rules reported by the bootstrap, destroy and rebuild steps."""
 
 from __future__ import annotations
 

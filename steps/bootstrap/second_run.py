@@ -1,9 +1,4 @@
-"""Steps that check that the bootstrap is idempotent: running it a second time changes nothing.
-
-A unit is one provisioning task, such as installing one component. Layer 00 is the persistent provisioning layer. It
-holds the data that survives a rebuild, such as the Sealed Secrets key pair. `blaming(RULE, object)` reports a
-failure inside its block under that rule and object.
-"""
+"""Steps that check that the bootstrap is idempotent: running it a second time changes nothing."""
 
 from __future__ import annotations
 

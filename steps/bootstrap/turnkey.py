@@ -1,11 +1,4 @@
-"""Steps that check that one command bootstraps a working platform from scratch.
-
-A unit is one provisioning task, such as installing one component. Units are grouped into layers. A phase is the
-record of one execution of a unit. A gate is a unit's readiness check. An `SsoApplication` is an OIDC relying party: an
-application, such as Gitea, that delegates logins to the identity provider.
-
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check that one command bootstraps a working platform from scratch."""
 
 from __future__ import annotations
 
@@ -246,7 +239,7 @@ def check_bootstrap_duration(
 def _compare_with_benchmark(seconds: float, benchmark: float) -> Iterator[Finding]:
     """Yield a warning if the bootstrap took longer than `benchmark` seconds.
 
-    This is not a failure, because the build time of the local test cluster depends mostly on the host's speed.
+    This is not a failure, because the lab's build time depends mostly on the host's speed.
     """
     if seconds > benchmark:
         message = f"Bootstrap took {math.ceil(seconds)} s; the benchmark is {benchmark:g} s."

@@ -1,8 +1,6 @@
 """Steps that check that the cluster's internal certificates and CAs do not expire soon.
 
-Each must stay valid for `cluster.days_left` days, as set in the inventory. The `some` fixture prevents an empty
-list of certificates from passing. `blaming(RULE, object)` reports a failure inside its block under that rule and
-object.
+Each must stay valid for `cluster.days_left` days, as set in the inventory.
 """
 
 from __future__ import annotations

@@ -1,13 +1,4 @@
-"""Steps that check that every website has a valid certificate from the selected ACME environment.
-
-`acme.chosen` is the ACME environment (staging or production) that the inventory selects, and `acme.other` is the
-remaining one. "Roots" are root CA certificates. "Planned" values are those that the inventory declares.
-`inventory.conventions` enables the checks that are specific to the reference platform.
-
-`require_any` and `some` prevent an empty list from passing. `NON_TEST_SELECTOR` is a label selector that excludes
-test objects, and `scratch` is the scenario's temporary namespace. `blaming(RULE, object)` reports a failure inside
-its block under that rule and object.
-"""
+"""Steps that check that every website has a valid certificate from the selected ACME environment."""
 
 from __future__ import annotations
 

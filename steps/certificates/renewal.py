@@ -2,10 +2,6 @@
 
 To observe a renewal, one scenario sets `renewBefore` to a few seconds less than the certificate's lifetime. The
 `first` fixture is the TLS handshake from before that renewal.
-
-`acme.chosen` is the ACME environment (staging or production) that the inventory selects. `require_any` and `some`
-prevent an empty list from passing, and `NON_TEST_SELECTOR` is a label selector that excludes test objects.
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
 """
 
 from __future__ import annotations

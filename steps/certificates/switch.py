@@ -1,8 +1,6 @@
 """Steps that check that the ClusterIssuer can be switched between ACME staging and production.
 
-The steps switch a temporary copy of the ClusterIssuer, so real websites are unaffected. `acme.chosen` is the ACME
-environment (staging or production) that the inventory selects, and `acme.other` is the remaining one.
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+The steps switch a temporary copy of the ClusterIssuer, so real websites are unaffected.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Steps that scan a website with testssl.sh for TLS weaknesses, and cross-check clusterspec's own TLS probe.
 
-Both connect from the internet to the VPS, the public server in front of the cluster. `having(internet, "testssl")`
-requires that the tool is available there. `blaming(RULE, object)` reports a failure inside its block under that
-rule and object.
+Both connect from the internet to the VPS.
 """
 
 from __future__ import annotations

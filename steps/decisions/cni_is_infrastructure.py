@@ -1,7 +1,4 @@
-"""Steps that check that no GitOps tool manages the CNI plugin, which belongs to the infrastructure.
-
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check that no GitOps tool manages the CNI plugin, which belongs to the infrastructure."""
 
 from __future__ import annotations
 

@@ -1,13 +1,4 @@
-"""Steps that check that the parent DNS zone delegates the cluster's domain to the VPS.
-
-The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
-runs the secondary name server. The `names` fixture has the addresses of both servers and queries them. "Planned"
-values are those that the inventory declares.
-
-A `Vantage` is a network location from which queries are sent. The `speaking` and `having` fixtures require that it
-supports a protocol or has a tool. `blaming(RULE, object)` reports a failure inside its block under that rule and
-object.
-"""
+"""Steps that check that the parent DNS zone delegates the cluster's domain to the VPS."""
 
 from __future__ import annotations
 
@@ -276,7 +267,7 @@ def findings_are_known(
 
 
 def _find_root_server(internet: Vantage, parent: str) -> str | None:
-    """Return the parent's name server if it also serves the root zone, as in the local test cluster.
+    """Return the parent's name server if it also serves the root zone, as in the lab.
 
     None means that the public root servers are used.
     """

@@ -1,11 +1,6 @@
 """Steps that check that external-dns publishes a DNS record for every Ingress host, and for nothing else.
 
-The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
-runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
-`within_refresh` is a timeout based on the zone's SOA refresh interval.
-
-external-dns marks each record that it manages with an ownership TXT record. "Planned" values are those that the
-inventory declares. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+external-dns marks each record that it manages with an ownership TXT record.
 """
 
 from __future__ import annotations

@@ -1,12 +1,4 @@
-"""Steps that check that PowerDNS sends no DNS NOTIFY messages, by its settings, a packet capture and metrics.
-
-The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
-runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
-
-A `Vantage` is a location where commands run; `in_powerdns()` returns the one inside the PowerDNS pod.
-`CannotObserve` means that a check was not possible, not that it failed. `blaming(RULE, object)` reports a failure
-inside its block under that rule and object.
-"""
+"""Steps that check that PowerDNS sends no DNS NOTIFY messages, by its settings, a packet capture and metrics."""
 
 from __future__ import annotations
 

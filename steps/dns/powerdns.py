@@ -1,12 +1,6 @@
 """Steps that check that PowerDNS is the domain's primary name server, and that access to it is restricted.
 
-The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
-runs the secondary name server. The `names` fixture has the addresses of both servers and queries them. "Planned"
-values are those that the inventory declares.
-
-A `Vantage` is a network location from which queries are sent, such as a pod; `speaking` requires that it supports a
-protocol. The `copy` fixture is the IP address of a temporary copy of CoreDNS that cannot reach public resolvers.
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+The `copy` fixture is the IP address of a temporary copy of CoreDNS that cannot reach public resolvers.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Rules reported by the DNS steps.
-
-The primary name server is PowerDNS in the cluster. The secondary runs on the VPS, a public server outside the
-cluster. "Planned" values are those that the inventory declares.
-"""
+"""Rules reported by the DNS steps."""
 
 from clusterspec.findings.rule import Rule
 

@@ -1,15 +1,7 @@
 """Steps that check that the DNS zone is replicated from the primary to the VPS by zone transfers (AXFR).
 
-The primary is PowerDNS in the cluster, reached at the DNS VIP. The VPS is a public server outside the cluster that
-runs the secondary name server. The `names` fixture has the addresses of both servers and queries them.
-`within_refresh` is a timeout based on the zone's SOA refresh interval. "Planned" values are those that the
-inventory declares.
-
 The last steps create a path MTU black hole, in which large packets are dropped silently, and check that TCP MTU
 probing lets a transfer complete.
-
-A `Vantage` is a network location from which requests are sent. `blaming(RULE, object)` reports a failure inside its
-block under that rule and object.
 """
 
 from __future__ import annotations

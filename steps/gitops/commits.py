@@ -1,8 +1,6 @@
 """Steps that check that Flux applies Git commits: updates, pruning, dependency order and push webhooks.
 
-The scenarios push to a temporary branch (`git_branch`). The `own_flux` fixture creates the scenario's own
-GitRepository and Kustomizations, whereas `flux` reads the platform's real ones. `blaming(RULE, object)` reports a
-failure inside its block under that rule and object.
+The scenarios push to a temporary branch, and create their own GitRepository and Kustomizations.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Steps that check that Flux reverts manual changes (drift) in the cluster.
 
-The scenario edits the label that names an object's Kustomization, and waits for Flux to restore it. `blaming(RULE,
-object)` reports a failure inside its block under that rule and object.
+The scenario edits the label that names an object's Kustomization, and waits for Flux to restore it.
 """
 
 from __future__ import annotations

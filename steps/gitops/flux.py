@@ -1,9 +1,4 @@
-"""Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository.
-
-`flux.planned` holds the inventory's GitOps settings. `judged_objects()` returns a snapshot of the cluster objects
-to check, and `unaccepted` drops the findings that the user lists in `[[accepted]]`. `require_any` and `some` prevent
-an empty list from passing. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository."""
 
 from __future__ import annotations
 

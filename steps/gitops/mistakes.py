@@ -1,8 +1,6 @@
 """Steps that deliberately misconfigure Flux objects, and check that Flux reports each error.
 
-The `own_flux` fixture creates the scenario's own GitRepository and Kustomization, and its `troubles` method returns
-the reasons why one is not Ready. The "website" is a test pod that receives Flux alerts. `blaming(RULE, object)`
-reports a failure inside its block under that rule and object.
+The "website" is a test pod that receives Flux alerts.
 """
 
 from __future__ import annotations

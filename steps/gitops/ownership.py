@@ -1,8 +1,6 @@
 """Steps that check that every cluster object is defined in Git exactly once, and was not edited manually.
 
-An object's owner is the Flux Kustomization that applies it. `flux.beside_git()` returns the objects that have no
-owner or were edited manually. `blaming(RULE, object)` reports a failure inside its block under that rule and
-object.
+An object's owner is the Flux Kustomization that applies it.
 """
 
 from __future__ import annotations

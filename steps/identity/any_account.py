@@ -1,11 +1,6 @@
 """Steps that sign a test account in to every website in a real browser, with any identity provider.
 
-A website's `entrance` is its URL and the login that it leads to, `stranger` is an unauthenticated HTTP client for
-it, and `promised` is true if the inventory lists it in `sign_in.websites`. A `Visitor` is a browser window. A login
-has `Arrived` if it succeeded, and `NeedsPerson` if it requires more than a password. A request `opens` a website if
-it is granted access. A foreign redirect goes to a URI that is not registered for the OIDC client.
-
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
+A foreign redirect goes to a URI that is not registered for the OIDC client.
 """
 
 from __future__ import annotations

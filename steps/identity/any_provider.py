@@ -1,11 +1,6 @@
 """Steps that check, without an account, that logins work and cannot be forged, with any identity provider.
 
-A website's `entrance` is its URL and the login that it leads to, `stranger` is an unauthenticated HTTP client for
-it, and `promised` is true if the inventory lists it in `sign_in.websites`. A foreign redirect URI is one that is
-not registered for the OIDC client. A forged request `opens` a website if it is granted access.
-
-`CannotObserve` means that a check was not possible, and `end_without_logins` stops a scenario that has nothing to
-test. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+A foreign redirect URI is one that is not registered for the OIDC client.
 """
 
 from __future__ import annotations

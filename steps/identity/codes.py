@@ -1,9 +1,4 @@
-"""Steps that check that an OIDC authorization code is bound to its client (PKCE), single-use and short-lived.
-
-`as_client(name)` acts as the named application's OIDC client towards the identity provider. `person` is a test
-user, and `expire` waits until a code has expired. `blaming(RULE, object)` reports a failure inside its block under
-that rule and object.
-"""
+"""Steps that check that an OIDC authorization code is bound to its client (PKCE), single-use and short-lived."""
 
 from __future__ import annotations
 

@@ -1,12 +1,4 @@
-"""Steps that check that applications and the identity provider reject forged OIDC logins.
-
-An `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
-provider. A `LoginAttempt` is a login up to the point where the provider redirects back to the application.
-`attempt.returns()` follows that redirect, and `attempt.forged(...)` does so with replaced parameters. `as_client`
-sends requests as an application's OIDC client.
-
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check that applications and the identity provider reject forged OIDC logins."""
 
 from __future__ import annotations
 

@@ -1,10 +1,4 @@
-"""Steps that check the identity provider's OIDC discovery documents, signing keys and ID tokens.
-
-`as_client(name)` acts as the OIDC client of the named application (relying party), and its `described` attribute is
-its discovery document. The `described` fixture maps every application to its discovery document. A document's
-`asked` field is the issuer URL for which it was requested. `blaming(RULE, object)` reports a failure inside its
-block under that rule and object.
-"""
+"""Steps that check the identity provider's OIDC discovery documents, signing keys and ID tokens."""
 
 from __future__ import annotations
 

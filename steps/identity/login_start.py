@@ -1,8 +1,6 @@
 """Steps that check that each application starts a login by redirecting to the public identity provider.
 
-An `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
-provider. `party.planned` holds its settings from the inventory. The `begun` fixture is one started login, and `both`
-is a pair of them. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
+The `begun` fixture is one started login, and `both` is a pair of them.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Steps that check that a Matrix client can sign a user in with SSO.
 
 After the SSO login, the homeserver issues a single-use login token, which the client exchanges for a session.
-`party` is the homeserver in its role as an OIDC relying party. `blaming(RULE, object)` reports a failure inside its
-block under that rule and object.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Steps that check that the identity provider rejects wrong passwords and unauthorized or disabled users.
-
-`relying_party(name)` is the application to sign in to, and `people.make()` creates a test user. `attempt.ended` is
-the provider's final response to a login. `codes.REPORTED_AS` covers providers that report one rejection reason as
-another. `blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check that the identity provider rejects wrong passwords and unauthorized or disabled users."""
 
 from __future__ import annotations
 

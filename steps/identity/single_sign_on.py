@@ -1,11 +1,4 @@
-"""Steps that check SSO login, admin roles and logout for every application, in a browser on the internet.
-
-An `SsoApplication` is an OIDC relying party: an application, such as Gitea, that delegates logins to the identity
-provider. `party.planned` holds its settings from the inventory. The `people` fixture manages test users at the
-provider. A `Visitor` is a browser window, and the outcome `Landed` means that the login succeeded.
-
-`blaming(RULE, object)` reports a failure inside its block under that rule and object.
-"""
+"""Steps that check SSO login, admin roles and logout for every application, in a browser on the internet."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Steps that check that Cilium connects every node, pod and Service.
-
-`settles(check, expected)` polls a check until it returns no findings. `some(kind, objects)` returns the objects,
-and stops the scenario if there are none to check. `inventory.conventions` is true on the reference platform, where
-additional platform-specific checks apply.
-"""
+"""Steps that check that Cilium connects every node, pod and Service."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Steps that check traffic between pods, Service routing and cluster DNS on every node.
-
-A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. Its response is a
-`Greeting`. `Balanced` summarizes repeated requests to a Service: the pods that responded, and the first failure. A
-vantage point is a machine or pod from which requests are sent.
-"""
+"""Steps that check traffic between pods, Service routing and cluster DNS on every node."""
 
 from __future__ import annotations
 

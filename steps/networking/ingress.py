@@ -1,9 +1,4 @@
-"""Steps that check that one ingress controller serves every website.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. The VPS is the rented
-server that connects the cluster to the public internet. The `NON_TEST_SELECTOR` label selector excludes objects that
-test scenarios created.
-"""
+"""Steps that check that one ingress controller serves every website."""
 
 from __future__ import annotations
 

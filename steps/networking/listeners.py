@@ -1,9 +1,4 @@
-"""Steps that check that pods listen on the target ports of their Services.
-
-`at_node` gives access to a node, where the pods' sockets are read. `some(kind, objects)` returns the objects, and
-stops the scenario if there are none to check. `unaccepted` drops the findings that the user has accepted in the
-inventory.
-"""
+"""Steps that check that pods listen on the target ports of their Services."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Steps that check how MetalLB assigns and announces the addresses of LoadBalancer Services.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. A "greeter", or echo pod,
-is a test pod that responds to HTTP requests with its own name. The VPS is the rented server that connects the
-cluster to the public internet.
-"""
+"""Steps that check how MetalLB assigns and announces the addresses of LoadBalancer Services."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Steps that check that NetworkPolicies are enforced.
 
-Each scenario starts three test pods ("greeters"): a server, a client that a policy may allow, and a second client,
-named "stranger", that no policy allows. The `guarded` fixture holds these pods.
+Each scenario starts three test pods: a server, a client that a policy may allow, and a second client, named
+"stranger", that no policy allows.
 """
 
 from __future__ import annotations

@@ -1,11 +1,8 @@
 """Steps that check that an Ingress makes a website reachable from the public internet.
 
-A new website passes four stages, which the steps call hops. First, its DNS record appears on the primary, the
-cluster's authoritative name server. Second, the record reaches the VPS, the public server that acts as secondary
-name server and proxy. Third, cert-manager issues a certificate. Finally, the website responds to a public client.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. `own_answers` distinguishes
-a website's own response from the ingress controller's default response.
+A new website passes four stages, which the steps call hops. First, its DNS record appears on the primary name
+server. Second, the record reaches the VPS. Third, cert-manager issues a certificate. Finally, the website responds
+to a public client.
 """
 
 from __future__ import annotations

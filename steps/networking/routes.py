@@ -1,8 +1,6 @@
 """Steps that check that the VPS reaches the VIPs through the tailnet, and the API VIP is not public.
 
-The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. A route uses the
-tailnet if its source address is the VPS's Tailscale address. The `vps` and `internet` fixtures send traffic from
-the VPS and from a public client.
+A route uses the tailnet if its source address is the VPS's Tailscale address.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Rules reported by the networking steps.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. The tailnet is the private
-Tailscale network that links the cluster to its public server, the VPS.
-"""
+"""Rules reported by the networking steps."""
 
 from clusterspec.findings.rule import Rule
 

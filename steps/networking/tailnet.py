@@ -1,11 +1,7 @@
 """Steps that check the Tailscale subnet route through which the VPS reaches the cluster's VIPs.
 
-The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. Its control
-server registers machines and approves routes. The control-plane nodes are subnet routers, and one of them serves
-the route at a time.
-
-Each method of the `tailnet` fixture that is called here runs one check and returns its findings. A `TcpEndpoint` is an
-(address, port) pair. "The planned days" is the minimum remaining validity that the inventory requires.
+The control server registers machines and approves routes. The control-plane nodes are subnet routers, and one of
+them serves the route at a time.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Steps that check that nodes reach the cluster's VIPs over the LAN instead of through Tailscale.
-
-`vip_ports` holds an (address, port) pair for each VIP. `routes.get_first_hops` looks up a node's route to each address.
-"""
+"""Steps that check that nodes reach the cluster's VIPs over the LAN instead of through Tailscale."""
 
 from __future__ import annotations
 

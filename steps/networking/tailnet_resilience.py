@@ -1,10 +1,4 @@
-"""Steps that check that the Tailscale subnet route survives the loss of a router or the control server.
-
-The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. The control-plane
-nodes are its subnet routers. The checks of the `tailnet` fixture return findings; for example, `holder()` checks
-the router that currently serves the route. A `TcpEndpoint` is an (address, port) pair. The `breaking` fixture injects
-and reverts faults.
-"""
+"""Steps that check that the Tailscale subnet route survives the loss of a router or the control server."""
 
 from __future__ import annotations
 

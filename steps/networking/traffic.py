@@ -1,7 +1,4 @@
-"""Steps that check that large responses and egress traffic work on every node.
-
-`greeters` holds one HTTP test pod per node. `outside_clients` uses the same pods to connect to external servers.
-"""
+"""Steps that check that large responses and egress traffic work on every node."""
 
 from __future__ import annotations
 

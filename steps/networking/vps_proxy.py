@@ -1,8 +1,7 @@
 """Steps that check that the VPS forwards TLS to the cluster by SNI without terminating it.
 
-The VPS is the rented server that connects the cluster to the public internet. It also hosts some websites itself
-(`own_sites`), which it must not forward. The steps compare what a public client receives from the VPS with what the
-workstation receives directly from the ingress VIP.
+The VPS also hosts some websites itself (`own_sites`), which it must not forward. The steps compare what a public
+client receives from the VPS with what the workstation receives directly from the ingress VIP.
 """
 
 from __future__ import annotations

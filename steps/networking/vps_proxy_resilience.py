@@ -1,9 +1,4 @@
-"""Steps that check that public websites recover after an ingress pod, a node or the tailnet route is lost.
-
-The tailnet is the private Tailscale network that links the cluster to its public server, the VPS. `monitor`
-requests every website from the internet and measures the downtime. `switched` holds the nodes that the scenario
-powered off. The `breaking` fixture injects and reverts faults.
-"""
+"""Steps that check that public websites recover after an ingress pod, a node or the tailnet route is lost."""
 
 from __future__ import annotations
 

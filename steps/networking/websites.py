@@ -1,8 +1,4 @@
-"""Steps that check that every host published by an Ingress or a route works for a visitor.
-
-The `promises` module names the requirements for a website. `ask_hosts(requirement)` checks one requirement on every
-published host and returns the findings. `may_write=True` allows the check to send an upload.
-"""
+"""Steps that check that every host published by an Ingress or a route works for a visitor."""
 
 from __future__ import annotations
 

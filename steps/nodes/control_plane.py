@@ -1,8 +1,7 @@
 """Steps that check that the control plane is healthy and rejects unauthorized requests.
 
 "The operator" is the administrator whose kubeconfig the tests use. A rejected request is repeated as the operator
-to prove that the server works. `some(kind, objects)` returns the objects, and stops the scenario if there are none
-to check.
+to prove that the server works.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Steps that check how the control plane behaves when nodes are powered off.
 
 The API must stay writable without one control-plane node, and must reject writes when etcd has lost quorum. The
-steps test writes by updating a Lease. `switched` holds the nodes that the scenario powered off.
+steps test writes by updating a Lease.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Steps that check each node's sysctls, clock, system services and IP addresses.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. `greeters.yaml` is the
-manifest template for test pods.
-"""
+"""Steps that check each node's sysctls, clock, system services and IP addresses."""
 
 from __future__ import annotations
 

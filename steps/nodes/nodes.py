@@ -1,12 +1,4 @@
-"""Steps that check the nodes' readiness, addresses, roles, versions, pod CIDRs and DNS resolvers.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. "The roadmap's platform" is
-the reference platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
-
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `judged_objects()`
-returns the snapshot of cluster objects that the health checks evaluate. A "greeter", or echo pod, is a test pod
-that responds to HTTP requests with its own name.
-"""
+"""Steps that check the nodes' readiness, addresses, roles, versions, pod CIDRs and DNS resolvers."""
 
 from __future__ import annotations
 

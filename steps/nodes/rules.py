@@ -1,7 +1,4 @@
-"""Rules reported by the node and control plane steps.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster.
-"""
+"""Rules reported by the node and control plane steps."""
 
 from __future__ import annotations
 

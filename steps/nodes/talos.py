@@ -1,8 +1,4 @@
-"""Steps that check that Talos is healthy, matches the inventory and rejects anonymous clients.
-
-"Planned" means declared in the inventory, the file that describes the expected cluster. `Stranger` is the result of
-connecting without a client certificate, and `Unanswered` means that the Talos API did not respond.
-"""
+"""Steps that check that Talos is healthy, matches the inventory and rejects anonymous clients."""
 
 from __future__ import annotations
 

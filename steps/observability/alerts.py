@@ -1,12 +1,4 @@
-"""Steps that check that Prometheus alerts fire, are routed and reach their receivers.
-
-A `Followed` object tracks one test alert from Prometheus to its receiver; its checks, such as `not_firing`, return
-findings. `past` holds earlier measurements for comparison.
-
-`settles(check, expected)` polls a check until it returns no findings. `requires` marks a scenario as unsupported if
-the cluster lacks an optional prerequisite. With `promised=True`, the prerequisite is mandatory because the user
-configured it.
-"""
+"""Steps that check that Prometheus alerts fire, are routed and reach their receivers."""
 
 from __future__ import annotations
 

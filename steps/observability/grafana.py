@@ -1,9 +1,4 @@
-"""Steps that check that Grafana's data sources work and its node dashboards show data.
-
-`settles(check, expected)` polls a check until it returns no findings. `requires` marks a scenario as unsupported if
-the cluster lacks an optional prerequisite. With `promised=True`, the prerequisite is mandatory because the user
-configured it.
-"""
+"""Steps that check that Grafana's data sources work and its node dashboards show data."""
 
 from __future__ import annotations
 

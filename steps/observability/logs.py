@@ -1,9 +1,6 @@
 """Steps that check that pod logs are collected and retained.
 
 A "printer" is a test pod that writes known lines, which the steps then look up in the log store, such as Loki.
-`Printed` records which pods were started and when. `past` holds earlier measurements for comparison.
-`settles(check, expected)` polls a check until it returns no findings. `requires` marks a scenario as unsupported if
-the cluster lacks an optional prerequisite.
 """
 
 from __future__ import annotations

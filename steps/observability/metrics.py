@@ -1,9 +1,4 @@
-"""Steps that check that Prometheus collects and retains metrics.
-
-`settles(check, expected)` polls a check until it returns no findings. `requires` marks a scenario as unsupported if
-the cluster lacks an optional prerequisite. `past` holds earlier measurements for comparison.
-`inventory.conventions` is true on the reference platform, where additional platform-specific checks apply.
-"""
+"""Steps that check that Prometheus collects and retains metrics."""
 
 from __future__ import annotations
 

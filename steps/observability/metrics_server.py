@@ -1,7 +1,4 @@
-"""Steps that check that the Metrics API and `kubectl top` report resource usage.
-
-`greeters` holds the test pods that an earlier step started.
-"""
+"""Steps that check that the Metrics API and `kubectl top` report resource usage."""
 
 from __future__ import annotations
 

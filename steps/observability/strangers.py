@@ -1,8 +1,6 @@
 """Steps that check that the monitoring servers reject anonymous clients ("strangers").
 
-`store` names the server's inventory table, such as "metrics" or "logs". An entrance is a URL at which an Ingress, a
-route or a Service exposes the server. `target.vantages` holds the machines from which requests can be sent.
-`settles(check, expected)` polls a check until it returns no findings.
+`store` names the server's inventory table, such as "metrics" or "logs".
 """
 
 from __future__ import annotations

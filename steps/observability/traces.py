@@ -1,8 +1,4 @@
-"""Steps that send a test trace to the collector and check that the trace store has all of it.
-
-`pod_on(node)` provides a test pod on that node from which to send requests. `settles(check, expected)` polls a
-check until it returns no findings.
-"""
+"""Steps that send a test trace to the collector and check that the trace store has all of it."""
 
 from __future__ import annotations
 

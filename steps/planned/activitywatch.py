@@ -1,8 +1,4 @@
-"""Steps that check that ActivityWatch stores a user's events and hides them from anonymous users.
-
-A `LoginSession` is an HTTP client that keeps cookies like a browser. `people` creates temporary users at the identity
-provider.
-"""
+"""Steps that check that ActivityWatch stores a user's events and hides them from anonymous users."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Steps that check that clients share a Bazel remote cache and that anonymous clients cannot write to it.
-
-The `internet` and `workstation` fixtures are the two machines from which requests are sent.
-"""
+"""Steps that check that clients share a Bazel remote cache and that anonymous clients cannot write to it."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Steps that check how quickly the hostname of a new Ingress resolves on the public internet.
 
-The scenarios cover three ways to speed this up: writing records directly to the name server on the VPS (the
-cluster's public server), writing them to a hosted DNS provider, and shortening the zone's SOA refresh interval.
+The scenarios cover three ways to speed this up: writing records directly to the name server on the VPS, writing
+them to a hosted DNS provider, and shortening the zone's SOA refresh interval.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Steps that check that nodes support gVisor and that the hypervisor has no orphaned volumes.
 
-A volume is orphaned if no PersistentVolume refers to it. `scratch` is the scenario's temporary namespace.
+A volume is orphaned if no PersistentVolume refers to it.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Steps that check that the VPS serves Headscale and the cluster's websites on port 443 only, routed by SNI.
-
-The VPS is the rented server that connects the cluster to the public internet. `own_sites` lists the hostnames that
-it serves itself. `Pinned` sends a client's requests to a fixed IP address, bypassing DNS.
-"""
+"""Steps that check that the VPS serves Headscale and the cluster's websites on port 443 only, routed by SNI."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Steps that check that the pull-through cache stores images from every mirrored upstream registry.
-
-`registry.unseen` in the inventory lists test images that are not expected to have been pulled yet. A "puller" is a
-test pod that makes its node pull one such image. The `breaking` fixture injects and reverts faults.
-"""
+"""Steps that check that the pull-through cache stores images from every mirrored upstream registry."""
 
 from __future__ import annotations
 

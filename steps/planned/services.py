@@ -1,9 +1,4 @@
-"""Steps that check that the roadmap's applications respond and redirect logins to the identity provider.
-
-`running` holds the application's ready pods. `planned.PRODUCT_MARKERS` gives the path that identifies each product, and
-`answer.itself` is true if the response came from the expected product. `abroad=True` follows redirects to other
-hosts.
-"""
+"""Steps that check that the roadmap's applications respond and redirect logins to the identity provider."""
 
 from __future__ import annotations
 

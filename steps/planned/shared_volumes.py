@@ -1,7 +1,4 @@
-"""Steps that check that pods on two nodes can write to one volume and read each other's files.
-
-`sharers` holds the two test pods, keyed by node name. `scratch` is the scenario's temporary namespace.
-"""
+"""Steps that check that pods on two nodes can write to one volume and read each other's files."""
 
 from __future__ import annotations
 

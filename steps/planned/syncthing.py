@@ -1,7 +1,4 @@
-"""Steps that check that Syncthing receives a file from another device and keeps it when its pod is replaced.
-
-`running` holds the application's ready pods.
-"""
+"""Steps that check that Syncthing receives a file from another device and keeps it when its pod is replaced."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Steps that check that qBittorrent reaches the internet only through a VPN.
 
 qBittorrent downloads a private test torrent. The tracker and the seed must never see the "home address", the public
-IP address of ordinary pods. When the VPN interface is down, no request or DNS query may leave the pod. `running`
-holds the application's ready pods.
+IP address of ordinary pods. When the VPN interface is down, no request or DNS query may leave the pod.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Steps that check that the cluster has an OpenTelemetry collector that accepts a span.
-
-`start_greeters` starts the test pod that sends the span. The `planned` module holds probes for roadmap features.
-"""
+"""Steps that check that the cluster has an OpenTelemetry collector that accepts a span."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Steps that check that a Git commit can update or publish a website.
 
 One scenario edits the front page of the parent domain's website. Another publishes a test application over HTTPS by
-adding a single Kustomize component line. `own_flux` creates temporary Flux objects for the scenario. A "greeter",
-or echo pod, is a test pod that responds to HTTP requests with its own name.
+adding a single Kustomize component line.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Steps that check that the roadmap's applications have persistent or shared volumes.
-
-`running` holds the ready pods of the application that an earlier step selected; "each of them" refers to these
-pods.
-"""
+"""Steps that check that the roadmap's applications have persistent or shared volumes."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Steps that check that nodes can still pull images while the registry cache is down.
-
-The `breaking` fixture injects and reverts faults.
-"""
+"""Steps that check that nodes can still pull images while the registry cache is down."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Steps that check private rooms, invitations and file transfer between two Matrix users.
 
-An `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
-temporary users. `position` marks the point in the room's timeline from which the invited user reads messages.
+`position` marks the point in the room's timeline from which the invited user reads messages.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Steps that check that the platform recovers from a power failure without intervention.
 
-The router connects the cluster to the internet, and may come back later than the nodes. An `SsoApplication` is an OIDC
-relying party: an application that users sign in to through SSO. `own_flux` creates temporary Flux objects for the
-scenario.
+The router connects the cluster to the internet, and may come back later than the nodes.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Steps that check that workloads have no circular startup dependencies.
-
-`Needs` is the dependency graph of workloads, the Secrets that they need, and the sources of those Secrets.
-`needs.of` holds the direct dependencies, and `needs.reach(name)` returns an object's transitive dependencies.
-"""
+"""Steps that check that workloads have no circular startup dependencies."""
 
 from __future__ import annotations
 

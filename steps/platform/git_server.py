@@ -1,8 +1,4 @@
-"""Steps that check that a user can push a commit to Gitea and clone it again.
-
-`sign_in` authenticates a temporary user at the identity provider, and `attempt.returns()` completes the SSO login
-by following the redirect back to Gitea. A `LoginSession` is an HTTP client that keeps cookies like a browser.
-"""
+"""Steps that check that a user can push a commit to Gitea and clone it again."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Steps that check the health of Services, references, Jobs and other Kubernetes objects.
-
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings.
-"""
+"""Steps that check the health of Services, references, Jobs and other Kubernetes objects."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Steps that push a test image to the cluster's registry and check that a node can pull it.
-
-`PULL_POD_NAME` is the name of the test pod that triggers the pull. `get_mapping` and `get_list` read a nested object
-or list from a JSON document. `scratch` is the scenario's temporary namespace.
-"""
+"""Steps that push a test image to the cluster's registry and check that a node can pull it."""
 
 from __future__ import annotations
 

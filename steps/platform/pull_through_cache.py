@@ -1,7 +1,6 @@
 """Steps that check that nodes pull images through the registry cache and can fall back to the upstream.
 
-The "planned" registries are listed in the inventory's `registry.mirrored`. The `found` fixture holds the mirror
-configuration that was read from the nodes.
+The `found` fixture holds the mirror configuration that was read from the nodes.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Steps that check that a private Gitea repository works for its owner and is closed to everyone else.
-
-An `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. A `LoginSession` is an
-HTTP client that keeps cookies like a browser.
-"""
+"""Steps that check that a private Gitea repository works for its owner and is closed to everyone else."""
 
 from __future__ import annotations
 

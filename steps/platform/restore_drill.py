@@ -1,8 +1,7 @@
 """Steps for the restore tests ("drills") of etcd and Vault snapshots.
 
 Each scenario writes a value, takes a snapshot, changes the value, and restores the snapshot into a temporary
-server. That server must have the original value. `scratch` is the scenario's temporary namespace. `scratch_kv`
-writes temporary Vault secrets that are removed after the scenario.
+server. That server must have the original value.
 """
 
 from __future__ import annotations

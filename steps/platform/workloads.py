@@ -1,10 +1,5 @@
 """Steps that check that workloads are available and that nothing blocks a rollout or an eviction.
 
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `judged_objects()`
-returns the snapshot of cluster objects that the health checks evaluate. `some(kind, objects)` returns the objects,
-and stops the scenario if there are none to check. `unaccepted` drops the findings that the user has accepted in the
-inventory.
-
 A workload's "next pod" is the pod that its controller would create from the current template.
 """
 

@@ -1,12 +1,6 @@
 """Steps that check that no resource is nearly exhausted and no credential expires soon.
 
-A `Level` is one measurement of a resource's usage against its limit. `remembered` stores measurements between runs
-so that growth can be extrapolated. "The planned days" is the warning period, `cluster.days_left` in the inventory.
-
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `judged_objects()`
-returns the snapshot of cluster objects that the health checks evaluate. `unaccepted` drops the findings that the
-user has accepted in the inventory. `away` holds the names of optional nodes that are offline and therefore skipped.
-`products` reads Vault, the identity provider and the applications through their admin APIs.
+Measurements are stored between runs so that growth can be extrapolated.
 """
 
 from __future__ import annotations

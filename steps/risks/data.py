@@ -1,11 +1,4 @@
-"""Steps that check that backups work, PVCs are mounted correctly and storage pools have free space.
-
-A `Level` is one measurement of a resource's usage against its limit. `unhealthy(name)` runs the named health check
-on the cluster's objects and returns its findings. `judged_objects()` returns the snapshot of cluster objects that
-the health checks evaluate. `some(kind, objects)` returns the objects, and stops the scenario if there are none to
-check. `unaccepted` drops the findings that the user has accepted in the inventory. `away` holds the names of
-optional nodes that are offline and therefore skipped.
-"""
+"""Steps that check that backups work, PVCs are mounted correctly and storage pools have free space."""
 
 from __future__ import annotations
 

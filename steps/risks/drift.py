@@ -1,9 +1,4 @@
-"""Steps that check that settings kept outside Git still match the baseline from `clusterspec drift --accept`.
-
-`products` reads Vault, the identity provider and the applications through their admin APIs. `some(kind, objects)`
-returns the objects, and stops the scenario if there are none to check. `unaccepted` drops the findings that the
-user has accepted in the inventory.
-"""
+"""Steps that check that settings kept outside Git still match the baseline from `clusterspec drift --accept`."""
 
 from __future__ import annotations
 

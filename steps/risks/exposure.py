@@ -1,10 +1,4 @@
-"""Steps that check for common misconfigurations that allow anonymous or excessive access.
-
-A `Visitor` is an anonymous client on the internet, and an application's `open_to(visitor)` returns a finding for
-each thing that the visitor can wrongly do. `products` reads Vault, the identity provider and the applications
-through their admin APIs. `unhealthy(name)` runs the named health check on the cluster's objects and returns its
-findings. `unaccepted` drops the findings that the user has accepted in the inventory.
-"""
+"""Steps that check for common misconfigurations that allow anonymous or excessive access."""
 
 from __future__ import annotations
 

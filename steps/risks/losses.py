@@ -1,10 +1,4 @@
-"""Steps that check that no object recorded by `clusterspec drift --accept` has disappeared.
-
-`TRACKED_OBJECTS_KEY` names the section of that baseline that lists workloads, CronJobs, Ingresses and volumes.
-`products.settings(HOLDINGS)` reads the current list from the cluster. `some(kind, objects)` returns the objects,
-and stops the scenario if there are none to check. `unaccepted` drops the findings that the user has accepted in the
-inventory.
-"""
+"""Steps that check that no object recorded by `clusterspec drift --accept` has disappeared."""
 
 from __future__ import annotations
 

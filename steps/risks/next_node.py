@@ -1,8 +1,4 @@
-"""Steps that check whether it is safe to drain and restart the next node during rolling maintenance.
-
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. The check named
-"comeback" tests whether evicted pods could start on another node.
-"""
+"""Steps that check whether it is safe to drain and restart the next node during rolling maintenance."""
 
 from __future__ import annotations
 

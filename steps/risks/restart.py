@@ -1,11 +1,6 @@
 """Steps that check that pods could restart, Vault could be unsealed and certificates could be renewed.
 
 These problems stay hidden while the current pods keep running, for example a deleted image or Secret.
-
-`unhealthy(name)` runs the named health check on the cluster's objects and returns its findings. `some(kind,
-objects)` returns the objects, and stops the scenario if there are none to check. `unaccepted` drops the findings
-that the user has accepted in the inventory. `remembered` stores values between runs. A vantage point is a machine
-or pod from which requests are sent.
 """
 
 from __future__ import annotations

@@ -1,9 +1,7 @@
 """Steps that check that the External Secrets Operator copies values from its stores into Secrets.
 
 Values are compared by digest, so they never appear in a report. A "target" is the Secret that an ExternalSecret
-writes. `administered_vault` gives access to the Vault servers with an administrator token. `some(kind, objects)`
-returns the objects, and stops the scenario if there are none to check. "The roadmap's platform" is the reference
-platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
+writes.
 """
 
 from __future__ import annotations

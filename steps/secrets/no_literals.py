@@ -1,7 +1,4 @@
-"""Steps that check that secret values appear only in Secrets, not in other objects or literal env values.
-
-`some(kind, objects)` returns the objects, and stops the scenario if there are none to check.
-"""
+"""Steps that check that secret values appear only in Secrets, not in other objects or literal env values."""
 
 from __future__ import annotations
 

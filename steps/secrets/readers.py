@@ -1,8 +1,4 @@
-"""Steps that check that a member of the admin group can read a Vault secret and other SSO users cannot.
-
-An `SsoApplication` is an OIDC relying party: an application that users sign in to through SSO. `people` creates
-temporary users. `scratch_kv` writes temporary Vault secrets that are removed after the scenario.
-"""
+"""Steps that check that a member of the admin group can read a Vault secret and other SSO users cannot."""
 
 from __future__ import annotations
 

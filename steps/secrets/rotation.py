@@ -1,8 +1,7 @@
 """Steps that check that Reloader restarts a workload's pods when its Secret changes.
 
 A consumer is a workload that uses a Secret. The test Deployment named "bystander" uses a different Secret and must
-not restart. `scratch` is the scenario's temporary namespace. `scratch_kv` writes temporary Vault secrets that are
-removed after the scenario.
+not restart.
 """
 
 from __future__ import annotations

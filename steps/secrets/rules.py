@@ -1,8 +1,4 @@
-"""Rules reported by the secret management steps.
-
-Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
-destroyed and rebuilt. "Planned" means declared in the inventory, the file that describes the expected cluster.
-"""
+"""Rules reported by the secret management steps."""
 
 from clusterspec.findings.rule import Rule
 

@@ -1,13 +1,4 @@
-"""Steps that check that the cluster decrypts SealedSecrets with the layer 00 key pair and no other.
-
-Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
-destroyed and rebuilt. `sealing_pair_before` is that key pair as read at the start of the scenario, and
-`strange_certificate` is an unrelated certificate.
-
-`some(kind, objects)` returns the objects, and stops the scenario if there are none to check. "The roadmap's
-platform" is the reference platform that this suite specifies; `inventory.conventions` is true there and enables
-stricter checks.
-"""
+"""Steps that check that the cluster decrypts SealedSecrets with the layer 00 key pair and no other."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Steps that check that the Sealed Secrets key pair is strong and its certificate is valid.
-
-`sealing_pair_before` is the key pair from the inventory's credentials, read at the start of the scenario.
-`pair.whole` is true if the private key matches the certificate.
-"""
+"""Steps that check that the Sealed Secrets key pair is strong and its certificate is valid."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Steps that check Vault's Raft cluster, volumes, secret versioning, auth methods and UI.
-
-`administered_vault` gives access to the Vault servers with an administrator token. `scratch_kv` writes temporary
-Vault secrets that are removed after the scenario.
-"""
+"""Steps that check Vault's Raft cluster, volumes, secret versioning, auth methods and UI."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Steps that check that Vault stays available and loses no data when one server is killed or sealed.
-
-`administered_vault` gives access to the Vault servers with an administrator token. `scratch_kv` writes temporary
-Vault secrets that are removed after the scenario.
-"""
+"""Steps that check that Vault stays available and loses no data when one server is killed or sealed."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Steps that check that a volume and its data follow a pod to another node.
 
 A "keeper" is a test pod that mounts the test PVC. The first pod writes a file, and its replacement on another node
-must read the file. `scratch` is the scenario's temporary namespace.
+must read the file.
 """
 
 from __future__ import annotations

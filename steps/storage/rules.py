@@ -1,7 +1,4 @@
-"""Rules reported by the storage steps.
-
-The "planned" StorageClass is the one that `storage.class_name` names in the inventory.
-"""
+"""Rules reported by the storage steps."""
 
 from clusterspec.findings.rule import Rule
 

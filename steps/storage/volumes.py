@@ -1,11 +1,6 @@
 """Steps that check StorageClasses and PVCs, and that data outlives its pod and its PVC.
 
-A "keeper" is a test pod that mounts the test PVC. `scratch` is the scenario's temporary namespace. "Planned" means
-declared in the inventory, the file that describes the expected cluster. "The roadmap's platform" is the reference
-platform that this suite specifies; `inventory.conventions` is true there and enables stricter checks.
-
-`some(kind, objects)` returns the objects, and stops the scenario if there are none to check. `unhealthy(name)` runs
-the named health check on the cluster's objects and returns its findings.
+A "keeper" is a test pod that mounts the test PVC.
 """
 
 from __future__ import annotations

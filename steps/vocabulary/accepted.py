@@ -1,8 +1,4 @@
-"""Filter out the findings that the inventory accepts, so that they do not fail a scenario.
-
-Users list known problems in the inventory's `[[accepted]]` tables. `FINDINGS_FILTER` is a context variable that holds
-the running scenario's filter.
-"""
+"""Filter out the findings that the inventory accepts, so that they do not fail a scenario."""
 
 from __future__ import annotations
 

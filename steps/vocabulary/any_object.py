@@ -1,8 +1,6 @@
 """Reusable steps that check any application's Kubernetes objects.
 
-The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
-step arguments and expands inventory references such as `{cluster.domain}`. `sentence.named` splits "NAMESPACE/NAME"
-into its two parts.
+The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
 
 from __future__ import annotations

@@ -1,11 +1,6 @@
 """Reusable steps that check any application's website.
 
-The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
-step arguments and expands inventory references such as `{cluster.domain}`.
-
-`place` is a step's optional "from …" clause. It selects the vantage point, the machine that sends the request.
-`page.interception` tells whether a login page was served instead of the application: `evidence` is set if that is
-certain, and `doubt` if it is possible. `page.barrier` classifies how the page restricts access.
+The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 

@@ -1,8 +1,4 @@
-"""Shared steps and helpers for checking the cluster bootstraps that this test run performed.
-
-A bootstrap builds the platform in layers. Each layer consists of units, the individual provisioning tasks. A phase
-is the record of one execution of a unit.
-"""
+"""Shared steps and helpers for checking the cluster bootstraps that this test run performed."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Helpers for fetching and verifying the TLS certificates of websites.
-
-An ACME environment is the staging or the production CA. "Roots" is a PEM file of trusted root certificates. A
-vantage point is a machine or pod from which requests are sent.
-"""
+"""Helpers for fetching and verifying the TLS certificates of websites."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Visit the cluster's websites anonymously, and find out where each one's login leads.
-
-The SSO scenarios use the results. A `Stranger` is an anonymous HTTP client. An `Entrance` records what happened
-when that client opened a URL: the response, and any login that it was sent to. A client's vantage point is the
-machine from which it connects.
-"""
+"""Visit the cluster's websites anonymously, and find out where each one's login leads."""
 
 from __future__ import annotations
 

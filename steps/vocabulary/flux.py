@@ -1,8 +1,4 @@
-"""Read the platform's Flux objects, and create test sources and Kustomizations for a scenario.
-
-Raising `LeftOut` marks a scenario as unsupported because the cluster or its inventory lacks something that the
-scenario needs.
-"""
+"""Read the platform's Flux objects, and create test sources and Kustomizations for a scenario."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Create test LoadBalancer Services, inspect their MetalLB address pools, and send requests to them.
-
-A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. Its response is a
-`Greeting`, which shows which backend handled a request. A vantage point is a machine or pod from which requests are
-sent.
-"""
+"""Create test LoadBalancer Services, inspect their MetalLB address pools, and send requests to them."""
 
 from __future__ import annotations
 

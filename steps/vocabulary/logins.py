@@ -1,9 +1,4 @@
-"""Choose which paths of a website to request anonymously, and find those that lack a required login.
-
-`Paths` is the inventory's login policy for one host; its `planned` attribute maps each path prefix to whether a
-login is required. A `Visit` is the response to one anonymous request: `served` means that content was returned,
-`asks` that a login was requested, and `doubt` that the response is ambiguous.
-"""
+"""Choose which paths of a website to request anonymously, and find those that lack a required login."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Rules about DNS records and certificates, shared by the DNS, networking and certificate steps.
-
-The primary is the cluster's authoritative name server. "Planned" means declared in the inventory, the file that
-describes the expected cluster.
-"""
+"""Rules about DNS records and certificates, shared by the DNS, networking and certificate steps."""
 
 from clusterspec.findings.rule import Rule
 

@@ -1,8 +1,7 @@
 """Shared DNS steps and fixtures: query the name servers, publish test hosts and wait for zone transfers.
 
 The primary is the cluster's authoritative name server. external-dns writes a record there for each Ingress host.
-The secondary name server runs on the VPS, the cluster's public server, and copies the zone from the primary. A
-vantage point is a machine or pod from which requests are sent.
+The secondary name server runs on the VPS and copies the zone from the primary.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Look up the nodes that steps describe in words, and the addresses and programs of vantage points.
-
-A vantage point is a machine or pod from which requests are sent.
-"""
+"""Look up the nodes that steps describe in words, and the addresses and programs of vantage points."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Shared steps that check that a rebuild leaves layer 00 and other persistent Terraform states unchanged.
 
-Layer 00 is the first provisioning layer. It holds the Sealed Secrets key pair and is kept when the cluster is
-destroyed and rebuilt. Keys and states are compared by fingerprint.
+Keys and states are compared by fingerprint.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Start "greeters": test pods that respond to HTTP requests with their own identity.
+"""Start echo pods ("greeters"): test pods that respond to HTTP requests with their own identity.
 
 The response, a `Greeting`, holds the pod's namespace, name and node, so a step can tell which pod it reached.
 """

@@ -1,7 +1,7 @@
 """Test the identity provider directly by acting as an application's OIDC client.
 
 The helpers use the client ID and secret of the application (the relying party) to request authorization codes and
-exchange them for tokens. A `LoginSession` is an HTTP client that keeps cookies like a browser.
+exchange them for tokens.
 """
 
 from __future__ import annotations

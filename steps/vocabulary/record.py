@@ -1,9 +1,4 @@
-"""Helpers with which steps record observations and fail on findings.
-
-An observation is a value that is shown in the report, together with its vantage point: the machine or pod from
-which it was observed. A finding is a problem with a specific object. `blaming(rule, object)` turns a failed
-assertion into a finding.
-"""
+"""Helpers with which steps record observations and fail on findings."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Shared steps and fixtures that perform SSO logins from the public internet without a browser.
-
-A relying party is an application, such as Gitea, that signs users in through the OIDC identity provider. A visitor
-(`LoginSession`) is an HTTP client that keeps cookies like a browser.
-"""
+"""Shared steps and fixtures that perform SSO logins from the public internet without a browser."""
 
 from __future__ import annotations
 

@@ -1,11 +1,10 @@
 """Reusable steps for restore tests, which restore a backup and check the restored data.
 
-The `drill` fixture runs the restore test. In the steps, "the copy" is the temporary restored data and any
-application started on it, and "the original" is the live application. The `questions` module checks the restored
-data on its own, and `comparisons` compares it with the live data.
+In the steps, "the copy" is the temporary restored data and any application started on it, and "the original" is the
+live application. The `questions` module checks the restored data on its own, and `comparisons` compares it with the
+live data.
 
-The docstrings of the steps are the usage examples that `clusterspec explain` prints. The `sentence` fixture parses
-step arguments and expands inventory references such as `{cluster.domain}`.
+The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Parse the arguments of the reusable Gherkin steps: texts, URLs, clients, time limits and trusted CAs.
 
-A parameter named `written` is an argument exactly as it appears in the feature file. A vantage point is the machine
-from which a request is sent. Raising `LeftOut` marks the scenario as unsupported because the inventory lacks a
-setting.
+A parameter named `written` is an argument exactly as it appears in the feature file.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""List the cluster's websites, create test websites, and check that websites respond.
-
-A "greeter", or echo pod, is a test pod that responds to HTTP requests with its own name. A vantage point is a
-machine or pod from which requests are sent. `Pinned` sends a vantage point's requests to a fixed IP address,
-bypassing DNS.
-"""
+"""List the cluster's websites, create test websites, and check that websites respond."""
 
 from __future__ import annotations
 

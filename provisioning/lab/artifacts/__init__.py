@@ -1,5 +1,4 @@
 """Builds and caches the lab's artifacts, whose versions are pinned in pins.toml.
 
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached.
+An artifact is a program, Helm chart or other set of files that is downloaded or built once and then cached.
 """

@@ -1,11 +1,4 @@
-"""Obtain the programs and images of the lab, from the cache or by building them.
-
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached. A pin is the entry in pins.toml that fixes an artifact's version,
-and a variant is an optional lab configuration that can add pins. The Debian system is the root file system of
-the lab's machines. The image seed is a containerd data directory with all images already unpacked. A tree is a
-directory that is copied into an image.
-"""
+"""Obtain the programs and images of the lab, from the cache or by building them."""
 
 from __future__ import annotations
 

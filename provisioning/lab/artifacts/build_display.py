@@ -1,9 +1,7 @@
 """Show artifact builds on the progress display, and record their durations for future time estimates.
 
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached. A tick is one progress update of a build. Estimates start from
-reference timings (`Artifact`), which are recorded durations of earlier builds. `stretch` is the factor by which
-this machine is slower than those timings.
+Estimates start from the reference timings. `stretch` is the factor by which this machine is slower than those
+timings.
 """
 
 from __future__ import annotations

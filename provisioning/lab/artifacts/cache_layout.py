@@ -1,8 +1,4 @@
-"""The folder layout of the artifact cache, and cache lookups that report progress.
-
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached.
-"""
+"""The folder layout of the artifact cache, and cache lookups that report progress."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Package the Helm charts in upstream Go modules as a Helm repository for the lab (the local test cluster)."""
+"""Package the Helm charts in upstream Go modules as a Helm repository for the lab."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Download prebuilt programs, such as kubectl, from conda-forge and cache them.
-
-A pin is the entry in pins.toml that fixes the version and hashes of a program's packages.
-"""
+"""Download prebuilt programs, such as kubectl, from conda-forge and cache them."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Check installed Debian packages against the versions in pins.toml, and report all mismatches at once.
 
-`system` is the root file system to inspect: either the host's, or the one built for the lab (the local test
-cluster). A pinned series is a version prefix, such as "1.6".
+A pinned series is a version prefix, such as "1.6".
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Compile the programs of one Go module for the lab (the local test cluster).
-
-The module's pin, its entry in pins.toml, gives the version, build settings, patches and program names. Its
-go.mod folder is the directory in this repository that holds the go.mod and go.sum for the build.
-"""
+"""Compile the programs of one Go module for the lab."""
 
 from __future__ import annotations
 

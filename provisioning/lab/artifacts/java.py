@@ -1,6 +1,6 @@
 """Configure the lab's Java and Maven with the host's CA certificates and proxy for one download.
 
-The lab (the local test cluster) has its own Java installation, which does not know the host's network settings.
+The lab has its own Java installation, which does not know the host's network settings.
 """
 
 from __future__ import annotations

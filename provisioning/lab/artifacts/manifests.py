@@ -1,4 +1,4 @@
-"""Extract upstream Kubernetes manifests and Helm charts for the lab (the local test cluster).
+"""Extract upstream Kubernetes manifests and Helm charts for the lab.
 
 They come from the same Go modules as the programs, at the versions pinned in pins.toml.
 """

@@ -1,9 +1,4 @@
-"""Download and unpack a Java application from a Maven repository, for an image of the lab (the local test cluster).
-
-A `MavenTree` is the application's entry in pins.toml. Its `within` is the folder to take from the archive,
-`prepare` is a command to run there once, and `without` lists the paths to omit. `system` is the Debian root
-file system that provides Java and Maven.
-"""
+"""Download and unpack a Java application from a Maven repository, for an image of the lab."""
 
 from __future__ import annotations
 

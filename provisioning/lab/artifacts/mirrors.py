@@ -1,7 +1,6 @@
 """Find mmdebstrap, Debian's keys, and this machine's mirrors and proxy, without installing anything.
 
-mmdebstrap creates the Debian root file system of the lab (the local test cluster). The `tick` arguments are
-progress callbacks that are called about once a second.
+The `tick` arguments are progress callbacks that are called about once a second.
 """
 
 from __future__ import annotations

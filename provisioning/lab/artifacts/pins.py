@@ -1,9 +1,8 @@
 """Read pins.toml, and check it against the go.mod folders.
 
-pins.toml fixes the version of every program in the lab (the local test cluster); one entry is called a pin. A
-go.mod folder is a directory below `modules/` with the go.mod and go.sum of a build. "The product" is the
-upstream source of a Go module, which the lab may patch. A variant is an optional lab configuration that adds
-pins, borrows them from another variant, or keeps only a subset.
+pins.toml fixes the version of every program in the lab; one entry is called a pin. A go.mod folder is a directory
+below `modules/` with the go.mod and go.sum of a build. "The product" is the upstream source of a Go module, which
+the lab may patch.
 """
 
 from __future__ import annotations

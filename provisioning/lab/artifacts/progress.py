@@ -1,8 +1,4 @@
-"""Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display.
-
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached.
-"""
+"""Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display."""
 
 from __future__ import annotations
 

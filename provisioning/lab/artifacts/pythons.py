@@ -2,9 +2,6 @@
 
 The image takes the interpreter from Debian. The dependencies are wheels that a separate lock file pins by hash,
 independently of the project's environment.
-
-A `PythonTree` is the application's entry in pins.toml; its `without` lists the paths to omit. `system` is the
-Debian root file system that provides the interpreter and the standard library.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Save build cache entries (programs for the local test cluster) to one file, and restore them on another machine.
+"""Save the lab's build cache entries to one file, and restore them on another machine.
 
 The file is a compressed tar with the entries' folders, each beginning with its manifest. A restored entry is compared
 with that manifest, which detects damage; a hash of the whole file, transferred separately, detects tampering.

@@ -1,8 +1,7 @@
 """Download the source of a pinned Go module and apply the lab's patches to a copy.
 
-The lab is the local test cluster. pins.toml declares four kinds of patches: `without` deletes files, `instead`
-replaces files, `unimported` removes imports, and `edits` replaces text. A go.mod folder holds the go.mod and
-go.sum of a build, and `product` is the directory with the unmodified upstream source.
+pins.toml declares four kinds of patches: `without` deletes files, `instead` replaces files, `unimported` removes
+imports, and `edits` replaces text. `product` is the directory with the unmodified upstream source.
 """
 
 from __future__ import annotations

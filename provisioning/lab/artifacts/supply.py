@@ -3,10 +3,6 @@
 All images form one artifact, which the `containerd` unit waits for, so everything is built before the first pod
 starts. Variants and already running labs wait for all artifacts first. Waiting for an artifact does not count against
 the unit's readiness timeout, nor against `timeouts.bootstrap` while no other unit is working.
-
-An artifact is a program, Helm chart or other set of files that the lab (the local test cluster) needs, and that
-is downloaded or built once and then cached. A unit is one provisioning step, such as starting a service. A
-variant is an optional lab configuration. A lane is a sequence of build jobs that runs in its own thread.
 """
 
 from __future__ import annotations

@@ -6,10 +6,6 @@ installation, and saved caches omit the system.
 
 Every function that takes a system folder also accepts `HOST`, the host's root. A path inside a system is a
 `SystemPath`; `file` converts it to a host path that can be opened.
-
-The lab is the disposable test cluster that clusterspec builds on the local machine. `pins` is the content of
-pins.toml, and `place` gives the cache directories. A smaller lab is a reduced configuration that has its own
-package list (`pins.system_packages`).
 """
 
 from __future__ import annotations

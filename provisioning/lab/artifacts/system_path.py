@@ -1,7 +1,4 @@
-"""A path type for files in the lab's Debian system, which cannot be opened on the host by mistake.
-
-The lab (the local test cluster) has its own Debian root file system, which is stored in a folder on the host.
-"""
+"""A path type for files in the lab's Debian system, which cannot be opened on the host by mistake."""
 
 from __future__ import annotations
 

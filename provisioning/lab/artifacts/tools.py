@@ -1,8 +1,7 @@
 """Put tools from the lab's Debian system, such as `ip` and `chromium`, on the host's PATH.
 
-The lab (the local test cluster) has its own Debian root file system, called the system. A launcher is a shell
-script that runs one of its programs on the host. The symlink `tools` in the cache points to the newest folder
-of launchers, so that a process finds them without building anything.
+A launcher is a shell script that runs one of its programs on the host. The symlink `tools` in the cache points to
+the newest folder of launchers, so that a process finds them without building anything.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages.
-
-The container images of the lab (the local test cluster) include these trees, which pins.toml declares. `system`
-is the Debian root file system whose tools build them.
-"""
+"""Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages."""
 
 from __future__ import annotations
 

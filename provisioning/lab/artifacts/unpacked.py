@@ -2,9 +2,6 @@
 
 apt verifies the packages against its signed lists. Debian replaces a release with its security update, so only the
 release series is pinned.
-
-A series is a version prefix, such as "1.6". A `DebianTree` is the entry in pins.toml that lists the packages,
-the series and the paths to omit (`without`). The lab is the local test cluster.
 """
 
 from __future__ import annotations

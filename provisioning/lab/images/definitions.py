@@ -1,6 +1,6 @@
-"""Load the container image definitions of the lab (the local test cluster) from TOML files in this folder.
+"""Load the container image definitions of the lab from TOML files in this folder.
 
-A variant (an optional lab configuration) can add images, borrow them from another variant, or select a subset.
+A variant can add images, borrow them from another variant, or select a subset.
 
 Keys of a definition:
     ``description``, ``entrypoint``, ``command``, ``environment``: The usual image settings.
@@ -15,7 +15,6 @@ Keys of a definition:
     ``trees``: Whole folders. Each has a destination (``to``), patterns of omitted paths (``without``) and
         exactly one source: ``artifact`` (a folder built for the lab) or ``host``. Shared libraries are not
         added.
-
 """
 
 from __future__ import annotations

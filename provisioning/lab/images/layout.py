@@ -1,9 +1,6 @@
 """Build all images as one OCI layout, in a tar for `ctr images import`.
 
 The layers are not compressed: they are unpacked at once, on the same machine.
-
-The images belong to the lab (the local test cluster). Their files come from cached builds and from the Debian
-system, which is the lab's root file system.
 """
 
 from __future__ import annotations

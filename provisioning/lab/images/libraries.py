@@ -1,8 +1,4 @@
-"""Find the shared libraries that must be copied into a container image together with a program.
-
-`system` is the folder of the Debian root file system in which `ldd` runs, and a `SystemPath` is a path inside
-it.
-"""
+"""Find the shared libraries that must be copied into a container image together with a program."""
 
 from __future__ import annotations
 

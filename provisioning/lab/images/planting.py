@@ -1,7 +1,6 @@
-"""Preload container images onto a node of the lab (the local test cluster).
+"""Preload container images onto a lab node.
 
-The seed is a cached containerd data directory in which all images are unpacked. Each node gets a copy of it,
-with hard links for the files that never change.
+Each node gets a copy of the image seed, with hard links for the files that never change.
 """
 
 from __future__ import annotations

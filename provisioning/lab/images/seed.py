@@ -1,7 +1,6 @@
 """Create the image seed: a containerd data directory (root) with all images imported and unpacked.
 
-Each node of the lab (the local test cluster) starts with a copy, so no node has to import images. `system` is
-the Debian root file system that provides containerd.
+Each lab node starts with a copy, so no node has to import images.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Create the folder of an image's layer from its definition.
-
-The images belong to the lab (the local test cluster). A tree is a folder that is copied as a whole. It is
-either an artifact (a cached build result) or part of the Debian system, which is the lab's root file system.
-"""
+"""Create the folder of an image's layer from its definition."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Expose the lab to `platform/bootstrap.sh` and its Terraform layers.
 
-The lab is the local test cluster. A layer is a Terraform root module for one stage of the bootstrap; layer 00 holds
-the keys that survive a rebuild. A unit is one of the lab's provisioning steps, such as starting a service.
+Each layer is a Terraform root module.
 
 The layers use a single Terraform provider, which calls the `api` module; the script and OpenTofu have no network
 access. Creating a resource runs the bootstrap unit that creates all resources of that type, and adopts existing ones.

@@ -3,9 +3,7 @@
 `POST /METHOD/ARGUMENT/…` calls a method of `LabOperations`. The serving thread handles one request at a time, so that
 an interrupt reaches the bootstrap units and no work outlives this process.
 
-The lab is the disposable test cluster that clusterspec builds on the local machine. A unit is one provisioning
-step, such as starting a service. Its gate is its readiness check. A layer is one stage of the bootstrap, with
-its own Terraform apply. To converge a layer is to run its remaining units and wait until they are ready.
+To converge a layer is to run its remaining units and wait until they are ready.
 """
 
 from __future__ import annotations

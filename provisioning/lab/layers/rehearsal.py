@@ -1,4 +1,4 @@
-"""Test `clusterspec rebuild` by running it against the lab (the local test cluster).
+"""Test `clusterspec rebuild` by running it against the lab.
 
 A rebuild destroys and recreates the cluster's Terraform layers, except the persistent one. To test recovery,
 every rehearsal kills the command once while it destroys layer 01 (the infrastructure), and then resumes it.

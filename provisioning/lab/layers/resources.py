@@ -1,7 +1,6 @@
 """The resource types of the lab's Terraform provider, and how each is created, read and deleted.
 
-The lab is a test cluster on this machine. Most resources are created by running a unit, which is one step of the
-lab's bootstrap. Units are grouped into layers, each of which is a Terraform root module.
+Most resources are created by running a unit.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API.
-
-The lab is a test cluster on this machine, built by the checkout's `bootstrap.sh` with OpenTofu. The lab's Terraform
-provider calls the lab API, a Unix socket served by this process, to run the bootstrap steps (units).
-"""
+"""Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
 """The lab's bootstrap units: one file per unit, one folder per layer.
 
-A unit is one bootstrap step, with its dependencies and a readiness check (its gate).
+Each module defines a `provisioning.graph.Unit` as `UNIT`, or several as `UNITS`.
 """

@@ -1,8 +1,7 @@
-"""Find the steps (units) of the lab's bootstrap by importing the modules that define `UNIT` or `UNITS`.
+"""Find the lab's bootstrap units by importing the modules that define `UNIT` or `UNITS`.
 
-The default units are in the `layer_*` packages, one package per bootstrap stage. A variant, an optional lab
-configuration, can add, replace or remove units. A backlog item is a variant nested in the `backlog` variant; the
-bootstrap continues if one of its units fails.
+The default units are in the `layer_*` packages; variants add, replace or remove units. The bootstrap continues if a
+unit of a backlog item fails.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A readiness check (gate) for the lab's CronJobs, which starts the first Job without waiting for the schedule."""
+"""A gate for the lab's CronJobs, which starts the first Job without waiting for the schedule."""
 
 from __future__ import annotations
 

@@ -1,11 +1,11 @@
-"""Create a lab bootstrap step (unit) for each Flux Kustomization. Flux applies it, and the unit only waits.
+"""Create a bootstrap unit for each Flux Kustomization. Flux applies it, and the unit only waits.
 
 A unit depends on its Kustomization's `dependsOn` entries, and on the units whose outputs (ConfigMaps of
-substitution variables) the Kustomization reads. It runs in the services stage (layer) of the bootstrap, unless the
-`layer` label says otherwise.
+substitution variables) the Kustomization reads. It runs in the services layer, unless the `layer` label says
+otherwise.
 
-The unit's readiness check (gate) passes when Flux has applied the Git server's newest commit and the workloads and
-HelmReleases are ready. These are checked directly, because Flux's own condition may be an hour old.
+The unit's gate passes when Flux has applied the Git server's newest commit and the workloads and HelmReleases are
+ready. These are checked directly, because Flux's own condition may be an hour old.
 """
 
 from __future__ import annotations

@@ -21,8 +21,7 @@ _TIMEOUT_SECONDS = 5.0
 def redirect_problems(lab: Lab, party: str) -> tuple[str, ...]:
     """Return why an application's login does not redirect to the provider's public hostname; empty if it does.
 
-    `party` is the name of the application (the OIDC relying party). The request is sent from the lab's internet
-    host.
+    The request is sent from the lab's internet host.
     """
     if problems := publishing.certificate_problems(lab, party):
         return problems

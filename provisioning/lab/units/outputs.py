@@ -1,4 +1,4 @@
-"""Pass values from a finished step (unit) of the lab's bootstrap to Flux, in the ConfigMap `UNIT-outputs`.
+"""Publish a finished unit's outputs to Flux, as variables in the ConfigMap `UNIT-outputs`.
 
 Flux cannot build a Kustomization that lists this ConfigMap in `postBuild.substituteFrom` until the ConfigMap
 exists. The Kustomization therefore waits for the unit, just as `dependsOn` makes it wait for another Kustomization.

@@ -1,7 +1,4 @@
-"""Check that clients can reach a service at its public hostname.
-
-A vantage point is the lab host from which a request is sent, together with the DNS servers that it uses.
-"""
+"""Check that clients can reach a service at its public hostname."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A readiness check (gate) for lab workloads: the newest pod template is rolled out and all replicas are ready."""
+"""A gate for lab workloads: the newest pod template is rolled out and all replicas are ready."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
-"""Lab variants, which are optional configurations of the local test cluster.
+"""Variants, the optional configurations of the lab.
 
-Each variant is a folder in this package, selected by the inventory's `cluster.variants`. A unit is one step of the
-lab's bootstrap, and a pin is the fixed version of a program that the lab builds or downloads.
+Each variant is a folder in this package, selected by the inventory's `cluster.variants`.
 
 `variant.toml` sets the fields of `Variant`. Everything else in the folder is optional; it extends the default lab, or
 replaces the part with the same name:

@@ -1,7 +1,6 @@
 """Apply variants to the lab's inventory and platform repository. The results are cached by content hash.
 
-A variant is an optional configuration of the lab, the local test cluster. `chosen` holds the selected variants'
-names.
+`chosen` holds the names of the selected variants.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Repository checks of the layers, the ordered stages in which the platform is provisioned.
+"""Repository checks of the provisioning layers.
 
 No layer may depend on a later layer, and Flux must manage neither CoreDNS nor the CNI plugin.
 """

@@ -1,7 +1,6 @@
 """Steps that check that every file of the user's repository can be read, and that no waiver is stale.
 
-A waiver exempts a finding from a repository rule. It is stale if it has expired or matches nothing. The `unread`
-fixture lists the files that could not be read or rendered.
+A waiver is stale if it has expired or matches nothing.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """The SSH keys for the operator, Flux (the deploy key), backups, and the machines outside the cluster.
 
 The keys survive a rebuild, as those machines do.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

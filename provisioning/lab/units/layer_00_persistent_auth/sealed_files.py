@@ -1,8 +1,6 @@
 """SealedSecrets in files, which only the cluster can decrypt.
 
 A file is sealed once and survives a rebuild like the key pair: the next cluster decrypts the same file.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

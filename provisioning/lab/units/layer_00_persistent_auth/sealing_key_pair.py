@@ -1,7 +1,4 @@
-"""The Sealed Secrets key pair, which survives a rebuild.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The Sealed Secrets key pair, which survives a rebuild."""
 
 from __future__ import annotations
 

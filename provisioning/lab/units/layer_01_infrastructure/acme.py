@@ -2,9 +2,6 @@
 
 The servers validate hostnames through the public resolver. They generate new roots at each start, which the lab
 stores for the clients that must trust them.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations

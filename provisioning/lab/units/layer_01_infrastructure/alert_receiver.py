@@ -1,8 +1,4 @@
-"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager."""
 
 from __future__ import annotations
 

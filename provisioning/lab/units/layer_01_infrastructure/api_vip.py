@@ -1,7 +1,4 @@
-"""The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 """Run an API server on each control-plane node.
 
 Each server binds to 0.0.0.0, because binding only to IPv6 has caused an incident on the real platform.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations

@@ -2,9 +2,6 @@
 
 Each cluster has its own folder, so that the first backup of a new, empty cluster never supersedes the old cluster's
 latest backup.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations

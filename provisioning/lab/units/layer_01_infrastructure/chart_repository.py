@@ -1,8 +1,4 @@
-"""A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories."""
 
 from __future__ import annotations
 

@@ -2,8 +2,6 @@
 
 Flannel in host-gateway mode replaces Cilium's native routing: direct routes between nodes, no encapsulation, and
 masquerading only for external destinations. The reference CNI plugins connect the pods.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""The container runtime of each node, with the lab's images in its store.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The container runtime of each node, with the lab's images in its store."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The controller manager: one instance on each control-plane node, of which one is the leader.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The controller manager: one instance on each control-plane node, of which one is the leader."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The cluster DNS.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The cluster DNS."""
 
 from __future__ import annotations
 

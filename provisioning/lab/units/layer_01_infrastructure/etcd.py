@@ -1,8 +1,4 @@
-"""etcd: one member on each control-plane node.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""etcd: one member on each control-plane node."""
 
 from __future__ import annotations
 

@@ -1,9 +1,6 @@
 """The Git server outside the cluster, which holds the platform's repository, in place of GitHub.
 
 The operator may push; Flux' deploy key may only fetch this one repository.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations

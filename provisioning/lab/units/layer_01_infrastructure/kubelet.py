@@ -1,7 +1,4 @@
-"""The kubelet of each node.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The kubelet of each node."""
 
 from __future__ import annotations
 

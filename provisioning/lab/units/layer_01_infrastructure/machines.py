@@ -1,7 +1,4 @@
-"""Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The network segments LAN, tailnet and internet, and the hosts that are only network namespaces.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The network segments LAN, tailnet and internet, and the hosts that are only network namespaces."""
 
 from __future__ import annotations
 

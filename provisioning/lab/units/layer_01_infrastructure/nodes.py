@@ -1,7 +1,4 @@
-"""The nodes' roles and topology labels; ready when all nodes are Ready.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The nodes' roles and topology labels; ready when all nodes are Ready."""
 
 from __future__ import annotations
 

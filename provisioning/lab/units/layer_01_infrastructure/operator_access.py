@@ -1,8 +1,4 @@
-"""The operator's permissions: the administrator's kubeconfig has the role cluster-admin.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""The operator's permissions: the administrator's kubeconfig has the role cluster-admin."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """The cluster's certificate authorities, certificates and kubeconfigs, created by kubeadm.
 
 Each build creates new ones; certificates of an earlier cluster are not valid.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

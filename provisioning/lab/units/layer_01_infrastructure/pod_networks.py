@@ -1,7 +1,4 @@
-"""The pod network (podCIDR) that the controller manager assigns to each node.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The pod network (podCIDR) that the controller manager assigns to each node."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The resolver of the public internet, which resolves names from the root zone.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""The resolver of the public internet, which resolves names from the root zone."""
 
 from __future__ import annotations
 

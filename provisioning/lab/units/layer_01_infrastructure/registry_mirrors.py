@@ -1,8 +1,6 @@
 """Configure containerd on each node to pull through the platform's registry, and fall back to upstream.
 
 containerd reads this configuration on every pull, and uses the upstream registry until the mirror is running.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
 """
 
 from __future__ import annotations

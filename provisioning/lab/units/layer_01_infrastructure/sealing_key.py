@@ -1,7 +1,4 @@
-"""Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
-"""
+"""Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet."""
 
 from __future__ import annotations
 

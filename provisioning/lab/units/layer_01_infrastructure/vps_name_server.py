@@ -1,8 +1,4 @@
-"""The secondary DNS server on the VPS. It starts before the primary, with an empty zone.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""The secondary DNS server on the VPS. It starts before the primary, with an empty zone."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
 
 from __future__ import annotations
 

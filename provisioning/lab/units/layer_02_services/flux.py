@@ -1,7 +1,4 @@
-"""Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied."""
 
 from __future__ import annotations
 

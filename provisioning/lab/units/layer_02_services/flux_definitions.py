@@ -1,7 +1,4 @@
-"""Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Define one step (unit) of the lab's bootstrap for each Flux Kustomization in the platform's repository.
+"""Define one bootstrap unit for each Flux Kustomization in the platform's repository.
 
 `MORE` adds readiness checks beyond the rollout of the workloads. An application with SSO must also redirect logins
 to the identity provider.

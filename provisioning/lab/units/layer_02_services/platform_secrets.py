@@ -1,8 +1,6 @@
 """The Secrets that the manifests in Git reference but that no controller creates.
 
 The Secrets are created before Flux applies the manifests, so that no pod has to wait for them.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
 """
 
 from __future__ import annotations

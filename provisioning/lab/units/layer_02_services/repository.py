@@ -2,8 +2,6 @@
 
 As with the Flux Terraform provider, uninstalling Flux removes its manifests in another commit, so the operator's
 checkout falls behind.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

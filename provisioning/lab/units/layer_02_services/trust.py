@@ -1,9 +1,6 @@
 """The root certificates that programs in the cluster trust, for the ConfigMaps of the repository.
 
 This replaces trust-manager, but only a bootstrap updates the bundles.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
 """
 
 from __future__ import annotations

@@ -2,9 +2,6 @@
 
 A client secret is generated here once and stored in Vault, from which the identity provider and the application
 read it. Correct settings are not written again.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-Publishing a step's outputs creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
 """
 
 from __future__ import annotations

@@ -3,8 +3,6 @@
 The peers do not join by themselves (no `retry_join`): on a new cluster, a server that looks for others before the
 first one is initialized would create a second cluster, or crash. This unit initializes the first server, and then
 calls the others' API to join it. It stores the root token in a Secret of the cluster, and nowhere else.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

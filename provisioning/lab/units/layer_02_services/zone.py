@@ -2,10 +2,6 @@
 
 Correct records are not written again, so that another build does not raise the serial. Records of other owners are
 ignored. The zone is Native: PowerDNS sends no NOTIFY, and the VPS retrieves the zone by AXFR.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs. Publishing a step's outputs creates a ConfigMap of
-variables that dependent Flux Kustomizations wait for.
 """
 
 from __future__ import annotations

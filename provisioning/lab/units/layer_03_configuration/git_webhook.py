@@ -1,7 +1,4 @@
-"""The webhook that notifies the Flux Receiver of each push to the Git server.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""The webhook that notifies the Flux Receiver of each push to the Git server."""
 
 from __future__ import annotations
 

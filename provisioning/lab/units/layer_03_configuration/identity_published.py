@@ -1,7 +1,4 @@
-"""Wait until browsers and applications can reach the identity provider at its public hostname.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Wait until browsers and applications can reach the identity provider at its public hostname."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """The Keycloak realm for the platform's users: the login flow, the groups and the token claims.
 
 Every bootstrap applies the whole configuration through Keycloak's admin API.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Register an OIDC client for each application (relying party), with its client secret from Vault.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Register an OIDC client for each application (relying party), with its client secret from Vault."""
 
 from __future__ import annotations
 

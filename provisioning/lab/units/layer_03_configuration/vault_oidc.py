@@ -1,7 +1,4 @@
-"""Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. The lab calls the `completed` hook to add
-this variant's settings to the inventory, the description of the cluster under test.
-"""
+"""Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Locate the programs that the `backlog` lab variant runs outside of pods.
-
-A pin is an entry in pins.toml that fixes a program's version. Its tree is the cache folder with the installed
-files.
-"""
+"""Locate the programs that the `backlog` lab variant runs outside of pods."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC."""
 
 from __future__ import annotations
 

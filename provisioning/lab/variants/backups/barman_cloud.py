@@ -1,8 +1,4 @@
-"""The database of the variant `postgres`, backed up by CloudNativePG's plugin barman-cloud.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""The database of the variant `postgres`, backed up by CloudNativePG's plugin barman-cloud."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The node and the object store of the variant `postgres`, with volumes that Velero can read.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
-"""
+"""The node and the object store of the variant `postgres`, with volumes that Velero can read."""
 
 from __future__ import annotations
 

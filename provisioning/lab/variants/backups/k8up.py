@@ -1,8 +1,4 @@
-"""K8up's operator, with a Schedule for one namespace and a first Backup.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""K8up's operator, with a Schedule for one namespace and a first Backup."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
-"""
+"""Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup."""
 
 from __future__ import annotations
 

@@ -3,9 +3,6 @@
 All lab machines share the host's kernel. A Cilium agent attaches BPF programs to the links of its machine's network
 namespace and to the root of its machine's cgroup namespace. It pins them in a BPF file system that the chart mounts
 in that machine, so all these programs are removed with the machine.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""SSO: the passwords, the realm with a client for each oauth2-proxy, and the test account.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. Publishing a step's outputs creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""SSO: the passwords, the realm with a client for each oauth2-proxy, and the test account."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
-"""
+"""The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses."""
 
 from __future__ import annotations
 

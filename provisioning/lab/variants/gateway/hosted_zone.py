@@ -1,8 +1,4 @@
-"""The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
-"""
+"""The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
-"""
+"""The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Write the `workstation` script, which runs a command with the network access of the owner's workstation.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
-"""
+"""Write the `workstation` script, which runs a command with the network access of the owner's workstation."""
 
 from __future__ import annotations
 

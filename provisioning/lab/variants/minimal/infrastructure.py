@@ -1,7 +1,4 @@
-"""The single node's pod network, VIPs and volumes, which controllers provide in the full lab.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster.
-"""
+"""The single node's pod network, VIPs and volumes, which controllers provide in the full lab."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The websites' DNS records and TLS certificate, which external-dns and cert-manager provide in the full lab.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
-"""
+"""The websites' DNS records and TLS certificate, which external-dns and cert-manager provide in the full lab."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Applies the platform's own manifests with kubectl, and creates the Secrets that Vault provides in the full lab.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""Applies the platform's own manifests with kubectl, and creates the Secrets that Vault provides in the full lab."""
 
 from __future__ import annotations
 

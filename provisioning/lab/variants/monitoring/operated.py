@@ -1,7 +1,4 @@
-"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
-"""
+"""A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group."""
 
 from __future__ import annotations
 

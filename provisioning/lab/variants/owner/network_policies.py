@@ -1,8 +1,4 @@
-"""Install the CNI's NetworkPolicy agent so that it looks like a release of Terraform's Helm provider.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs.
-"""
+"""Install the CNI's NetworkPolicy agent so that it looks like a release of Terraform's Helm provider."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""CloudNativePG from the manifest of its release, a database with one known row, and its first backup.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""CloudNativePG from the manifest of its release, a database with one known row, and its first backup."""
 
 from __future__ import annotations
 

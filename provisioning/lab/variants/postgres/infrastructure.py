@@ -1,8 +1,4 @@
-"""Build Kubernetes with the default lab's units, with volumes on the node's disk and enforced NetworkPolicies.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check.
-"""
+"""Build Kubernetes with the default lab's units, with volumes on the node's disk and enforced NetworkPolicies."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""An S3 server on a machine beside the cluster. It checks the signature of every request.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""An S3 server on a machine beside the cluster. It checks the signature of every request."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-"""
+"""Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Create the credentials for the Bazel remote cache.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Create the credentials for the Bazel remote cache."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Give the DNS server on the VPS its own zone, and an API that is reachable only from the tailnet.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-Publishing a step's outputs creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Give the DNS server on the VPS its own zone, and an API that is reachable only from the tailnet."""
 
 from __future__ import annotations
 

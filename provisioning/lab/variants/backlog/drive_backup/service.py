@@ -1,9 +1,4 @@
-"""Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup."""
 
 from __future__ import annotations
 

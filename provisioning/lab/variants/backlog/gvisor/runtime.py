@@ -2,8 +2,6 @@
 
 `manifests/containerd_runtimes.toml` registers the runtime with containerd. The containerd shim is already installed
 with the lab's other programs.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
 """
 
 from __future__ import annotations

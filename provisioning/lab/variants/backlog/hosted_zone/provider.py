@@ -1,8 +1,4 @@
-"""Move the parent zone into a database and enable the PowerDNS API, as a substitute for Route 53.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-Publishing a step's outputs creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Move the parent zone into a database and enable the PowerDNS API, as a substitute for Route 53."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The OIDC client for oauth2-proxy, and its Secrets.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""The OIDC client for oauth2-proxy, and its Secrets."""
 
 from __future__ import annotations
 

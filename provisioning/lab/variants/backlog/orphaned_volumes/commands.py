@@ -1,8 +1,4 @@
-"""Configure the command that lists the volumes on the hypervisor.
-
-The lab calls the `completed` hook to add this variant's settings to the inventory, the description of the cluster
-under test.
-"""
+"""Configure the command that lists the volumes on the hypervisor."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Configure the command that installs the repository's Git hooks.
-
-The lab calls the `completed` hook to add this variant's settings to the inventory, the description of the cluster
-under test.
-"""
+"""Configure the command that installs the repository's Git hooks."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
-"""
+"""Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""A WireGuard server as a substitute for a VPN provider, and a BitTorrent tracker and peer.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. A step's gate is its readiness
-check. A vantage is the lab host from which a request or command runs. Publishing a step's outputs creates a
-ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""A WireGuard server as a substitute for a VPN provider, and a BitTorrent tracker and peer."""
 
 from __future__ import annotations
 

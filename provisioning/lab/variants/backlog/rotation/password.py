@@ -1,8 +1,4 @@
-"""Store the initial password of the example database in Vault.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
-Publishing a step's outputs creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Store the initial password of the example database in Vault."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""A second DNS zone with a short SOA refresh interval, which the VPS also serves as a secondary.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""A second DNS zone with a short SOA refresh interval, which the VPS also serves as a secondary."""
 
 from __future__ import annotations
 

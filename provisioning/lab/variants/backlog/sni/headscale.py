@@ -1,8 +1,4 @@
-"""Run Headscale on loopback behind the SNI proxy on the VPS, or reuse the `tailnet` variant's Headscale.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check. A
-vantage is the lab host from which a request or command runs.
-"""
+"""Run Headscale on loopback behind the SNI proxy on the VPS, or reuse the `tailnet` variant's Headscale."""
 
 from __future__ import annotations
 

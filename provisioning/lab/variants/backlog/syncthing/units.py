@@ -1,8 +1,4 @@
-"""Create Syncthing's API key, and install a second Syncthing on the VPS to act as the user's laptop.
-
-Each entry in `UNITS` is one step in bootstrapping the lab, the local test cluster. Publishing a step's outputs
-creates a ConfigMap of variables that dependent Flux Kustomizations wait for.
-"""
+"""Create Syncthing's API key, and install a second Syncthing on the VPS to act as the user's laptop."""
 
 from __future__ import annotations
 

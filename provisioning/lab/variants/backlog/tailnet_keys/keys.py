@@ -1,8 +1,4 @@
-"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. The lab calls the `completed` hook to add
-this variant's settings to the inventory, the description of the cluster under test.
-"""
+"""Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS."""
 
 from __future__ import annotations
 

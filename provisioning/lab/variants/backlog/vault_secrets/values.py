@@ -1,8 +1,6 @@
 """Store application secrets in Vault instead of using External Secrets generators.
 
 A running cluster's existing values are copied to Vault; a new cluster gets random values.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster. Its gate is the readiness check.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Set up the website's dependencies outside the cluster.
-
-`UNIT` defines this step in bootstrapping the lab, the local test cluster.
-"""
+"""Set up the website's dependencies outside the cluster."""
 
 from __future__ import annotations
 
