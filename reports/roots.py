@@ -1,7 +1,4 @@
-"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
-
-A cause is "blamed" if it is only the object that the failed step named, with no deeper cause confirmed.
-"""
+"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure."""
 
 from __future__ import annotations
 

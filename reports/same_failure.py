@@ -2,9 +2,6 @@
 
 The report merges such causes into one problem. Two cases are covered: failures that follow from one broken TLS
 certificate, and the same failure on every node.
-
-A cause is a `suspect` if no observation confirms it, `blamed` if it is only the object that a failed step named,
-`shallow` if it says where a request fails but not why, and `conclusive` if it is neither a suspect nor shallow.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """An admin client that manages users in authentik. It implements the `Administration` protocol.
 
 The client follows authentik's HTTP API (`/api/v3/`, OpenAPI document schema.yml) and sends an administrator's
-API token as a bearer token. It has not been tested against a running authentik, because the test cluster has
-none.
+API token as a bearer token. It has not been tested against a running authentik, because the lab has none.
 """
 
 from __future__ import annotations

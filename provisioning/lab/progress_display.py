@@ -22,7 +22,7 @@ def show_lab_progress(provider: LabProvider) -> Generator[Path]:
     """Show the provider's progress on standard error during this block, and yield the path of the detailed log."""
     names = [unit.name for unit in provider.units()]
     unit_count, is_running, redactor = len(names), bool(provider.generation()), Redactor()
-    # The stage counts finished bootstrap steps (units). The outlook estimates the remaining time.
+    # The stage counts finished units. The outlook estimates the remaining time.
     stage = (
         UnitsStage("converging the running lab", 0.0, {}, unit_count)
         if is_running

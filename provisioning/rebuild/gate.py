@@ -1,7 +1,7 @@
 """Validates a saved destroy plan. Anything that is not explicitly allowed is rejected.
 
 The plan is the JSON of `tofu show -json` or `terraform show -json`, format 1.x:
-https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu's has no `complete`.
+https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu omits the `complete` field.
 """
 
 from __future__ import annotations

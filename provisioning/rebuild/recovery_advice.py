@@ -1,6 +1,6 @@
 """Explains a failed rebuild: the state of the cluster and the command to continue with.
 
-The advice is based on the phases in the journal, which `run` describes.
+The advice is based on the phases in the journal (see `rebuild.run`).
 """
 
 from __future__ import annotations

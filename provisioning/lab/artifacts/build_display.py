@@ -166,7 +166,7 @@ class Watch:
             self.stage.record_tick(tick)
         outlook = self._display.outlook
         if outlook.stage is not None:
-            # Suspend the display's lab build stage. The first provisioning steps keep running, but most steps need
+            # Suspend the display's lab build stage. The first units keep running, but most units need
             # the last artifact.
             self._suspended_stage = outlook.stage
             outlook.ahead.insert(0, outlook.stage)

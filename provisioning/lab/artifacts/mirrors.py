@@ -1,6 +1,6 @@
 """Find mmdebstrap, Debian's keys, and this machine's mirrors and proxy, without installing anything.
 
-The `tick` arguments are progress callbacks that are called about once a second.
+mmdebstrap creates the lab's Debian system. The `tick` arguments are progress callbacks, called about once a second.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Test `clusterspec rebuild` by running it against the lab.
 
-A rebuild destroys and recreates the cluster's Terraform layers, except the persistent one. To test recovery,
-every rehearsal kills the command once while it destroys layer 01 (the infrastructure), and then resumes it.
+To test recovery, every rehearsal kills the command once while it destroys layer 01, and then resumes it.
 """
 
 from __future__ import annotations

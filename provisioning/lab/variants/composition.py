@@ -1,7 +1,4 @@
-"""Apply variants to the lab's inventory and platform repository. The results are cached by content hash.
-
-`chosen` holds the names of the selected variants.
-"""
+"""Apply variants to the lab's inventory and platform repository. The results are cached by content hash."""
 
 from __future__ import annotations
 
