@@ -14,7 +14,7 @@ ROLES = {
     "clusterspec-exec": "Optional, so not bound: runs commands in pods. In a privileged pod, that is root on its node.",
     "clusterspec-proxy": "Optional, so not bound: sends requests to kubelets and pods through the API server.",
 }
-"""The description of each ClusterRole. ``SECRETS`` is not listed because it is a namespaced Role."""
+"""The description of each ClusterRole. ``SECRETS_ROLE`` is not listed because it is a namespaced Role."""
 LIST_ALL_PERMISSION = "list *.*"
 """In `deploy/rbac`, stands for all list permissions of a scenario that uses API discovery."""
 _READ_VERBS = frozenset({"get", "list", "watch"})

@@ -129,7 +129,7 @@ def _build_scenario_history(name: str, now: PastRun, history: Sequence[PastRun])
 
 @dataclass(frozen=True, slots=True)
 class Chart:
-    """A line chart of seconds per run, as SVG path data in an area of ``width`` runs by ``HIGH`` units.
+    """A line chart of seconds per run, as SVG path data, ``width`` runs wide and ``LINE_CHART_HEIGHT`` units high.
 
     ``usually`` is the median. ``limit`` is the timeout, or 0. ``limit_at`` is its y coordinate, or None if there is
     no timeout or it is far above the line. ``slower`` is true if the latest run took much longer than usual.

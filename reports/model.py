@@ -87,7 +87,7 @@ class Observation:
 
 @dataclass(frozen=True, slots=True)
 class Attachment:
-    """Evidence longer than a line. Create one with ``reports.attachments.Evidence.attach``.
+    """Evidence longer than a line. Create one with ``reports.attachments.AttachmentWriter.attach``.
 
     Either ``text`` or ``path`` holds the content; neither if it was withheld, and then ``note`` says why.
     ``path`` is relative to the run's folder. ``size`` is in bytes, before truncation.

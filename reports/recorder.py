@@ -54,7 +54,7 @@ class Recorder:
     """Writes ``out/runs/<run id>/run.json`` after each event, and all documents at the end. Thread-safe.
 
     Secrets can be registered at any time (``redactor.know``). ``evidence`` writes attachments; another process
-    creates its own ``Evidence`` for the same ``folder``.
+    creates its own ``AttachmentWriter`` for the same ``folder``.
 
     If ``refreshes`` is true, the recorder also writes the report files at the start and about once a minute.
     Otherwise ``reports.live`` does that.

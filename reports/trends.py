@@ -51,7 +51,7 @@ class FailureTrend:
 
 
 def classify_trend(reds: Sequence[bool]) -> FailureTrend:
-    """Classify a series of failure flags, oldest first. At least ``RECENT`` runs are needed."""
+    """Classify a series of failure flags, oldest first. At least ``RECENT_RUNS`` runs are needed."""
     if len(reds) < RECENT_RUNS:
         return FailureTrend()
     recent, before = reds[-RECENT_RUNS:], reds[-RECENT_RUNS - EARLIER_RUNS : -RECENT_RUNS]

@@ -1,4 +1,4 @@
-"""An API that answers from a recording, so that ``health.take(RecordedApi(recording))`` runs the real collector."""
+"""An API that responds from a recording, so that `health.capture_snapshot` runs the real collector on it."""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ INTERVAL = timedelta(seconds=10)
 """The reconcile interval of a scenario's own sources and Kustomizations."""
 _RECONCILE_TIME = timedelta(seconds=60)
 """The time allowed for one reconciliation on a busy machine."""
-# Values for the `login` argument of `OwnFlux.source`: the platform's Git credentials, or invalid ones.
+# Values for the `login` argument of `ScratchFlux.source`: the platform's Git credentials, or invalid ones.
 LOGIN, UNKNOWN_LOGIN = "login", "unknown-login"
 
 

@@ -51,7 +51,7 @@ class Artifacts:
 
     Attributes:
         bin: The directory with every program, such as kube-apiserver, etcd and coredns.
-        image_seed: The containerd data directory that ``images.plant`` copies to each node.
+        image_seed: The containerd data directory that ``planting.preload_images`` copies to each node.
         images: The reference of each image by name, such as "clusterspec.lab/pause:0.1.7" for "pause".
         versions: The version of each artifact and Debian package, by name.
         manifests: The directory with one folder of upstream manifests per product, and one with all Helm

@@ -16,7 +16,7 @@ SCRIPT = Path(__file__).with_name("seed.sh")
 
 
 def containerd_root(folder: Path) -> Path:
-    """Return the containerd root that ``prepare`` creates in ``folder``."""
+    """Return the containerd root that ``import_images`` creates in ``folder``."""
     return folder / "root"
 
 

@@ -24,5 +24,5 @@ def artifact_folder(lab: Lab, name: str) -> Path:
 
 
 def path_on_machine(lab: Lab, path: Path) -> PurePosixPath:
-    """Return where the lab's machines see a path in `tree(…)` or in `lab.artifacts.bin`."""
+    """Return where the lab's machines see a path in `artifact_folder(…)` or in `lab.artifacts.bin`."""
     return _ARTIFACTS_MOUNT_POINT / path.resolve().relative_to(lab.artifacts.bin.resolve().parents[1])
