@@ -1,4 +1,4 @@
-"""Puts what a step observed into a sentence."""
+"""Formats a step's observed value as a sentence."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The part of a recording that is about the programs."""
+"""Select the part of a recording that belongs to the recorded programs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the browser steps that name an element or enter text share."""
+"""Shared helpers for the browser steps that name an element or enter text."""
 
 from __future__ import annotations
 
