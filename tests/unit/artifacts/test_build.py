@@ -46,7 +46,7 @@ def fail(_: Path) -> None:
     raise RuntimeError
 
 
-def test_what_is_told_about_an_artifact(place: cache_layout.CacheLayout) -> None:
+def test_progress_reports_failed_built_cached_and_damaged_artifacts(place: cache_layout.CacheLayout) -> None:
     entry = str(place.store.entry("etcd", KEY))
     assert obtain(place, fail) == [(State.BUILDING, ""), (State.FAILED, "RuntimeError")]
     assert obtain(place, fill) == [(State.BUILDING, ""), (State.BUILT, entry)]
@@ -56,7 +56,7 @@ def test_what_is_told_about_an_artifact(place: cache_layout.CacheLayout) -> None
     assert obtain(place, fill) == [(State.BUILDING, detail), (State.BUILT, entry)]
 
 
-def test_gos_cache_stays_while_anybody_builds(place: cache_layout.CacheLayout) -> None:
+def test_go_build_cache_is_not_discarded_during_a_build(place: cache_layout.CacheLayout) -> None:
     with gobuild.lock_build_cache(place.build_cache):
         assert not gobuild.discard(place.build_cache)
         assert place.build_cache.exists()
@@ -64,7 +64,7 @@ def test_gos_cache_stays_while_anybody_builds(place: cache_layout.CacheLayout) -
     assert not place.build_cache.exists()
 
 
-def test_programs_get_the_labs_names(tmp_path: Path) -> None:
+def test_built_binaries_are_renamed_to_their_pinned_names(tmp_path: Path) -> None:
     binaries = {"etcd": "go.etcd.io/etcd/server/v3", "kubelet": "k8s.io/kubernetes/cmd/kubelet"}
     for built in ("server", "kubelet"):
         (tmp_path / built).touch()
@@ -77,12 +77,12 @@ def test_an_unknown_artifact_is_one_clear_error(capsys: pytest.CaptureFixture[st
     assert capsys.readouterr().err.startswith("error: no artifact is called 'nothing'\n  to do: use one of")
 
 
-def test_an_unchanged_product_is_laid_out_already(tmp_path: Path) -> None:
+def test_unpatched_source_is_used_from_its_pinned_folder(tmp_path: Path) -> None:
     assert build.prepare_source_folder("victoria-logs", tmp_path) == pins.MODULES / "victoria-logs"
     assert not list(tmp_path.iterdir())
 
 
-def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
+def test_patched_source_folder_is_recreated_on_each_call(tmp_path, monkeypatch):
     product = tmp_path / "product"
     product.mkdir()
     (product / "dns.go").write_text("ttl := 60")
@@ -101,6 +101,6 @@ def test_a_changed_product_is_laid_out_anew(tmp_path, monkeypatch):
     assert folder == tmp_path / "source" / "cert-manager"
 
 
-def test_lanes_run_side_by_side():
+def test_build_lanes_run_in_parallel():
     meeting = threading.Barrier(2, timeout=60)
     Lanes(silent).run([meeting.wait], [meeting.wait])

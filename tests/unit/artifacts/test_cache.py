@@ -37,7 +37,7 @@ def test_key_depends_on_names_and_contents_and_not_on_order() -> None:
     assert len({cache.key(inputs) for inputs in different}) == len(different)
 
 
-def test_entry_is_made_once_and_found_again(store: cache.Store) -> None:
+def test_entry_is_built_once_and_then_reused(store: cache.Store) -> None:
     entry = store.obtain("etcd", KEY, fill)
     assert entry == store.root / f"etcd-{KEY[:12]}"
     assert (entry / "bin" / "etcd").read_bytes() == b"program"
@@ -45,7 +45,7 @@ def test_entry_is_made_once_and_found_again(store: cache.Store) -> None:
     assert store.holds("etcd", KEY)
 
 
-def test_other_key_is_another_entry(store: cache.Store) -> None:
+def test_different_key_creates_a_separate_entry(store: cache.Store) -> None:
     first = store.obtain("etcd", KEY, fill)
     second = store.obtain("etcd", cache.key({"input": b"2"}), fill)
     assert first != second
@@ -69,7 +69,7 @@ def test_a_verified_entry_is_read_again_only_after_a_change(
     assert file.read_bytes() == b"program"
 
 
-def test_an_entry_that_took_long_to_describe_is_not_read_a_second_time(
+def test_entry_older_than_the_timestamp_resolution_is_not_read_again(
     store: cache.Store, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(cache, "_TIMESTAMP_RESOLUTION", -1.0)
@@ -121,7 +121,7 @@ def claim_another_key(entry: Path) -> None:
         claim_another_key,
     ],
 )
-def test_damaged_entry_is_made_again(store: cache.Store, damage: Callable[[Path], None]) -> None:
+def test_damaged_entry_is_rebuilt(store: cache.Store, damage: Callable[[Path], None]) -> None:
     entry = store.obtain("etcd", KEY, fill)
     damage(entry)
     assert store.damage("etcd", KEY) is not None
@@ -168,7 +168,7 @@ def builder(root: Path, made: str) -> subprocess.Popen[str]:
         ({"HOME": "/h"}, "/h/.cache/clusterspec"),
     ],
 )
-def test_place_of_the_cache(
+def test_cache_directory_follows_environment_variables(
     monkeypatch: pytest.MonkeyPatch, environment: dict[str, str], expected: str
 ) -> None:
     for name in ("CLUSTERSPEC_CACHE", "XDG_CACHE_HOME"):

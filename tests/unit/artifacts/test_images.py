@@ -45,7 +45,7 @@ def test_the_labs_images_are_defined() -> None:
     assert {f"cert-manager-{part}" for part in ("controller", "webhook", "cainjector")} <= images
 
 
-def test_a_base_comes_before_what_is_built_on_it(tmp_path: Path) -> None:
+def test_base_image_is_ordered_before_the_images_built_on_it(tmp_path: Path) -> None:
     define(tmp_path, "a", 'base = "z"')
     define(tmp_path, "z", "")
     assert [image.name for image in definitions.load(tmp_path)] == ["z", "a"]
@@ -66,13 +66,15 @@ def test_a_base_comes_before_what_is_built_on_it(tmp_path: Path) -> None:
         ("files = 1", "TypeError"),
     ],
 )
-def test_a_wrong_definition_is_told(tmp_path: Path, text: str, complaint: str) -> None:
+def test_invalid_image_definition_is_rejected_with_the_reason(
+    tmp_path: Path, text: str, complaint: str
+) -> None:
     define(tmp_path, "a", text)
     with pytest.raises(UserError, match=complaint):
         definitions.load(tmp_path)
 
 
-def test_reference_has_the_version_of_what_is_inside(tmp_path: Path) -> None:
+def test_image_reference_is_tagged_with_the_program_version(tmp_path: Path) -> None:
     define(tmp_path, "a", "")
     assert definitions.load(tmp_path)[0].reference(VERSIONS) == "clusterspec.lab/a:v3.7.3"
 
@@ -92,9 +94,7 @@ def tree(tmp_path: Path) -> Path:
     return made
 
 
-def test_a_tree_is_all_files_of_a_folder_but_what_is_left_out(
-    tmp_path: Path, binaries: Path, tree: Path
-) -> None:
+def test_image_tree_copies_all_files_except_excluded_ones(tmp_path: Path, binaries: Path, tree: Path) -> None:
     (tmp_path / "images").mkdir()
     layers: list[list[tuple[str, str, int]]] = []
     for source in ('artifact = "product"', f'host = "{tree}"'):
@@ -112,7 +112,7 @@ def test_a_tree_is_all_files_of_a_folder_but_what_is_left_out(
     assert layers[1] == layers[0]
 
 
-def test_a_tree_that_nobody_makes_or_that_leads_nowhere_is_told(
+def test_tree_with_unknown_artifact_or_broken_symlink_is_rejected(
     tmp_path: Path, binaries: Path, tree: Path
 ) -> None:
     (tmp_path / "images").mkdir()
@@ -170,7 +170,7 @@ def seed(tmp_path: Path) -> Path:
     return root
 
 
-def test_a_root_that_is_in_use_is_left_alone(seed: Path, tmp_path: Path) -> None:
+def test_preloading_images_does_not_overwrite_an_existing_root(seed: Path, tmp_path: Path) -> None:
     (tmp_path / "node").mkdir()
     (tmp_path / "node" / "meta.db").touch()
     with pytest.raises(FileExistsError):
@@ -178,7 +178,7 @@ def test_a_root_that_is_in_use_is_left_alone(seed: Path, tmp_path: Path) -> None
     assert (tmp_path / "node" / "meta.db").read_bytes() == b""
 
 
-def test_the_key_of_the_images_is_known_before_their_programs_are_built(tmp_path: Path) -> None:
+def test_image_key_needs_no_built_programs_and_changes_with_the_system_manifest(tmp_path: Path) -> None:
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/etcd").symlink_to("../etcd-0123456789ab/etcd")
     define(tmp_path, "a", 'files = [{ program = "etcd", to = "/etcd" }]')

@@ -40,19 +40,19 @@ def rewrite(path: Path, old: str, new: str) -> None:
     path.write_text(text.replace(old, new, 1))
 
 
-def test_pins_and_folders_agree() -> None:
+def test_pinned_modules_match_the_module_folders() -> None:
     loaded = pins.load()
     assert {module.folder for module in loaded.modules} == set(pins.MODULES.iterdir())
 
 
-def test_client_go_is_compiled_once_and_no_client_of_a_cloud():
+def test_modules_require_client_go_once_and_no_cloud_sdk():
     required = [(folder / "go.mod").read_text() for folder in pins.MODULES.iterdir()]
     assert sum("\tk8s.io/client-go v" in text for text in required) == 1
     clouds = r"(?m)^\t(?:github\.com/aws/|github\.com/Azure/azure-|cloud\.google\.com/|google\.golang\.org/api )\S*"
     assert [found for text in required for found in re.findall(clouds, text)] == []
 
 
-def test_the_inventory_chooses_among_the_versions_of_kubernetes():
+def test_kubernetes_version_selects_the_matching_conda_pins():
     loaded = pins.load()
     assert loaded.conda("kubernetes").version == load_inventory(LAB_INVENTORY).cluster.kubernetes_version
     versions = {one.name: one.version for one in loaded.conda_pins("v1.30.3")}
@@ -60,7 +60,7 @@ def test_the_inventory_chooses_among_the_versions_of_kubernetes():
     assert loaded.conda("kubectl").files.items() <= loaded.conda("kubernetes").files.items()
 
 
-def test_a_lab_of_another_version_is_refused_with_those_that_exist():
+def test_unsupported_kubernetes_version_is_rejected_with_the_supported_ones():
     lab = load_inventory(LAB_INVENTORY)
     with pytest.raises(
         UserError,
@@ -69,7 +69,7 @@ def test_a_lab_of_another_version_is_refused_with_those_that_exist():
         fixed_settings.check(replace(lab, cluster=replace(lab.cluster, kubernetes_version="v1.36.3")))
 
 
-def test_the_common_flags_reach_the_packages_that_are_not_inlined() -> None:
+def test_gcflags_that_disable_inlining_repeat_the_common_flags() -> None:
     """Of several -gcflags that match a package, Go uses only the last."""
     flags = [flag for flag in pins.load().module("etcd").settings.flags if flag.startswith("-gcflags=")]
     common, *others = (flag.split("=", 2)[2] for flag in flags)
@@ -93,7 +93,7 @@ def test_everything_that_the_lab_starts_is_pinned() -> None:
     assert {tree.name for tree in pins.load().mavens} == {"keycloak"}
 
 
-def test_locks_hold_hashes_and_no_address() -> None:
+def test_lock_files_have_hashes_and_no_urls() -> None:
     """Which index serves a wheel is the machine's business; what is in it is not."""
     every = (pins.load(variants=[name]) for name in variants.list_names())
     assert {tree.lock for one in every for tree in one.pythons} == set(pins.LOCKS.glob("*.lock"))
@@ -116,7 +116,7 @@ def test_toolchain_and_wheels_are_the_locked_python_packages() -> None:
         assert re.search(line, locked, re.MULTILINE), wanted
 
 
-def test_no_module_switches_off_checksums() -> None:
+def test_no_go_module_disables_checksum_verification() -> None:
     for module in pins.load().modules:
         assert module.settings.environment["GOFLAGS"] == "-mod=readonly"
         assert not {"GONOSUMDB", "GONOSUMCHECK", "GOSUMDB", "GOINSECURE"} & module.settings.environment.keys()
@@ -163,14 +163,16 @@ def test_no_module_switches_off_checksums() -> None:
         ("pins.toml", 'module = "go.universe.tf/metallb"\n', "", "cannot be read: KeyError: 'module'"),
     ],
 )
-def test_disagreement_is_told(scratch: Path, file: str, old: str, new: str, complaint: str) -> None:
+def test_mismatch_between_pins_and_module_files_is_rejected(
+    scratch: Path, file: str, old: str, new: str, complaint: str
+) -> None:
     load(scratch)
     rewrite(scratch / file, old, new)
     with pytest.raises(UserError, match=re.escape(complaint)):
         load(scratch)
 
 
-def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
+def test_all_pin_mismatches_are_reported_in_one_error(scratch: Path) -> None:
     rewrite(scratch / "modules/controllers/go.sum", "h1:", "h2:")
     rewrite(scratch / "modules/controllers/go.mod", "coredns v1.14.7", "coredns v1.14.6")
     with pytest.raises(UserError) as raised:
@@ -179,7 +181,7 @@ def test_all_mistakes_are_told_at_once(scratch: Path) -> None:
     assert "go 'coredns'" in raised.value.says
 
 
-def test_unknown_artifact_names_those_that_exist() -> None:
+def test_unknown_artifact_error_lists_the_known_artifacts() -> None:
     with pytest.raises(UserError, match=r"no artifact is called 'nothing'.*\n.*kubernetes, .*etcd"):
         pins.load().module("nothing")
 
@@ -230,12 +232,12 @@ def test_key_changes_with_the_toolchain() -> None:
     assert len({gobuild.key(module, go) for go in (GO, *others)}) == 3
 
 
-def test_key_does_not_depend_on_where_things_are(scratch: Path) -> None:
+def test_key_does_not_depend_on_file_locations(scratch: Path) -> None:
     here, there = pins.load().module("etcd"), load(scratch).module("etcd")
     assert gobuild.key(here, GO) == gobuild.key(there, replace(GO, program=Path("/elsewhere/go")))
 
 
-def test_versions_are_stated_once() -> None:
+def test_version_checks_expect_the_pinned_version() -> None:
     silent = {"external-secrets"}  # prints its version nowhere: that it runs with all its commands must do
     data = tomllib.loads(pins.PINS.read_text())
     versions = {module.name: module.version for module in pins.load().modules}

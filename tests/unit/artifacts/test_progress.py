@@ -30,7 +30,7 @@ def test_a_log_gets_a_line_at_each_change_and_every_fifteen_seconds() -> None:
     ]
 
 
-def test_a_terminal_gets_one_line_that_is_rewritten() -> None:
+def test_terminal_progress_rewrites_a_single_line() -> None:
     stream = Terminal()
     console = Console(stream)
     console(building(0))
@@ -40,7 +40,7 @@ def test_a_terminal_gets_one_line_that_is_rewritten() -> None:
     assert stream.getvalue().count("\r\x1b[K") == 3
 
 
-def test_a_task_counts_from_its_own_start() -> None:
+def test_elapsed_time_starts_when_the_task_is_created() -> None:
     ticks: list[Tick] = []
     task = Task(ticks.append, "etcd", 2, 8)
     task.report_waiting()

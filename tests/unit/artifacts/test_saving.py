@@ -36,19 +36,19 @@ def held(store):
     return [name for name, key in KEYS.items() if store.damage(name, key) is None]
 
 
-def test_a_restored_cache_is_whole_also_the_second_time(saved, there):
+def test_restoring_twice_leaves_the_cache_complete(saved, there):
     for _ in range(2):
         assert saving.restore(saved[0], there, saved[1].upper()) == ["etcd", "gitea"]
         assert held(there) == ["etcd", "gitea"]
 
 
-def test_a_file_with_another_hash_changes_nothing(saved, there):
+def test_archive_with_wrong_hash_is_rejected_before_anything_is_written(saved, there):
     with pytest.raises(UserError, match=f"has sha256 {saved[1]}, not 00"):
         saving.restore(saved[0], there, "00")
     assert not there.root.exists()
 
 
-def test_a_changed_program_is_not_restored(saved, there):
+def test_tampered_program_is_not_restored(saved, there):
     file, _ = saved
     file.write_bytes(
         gzip.compress(gzip.decompress(file.read_bytes()).replace(b"compiled gitea", b"tampered gitea"))
@@ -59,7 +59,7 @@ def test_a_changed_program_is_not_restored(saved, there):
 
 
 @pytest.mark.parametrize(("share", "added"), [(0.5, b""), (0, b""), (0, b"text")])
-def test_a_damaged_file_is_one_clear_error(saved, there, share, added):
+def test_damaged_archive_is_rejected_with_a_clear_error(saved, there, share, added):
     file, _ = saved
     file.write_bytes(file.read_bytes()[: int(file.stat().st_size * share)] + added)
     with pytest.raises(UserError, match="is damaged, or is not a saved cache"):
@@ -68,7 +68,7 @@ def test_a_damaged_file_is_one_clear_error(saved, there, share, added):
 
 
 @pytest.mark.parametrize("name", ["../../../escaped", "out/escaped"])
-def test_nothing_is_written_outside_the_artifact(saved, there, tmp_path, name):
+def test_archive_member_outside_its_artifact_is_rejected(saved, there, tmp_path, name):
     file = tmp_path / "forged.tar.gz"
     with tarfile.open(saved[0]) as original, tarfile.open(file, "w:gz") as forged:
         manifest = original.next()
@@ -83,7 +83,7 @@ def test_nothing_is_written_outside_the_artifact(saved, there, tmp_path, name):
     assert not (tmp_path / "escaped").exists()
 
 
-def test_files_that_cannot_be_used_are_named(there, tmp_path):
+def test_unreadable_or_unwritable_archive_path_is_reported(there, tmp_path):
     with pytest.raises(UserError, match=r"none\.tar\.gz cannot be restored: .*No such file"):
         saving.restore(tmp_path / "none.tar.gz", there)
     with pytest.raises(UserError, match="cannot be written: No such file"):

@@ -87,7 +87,7 @@ GO_FILE = 'import (\n\t"fmt"\n\t_ "cloud/a"\n\t"cloud/ab"\n)\ncase a:\ncase b:\n
         ({"without": ("*.c",)}, "has no file that matches *.c"),
     ],
 )
-def test_imports_and_ranges_are_cut_or_the_mistake_is_told(module, tmp_path, change, expected):
+def test_source_patch_removes_imports_and_ranges_or_reports_the_mistake(module, tmp_path, change, expected):
     (tmp_path / "original").mkdir()
     (tmp_path / "original/main.go").write_text(GO_FILE)
     arguments = (replace(module, instead={}, **change), tmp_path / "original", tmp_path / "changed")
@@ -98,13 +98,13 @@ def test_imports_and_ranges_are_cut_or_the_mistake_is_told(module, tmp_path, cha
             source.create_patched_copy(*arguments)
 
 
-def test_what_is_not_changed_is_built_where_it_is_pinned(module: GoModule, go: Go, tmp_path: Path) -> None:
+def test_unpatched_module_is_built_in_its_pinned_folder(module: GoModule, go: Go, tmp_path: Path) -> None:
     with gobuild.prepare_build_folder(replace(module, instead={}), go, tmp_path / "cache") as folder:
         assert folder == module.folder
     assert not (tmp_path / "called").exists()
 
 
-def test_a_file_that_the_product_no_longer_has_is_told(
+def test_replacing_a_file_missing_from_the_source_is_an_error(
     module: GoModule, product: Path, tmp_path: Path
 ) -> None:
     gone = replace(module, instead={"all/clouds.go": "ours.go"})
@@ -114,9 +114,7 @@ def test_a_file_that_the_product_no_longer_has_is_told(
         source.create_patched_copy(gone, product, tmp_path / "changed")
 
 
-def test_an_edited_product_differs_in_the_edited_text(
-    module: GoModule, product: Path, tmp_path: Path
-) -> None:
+def test_source_edit_changes_only_the_edited_file(module: GoModule, product: Path, tmp_path: Path) -> None:
     edited = replace(module, instead={}, edits=(Edit("templates/home", "hello", "good night"),))
     folder = source.create_patched_copy(edited, product, tmp_path / "changed")
     assert (folder / "product/templates/home").read_text() == "good night"
@@ -127,7 +125,7 @@ def test_an_edited_product_differs_in_the_edited_text(
     ("file", "text", "times"),
     [("templates/home", "goodbye", 0), ("templates/home", "l", 2), ("none", "l", 0)],
 )
-def test_an_edit_of_a_text_that_does_not_stand_there_once_is_refused(
+def test_edit_is_rejected_unless_its_text_occurs_exactly_once(
     module: GoModule, product: Path, tmp_path: Path, file: str, text: str, times: int
 ) -> None:
     edited = replace(module, edits=(Edit(file, text, "x"),))
@@ -135,7 +133,7 @@ def test_an_edit_of_a_text_that_does_not_stand_there_once_is_refused(
         source.create_patched_copy(edited, product, tmp_path / "changed")
 
 
-def test_folders_are_copied_without_the_modes_of_gos_cache(
+def test_exported_folders_do_not_keep_the_file_modes_of_the_go_cache(
     module: GoModule, product: Path, tmp_path: Path
 ) -> None:
     (tmp_path / "into").mkdir()
@@ -146,13 +144,13 @@ def test_folders_are_copied_without_the_modes_of_gos_cache(
     assert home.parent.stat().st_mode & 0o777 == 0o755
 
 
-def test_key_of_the_folders_changes_with_what_is_taken(module: GoModule) -> None:
+def test_source_key_changes_with_version_folders_and_checksum(module: GoModule) -> None:
     others = [replace(module, version="v9"), replace(module, folders={}), replace(module, go_sum="0")]
     assert len({source.key(each) for each in (module, *others)}) == 4
     assert source.key(replace(module, instead={})) == source.key(module)
 
 
-def test_key_of_a_build_changes_with_how_the_product_is_changed(module: GoModule, go: Go) -> None:
+def test_build_key_changes_with_source_patches(module: GoModule, go: Go) -> None:
     other = replace(module, instead={})
     edited = replace(other, edits=(Edit("all/providers.go", "every", "one"),))
     assert len({gobuild.key(each, go) for each in (module, other, edited)}) == 3

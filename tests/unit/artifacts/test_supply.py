@@ -35,7 +35,7 @@ def test_a_unit_waits_only_for_its_own_artifacts():
     assert world.happened == ["git", "store"]
 
 
-def test_the_wait_is_shown_and_is_not_charged_to_the_gate():
+def test_waiting_for_artifacts_is_shown_and_excluded_from_the_readiness_timeout():
     clock, heard = Clock(), Heard()
 
     def lacking(names):
@@ -52,7 +52,7 @@ def test_the_wait_is_shown_and_is_not_charged_to_the_gate():
     assert not heard.waits[-1].is_for_artifacts
 
 
-def test_a_pause_is_time_in_which_units_wait_and_none_works():
+def test_artifact_wait_time_excludes_periods_in_which_a_unit_runs():
     pauses = ArtifactWaitTimer(now=lambda: 400.0)
     event = PhaseEvent("b", "01", "pki", 90.0, 20.0, Outcome.READY)
     pauses.waiting(WaitEvent("01", "etcd", "", "", 300.0, float("inf")))

@@ -15,7 +15,7 @@ from clusterspec.provisioning.lab.artifacts import java, mirrors, pins, system, 
 MIRROR, SECURITY = "http://mirror.example/debian/", "http://mirror.example/security/"
 
 
-def test_it_has_the_packages_of_its_variants_and_not_those_of_the_host() -> None:
+def test_system_packages_depend_on_variants_and_not_on_the_host() -> None:
     usual, cilium = pins.load(), pins.load(variants=["cilium"])
     assert {"chromium", "containerd", "umoci"} <= set(system.packages(usual))
     assert "libatomic1" not in system.packages(usual)
@@ -24,7 +24,7 @@ def test_it_has_the_packages_of_its_variants_and_not_those_of_the_host() -> None
     assert system.key(usual) == system.key(other_series) != system.key(cilium)
 
 
-def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
+def test_symlinks_resolve_inside_the_system_root(tmp_path: Path) -> None:
     (tmp_path / "usr/bin").mkdir(parents=True)
     links = {"bin": "usr/bin", "usr/bin/a": "/bin/b", "usr/bin/b": "../../../../etc/passwd", "loop": "/loop"}
     for name, target in links.items():
@@ -53,19 +53,19 @@ def test_no_link_leads_out_of_a_system(tmp_path: Path) -> None:
         ([], "", ""),
     ],
 )
-def test_the_hosts_mirrors_are_asked_for_debian_12(
+def test_debian_12_sources_use_the_mirrors_of_the_host(
     repositories: list[tuple[str, str]], chosen: str, expected: str
 ) -> None:
     assert mirrors.sources(repositories, chosen) == expected
 
 
-def test_only_the_way_to_the_mirror_is_taken_from_the_hosts_apt() -> None:
+def test_only_connection_settings_are_copied_from_the_host_apt_config() -> None:
     taken = 'Acquire::http::Proxy "http://proxy.example:3128";\nAcquire::https::CaInfo "/etc/roots.pem";\n'
     others = 'Acquire::http "";\nAcquire::AllowInsecureRepositories "1";\nDPkg::Post-Invoke:: "true";\n'
     assert mirrors.connection(others + taken) == taken
 
 
-def test_maven_gets_the_proxy_of_the_environment_by_a_file(
+def test_maven_gets_the_environment_proxy_through_a_settings_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(os, "environ", {})
@@ -78,7 +78,7 @@ def test_maven_gets_the_proxy_of_the_environment_by_a_file(
 
 
 @pytest.mark.parametrize(("user", "used", "offered"), [(0, "{}:/bin", "/bin:{}"), (1000, "/bin", "/bin")])
-def test_only_root_gets_the_launchers(
+def test_launchers_are_added_to_path_only_for_root(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, user: int, used: str, offered: str
 ) -> None:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))

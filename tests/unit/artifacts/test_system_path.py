@@ -26,7 +26,7 @@ CREATE TABLE only_in_this_system (id);
 """
 
 
-def test_it_is_absolute_and_has_a_place_in_a_system_and_in_an_image(tmp_path: Path) -> None:
+def test_system_path_must_be_absolute_and_resolves_under_a_given_root(tmp_path: Path) -> None:
     (tmp_path / "bin").symlink_to("/usr/bin")
     assert system.file(tmp_path, SystemPath("/bin/true")) == tmp_path / "usr/bin/true"
     assert SystemPath("/lib/a").copy_in(tmp_path) == tmp_path / "lib/a"
@@ -34,7 +34,7 @@ def test_it_is_absolute_and_has_a_place_in_a_system_and_in_an_image(tmp_path: Pa
         SystemPath("bin/true")
 
 
-def test_the_hosted_zone_has_the_schema_of_the_labs_system(tmp_path: Path, monkeypatch) -> None:
+def test_hosted_zone_database_uses_the_schema_from_the_lab_system(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
     schema = vps_name_server.SCHEMA.copy_in(tmp_path / "system")
     schema.parent.mkdir(parents=True)

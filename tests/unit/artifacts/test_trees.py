@@ -65,7 +65,7 @@ def test_key_of_an_application_changes_with_lock_and_interpreter(application: Py
     assert len(keys) == 4
 
 
-def test_every_pin_that_makes_a_folder_is_found() -> None:
+def test_trees_are_listed_for_the_python_and_maven_pins() -> None:
     go = Go(Path("/go/bin/go"), "go1.27.3", "amd64")
     made = trees.list_trees(pins.load(), go, {pythons.INTERPRETER: "3.11.2"})
     assert [(tree.name, tree.version) for tree in made] == [

@@ -12,7 +12,7 @@ tests:
 """
 
 
-def test_it_counts_by_verdict_and_names_the_disagreements(tmp_path, capsys):
+def test_argo_benchmark_counts_verdicts_and_lists_disagreements(tmp_path, capsys):
     folder = tmp_path / "resource_customizations/a.example/Widget"
     folder.mkdir(parents=True)
     (folder / "health_test.yaml").write_text(TESTS)
@@ -28,7 +28,7 @@ def test_it_counts_by_verdict_and_names_the_disagreements(tmp_path, capsys):
     assert lines[-1] == "Degraded, green: a.example/Widget/odd.yaml"
 
 
-def test_another_folder_is_refused(tmp_path, capsys):
+def test_folder_that_is_not_an_argo_cd_checkout_is_rejected(tmp_path, capsys):
     with pytest.raises(SystemExit):
         argo.main([str(tmp_path)])
     assert "name a checkout of argoproj/argo-cd" in capsys.readouterr().err

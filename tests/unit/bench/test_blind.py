@@ -70,26 +70,26 @@ def test_a_pod_and_its_owner_are_the_same_object(about):
     assert scoring.score(MEMORY, PLANTED, [run(cause(about, "OOMKilled"))]).cause == "right"
 
 
-def test_a_shared_component_is_known_without_the_name_of_an_application():
+def test_cause_in_a_shared_component_is_scored_without_an_application_name():
     assert (
         scoring.score(CORDONED, PLANTED, [run(cause("Node worker0", "is cordoned"), CRASH)]).cause == "right"
     )
     assert not scoring.score(CORDONED, PLANTED, [run(CRASH)]).red
 
 
-def test_a_cause_that_concerns_nothing_planted_is_listed_apart():
+def test_cause_unrelated_to_the_injected_faults_is_listed_separately():
     blamed = cause("Host vps", "no answer", blamed=True)
     results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint")), run(blamed)]
     assert scoring.find_unrelated_causes(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
 
 
-def test_the_halves_share_no_source():
+def test_incident_halves_share_no_source():
     sources = [each.source for half in incidents.HALVES.values() for each in incidents.load(half)]
     assert len(set(sources)) == len(sources)
 
 
 @pytest.mark.parametrize("name", incidents.HALVES)
-def test_a_half_is_whole(name):
+def test_each_incident_half_has_at_least_30_valid_incidents_with_distinct_sources(name):
     half = [each.named("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
     assert len({each.source for each in half if each.source.startswith("https://")}) == len(half) >= 30
     assert [each.name for each in half if each.shared and not each.revert] == []
@@ -102,7 +102,7 @@ def test_an_unknown_incident_is_refused():
         incidents.load(incidents.DEVELOPMENT, ["other"])
 
 
-def test_the_sets_are_the_collection_in_its_order():
+def test_incident_sets_cover_the_collection_in_order():
     whole = [incident.name for incident in incidents.load(incidents.COLLECTION)]
     assert [int(name[:3]) for name in whole] == list(range(1, len(whole) + 1))
     assert [incident.name for name in incidents.SETS for incident in incidents.of_set(name)] == whole

@@ -52,12 +52,12 @@ def result_of(*statements, recorded=RECORDED):
         ((), "none", set()),
     ],
 )
-def test_the_level_is_that_of_the_findings_with_the_right_cause(statements, outcome, rules):
+def test_outcome_is_the_level_of_the_findings_with_the_right_cause(statements, outcome, rules):
     result = result_of(*statements)
     assert (result.outcome, result.rules) == (outcome, rules)
 
 
-def test_an_object_that_was_there_before_is_lost():
+def test_object_missing_since_the_earlier_recording_is_reported_as_deleted():
     before = {"/apis/batch/v1/cronjobs": [{"metadata": {"namespace": "rosa", "name": "backup"}}]}
     result = result_of(recorded=replace(RECORDED, notes={**RECORDED.notes, "before": before}))
     assert result.said == ["other object: CronJob rosa/backup: Deleted: it no longer exists"]

@@ -80,32 +80,32 @@ def values(recorded):
         ("tailLines=1&timestamps=true", "2030-01-02T03:04:00.123456789Z line 4\n"),
     ],
 )
-def test_a_log_is_cut_as_the_kubelet_cuts_it(query, expected):
+def test_recorded_log_honours_the_kubelet_log_query_options(query, expected):
     assert log_of(cluster(), query) == expected
 
 
-def test_the_collector_reads_a_recording_at_its_time():
+def test_snapshot_of_a_recording_has_the_recorded_time_and_logs():
     snapshot = health.capture_snapshot(RecordedApi(cluster()))
     assert snapshot.taken.isoformat() == "2030-01-02T03:05:00+00:00"
     assert "line 4" in snapshot.log(health.Ref("Pod", "kavu", "web"), "web", previous=True)
 
 
-def test_a_recording_of_a_recording_is_the_same():
+def test_recording_a_replayed_cluster_gives_the_same_recording():
     assert recorder.record_unredacted(RecordedApi(cluster())) == cluster()
 
 
-def test_what_was_not_recorded_is_not_made_up():
+def test_request_for_an_unrecorded_path_raises():
     with pytest.raises(NotRecorded, match="/readyz"):
         RecordedApi(cluster()).get("the readiness", "/readyz")
 
 
-def test_a_namespace_is_left_out_with_the_lines_about_it():
+def test_removing_a_namespace_also_removes_log_lines_that_mention_it():
     rest = cluster(log="calling mite\nready\n").without(["mite"])
     assert [pod["metadata"]["namespace"] for pod in rest.lists["/api/v1/pods"]] == ["kavu"]
     assert rest.logs == {"kavu/web/web/current": "ready\n", "kavu/web/web/previous": "ready\n"}
 
 
-def test_a_file_is_read_as_it_was_written(tmp_path):
+def test_saved_recording_loads_unchanged_and_an_invalid_file_is_rejected(tmp_path):
     recording.save(cluster(), tmp_path / "one.json.xz")
     assert recording.load(tmp_path / "one.json.xz") == cluster()
     (tmp_path / "one.json.xz").write_text("{}")
@@ -127,7 +127,7 @@ def test_a_file_is_read_as_it_was_written(tmp_path):
         (cluster(log="GET https://" + "py" + "pi.org/simple\n"), "pi.org"),
     ],
 )
-def test_a_credential_or_a_name_of_this_machine_is_found_and_replaced(leaky, value):
+def test_credentials_and_local_machine_names_are_detected_and_redacted(leaky, value):
     clean = disguise.redact_recording(leaky, ["kavu"])
     assert disguise.leaks(leaky)
     assert disguise.leaks(clean) == []
@@ -138,12 +138,12 @@ def test_a_credential_or_a_name_of_this_machine_is_found_and_replaced(leaky, val
 @pytest.mark.parametrize(
     ("checkout", "found"), [("/srv/c", False), ("/srv/checkout", False), ("/srv/c2", True)]
 )
-def test_a_checkout_is_not_taken_for_a_longer_path_or_for_its_stand_in(monkeypatch, checkout, found):
+def test_leak_check_ignores_longer_paths_and_the_checkout_placeholder(monkeypatch, checkout, found):
     monkeypatch.setattr(disguise, "CORPUS", Path(checkout, "tests/corpus"))
     assert bool(disguise.leaks(cluster(log="cannot open /srv/checkout/a or /srv/c2/b\n"))) == found
 
 
-def test_what_rules_read_stays():
+def test_redaction_keeps_the_values_that_rules_read():
     certificate = KEY.replace("EC PRIVATE KEY", "CERTIFICATE")
     original = cluster(
         secret("kavu", "login", password=f"{PASSWORD}\n"),

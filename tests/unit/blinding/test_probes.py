@@ -223,7 +223,7 @@ def is_wrong(got: Got, outcome: Outcome) -> bool:
 
 
 @pytest.mark.parametrize("outcome", BAD, ids=str)
-def test_no_bad_answer_is_a_good_state(
+def test_no_probe_reports_a_healthy_state_for_a_bad_response(
     outcome: Outcome, tls: ssl.SSLContext, authority: Authority, kubeconfig: Path
 ) -> None:
     with blind(outcome, tls) as vantage, ThreadPoolExecutor(32) as pool:
@@ -243,7 +243,7 @@ def test_no_bad_answer_is_a_good_state(
     assert [f"{one.name}: {one.seconds:.0f} s" for one in found if one.seconds > BOUND] == []
 
 
-def test_every_function_that_observes_is_called() -> None:
+def test_every_probe_function_is_called_or_has_its_own_test() -> None:
     assert len(called()) * len(BAD) > 2500
     assert [one for one in NOT_CALLED if not any(fnmatch(name, one) for name in functions())] == []
     folders = (ROOT / "tests/unit/probes", ROOT / "tests/integration/probes")

@@ -157,7 +157,7 @@ def judged(step: Step, makers: Mapping[tuple[str, str], Step]) -> str:
     return "true"
 
 
-def test_no_condition_is_true_of_nothing(found: Steps) -> None:
+def test_only_listed_then_steps_pass_on_empty_input(found: Steps) -> None:
     said = {f"{one.__module__}.{one.__name__}": judged(one, found.makers) for one in found.thens}
     assert {name for name, answer in said.items() if answer == "true"} == set(TRUE_OF_NOTHING)
     assert sum(answer == "false" for answer in said.values()) >= ASKED, said

@@ -12,14 +12,14 @@ CONFORMANCE = [name for name, text in SCENARIOS.items() if "conformance" in text
 OBSERVERS = observers([*FAULTS.values()], CONFORMANCE)
 
 
-def test_every_scenario_that_a_fault_turns_red_runs_with_one() -> None:
+def test_every_scenario_expected_to_fail_runs_with_some_fault() -> None:
     turned = {
         name for name in CONFORMANCE if any(fault.is_expected_to_fail(name) for fault in FAULTS.values())
     }
     assert {name for names in OBSERVERS.values() for name in names} == turned
 
 
-def test_a_fault_runs_with_all_of_its_few_scenarios_or_with_every_feature() -> None:
+def test_fault_runs_all_its_scenarios_if_few_or_else_covers_each_feature() -> None:
     for slug, chosen in OBSERVERS.items():
         turned = set(filter(FAULTS[slug].is_expected_to_fail, CONFORMANCE))
         assert set(chosen) == turned if len(turned) <= FEW else set(chosen) <= turned, slug
@@ -27,12 +27,12 @@ def test_a_fault_runs_with_all_of_its_few_scenarios_or_with_every_feature() -> N
             assert {name.feature for name in chosen} == {name.feature for name in turned}, slug
 
 
-def test_every_fault_has_one_run() -> None:
+def test_every_fault_is_in_exactly_one_batch() -> None:
     assert sorted(fault.slug for batch in BATCHES for fault in batch) == sorted(FAULTS)
 
 
 @pytest.mark.parametrize("batch", [each for each in BATCHES if each[1:]], ids=lambda batch: batch[0].slug)
-def test_the_faults_of_a_run_cannot_be_mistaken_for_each_other(batch: Batch) -> None:
+def test_faults_in_a_batch_do_not_conflict(batch: Batch) -> None:
     assert list(conflicts(batch, CONFORMANCE)) == []
 
 
@@ -45,5 +45,5 @@ def test_the_faults_of_a_run_cannot_be_mistaken_for_each_other(batch: Batch) -> 
         ("vps_proxy_stopped client_public", "vps_proxy_stopped may turn code-needs-client-secret[Gitea] red"),
     ],
 )
-def test_a_conflict_is_named(slugs: str, why: str) -> None:
+def test_conflict_between_faults_is_reported_with_its_reason(slugs: str, why: str) -> None:
     assert why in "\n".join(conflicts(tuple(FAULTS[slug] for slug in slugs.split()), CONFORMANCE))

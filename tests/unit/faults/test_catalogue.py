@@ -152,18 +152,18 @@ def test_every_scenario_that_a_fault_names_exists() -> None:
     assert _by_fault(lambda fault: _lost((*fault.must_fail, *fault.may_fail))) == {}
 
 
-def test_the_cause_of_a_fault_is_a_known_issue_or_the_reason_of_an_object() -> None:
+def test_fault_cause_is_a_known_issue_or_a_finding_reason() -> None:
     for slug, fault in FAULTS.items():
         assert fault.cause in INCIDENTS or re.fullmatch(r"[A-Z]\w+", fault.cause), slug
         assert expand_text(TARGET, fault.object), slug
 
 
-def test_a_constant_is_called_as_its_fault() -> None:
+def test_fault_constant_is_named_after_its_slug() -> None:
     source = "\n".join(file.read_text() for file in (ROOT / "clusterspec/faults/catalogue").glob("*.py"))
     assert [slug for slug in FAULTS if f'{slug.upper()} = Fault(\n    slug="{slug}"' not in source] == []
 
 
-def test_every_scenario_is_turned_red_by_some_fault() -> None:
+def test_every_scenario_is_expected_to_fail_under_some_fault() -> None:
     promised = {name for name, scenario in SCENARIOS.items() if not {"decision", "planned"} & scenario.tags}
     proven = {name for name in promised if any(fault.is_expected_to_fail(name) for fault in FAULTS.values())}
     # An application without a fault of its own has the same scenarios as the others.
@@ -191,7 +191,7 @@ def test_every_alerting_rule_of_the_lab_is_the_symptom_of_a_fault() -> None:
     assert unproven == {LAB.alerts.watchdog, LAB.alerts.failing_pod, "AlertmanagerFailedToSendAlerts"}
 
 
-def test_every_refusal_is_missed_by_some_fault_that_lets_somebody_in() -> None:
+def test_every_access_denial_scenario_fails_under_a_fault_that_grants_access() -> None:
     chapters = ("identity/refusals", "identity/forgeries", "identity/codes")
     refusals = [name for name in SCENARIOS if name.feature in chapters]
     missed = {
@@ -208,7 +208,7 @@ def _of_any_party(name: Name) -> Name:
     return dataclasses.replace(name, row=PARTIES.sub("*", name.row))
 
 
-def test_every_decision_is_broken_by_a_made_repository() -> None:
+def test_every_repository_check_has_a_failing_sample_repository() -> None:
     broken = [slug for slug in rules.discover() if (BREAKS / f"{slug}.toml").is_file()]
     unbroken = {
         str(name)
@@ -219,7 +219,7 @@ def test_every_decision_is_broken_by_a_made_repository() -> None:
     assert unbroken == set(TRIED_ELSEWHERE)
 
 
-def test_an_incident_can_be_reproduced_if_it_can_be_had() -> None:
+def test_incident_has_a_reproduce_command_exactly_if_a_fault_causes_it() -> None:
     for slug, incident in INCIDENTS.items():
         faults = {each.slug for each in FAULTS.values() if each.cause == slug}
         assert bool(incident.reproduce) is bool(faults), slug
@@ -227,19 +227,19 @@ def test_an_incident_can_be_reproduced_if_it_can_be_had() -> None:
         assert all((incident.symptom, incident.cause, incident.remediation)), slug
 
 
-def test_every_pattern_of_an_incident_means_some_scenario() -> None:
+def test_every_incident_pattern_matches_a_scenario() -> None:
     lost = [(slug, pattern) for slug, incident in INCIDENTS.items() for pattern in _lost(incident.about)]
     assert lost == []
 
 
-def test_what_a_fault_turns_red_is_not_written_again_as_what_its_cause_explains() -> None:
+def test_incident_does_not_repeat_the_must_fail_patterns_of_its_faults() -> None:
     """An incident has `unproven` exactly if no fault has it as cause."""
     for slug, incident in INCIDENTS.items():
         red = {pattern for fault in FAULTS.values() if fault.cause == slug for pattern in fault.must_fail}
         assert red & set(incident.about) == set(), slug
 
 
-def test_an_incident_explains_some_scenario() -> None:
+def test_every_recognizable_incident_explains_a_scenario() -> None:
     known = causes.link_issues_to_scenarios(map_causes_to_scenarios())
     assert [
         slug for slug, each in INCIDENTS.items() if each.matches is not match_never and not known[slug].about
@@ -256,17 +256,17 @@ def _lost(patterns: Iterable[str]) -> list[str]:
     return [each for each in patterns if not any(name.matches(each) for name in SCENARIOS)]
 
 
-def test_nothing_of_a_secret_is_written_down() -> None:
+def test_no_fault_patches_a_secret() -> None:
     """The journal contains what a patch changes, so a patch must not change a Secret."""
     assert _by_fault(lambda fault: [path for path in _patched(fault) if "/secrets/" in path]) == {}
 
 
-def test_no_status_is_expected_to_be_as_before() -> None:
+def test_no_fault_patches_a_status_subresource() -> None:
     """A controller writes the status: it would differ after the reverting, which would never succeed."""
     assert _by_fault(lambda fault: [path for path in _patched(fault) if path.endswith("/status")]) == {}
 
 
-def test_what_only_a_cluster_knows_stands_in_braces() -> None:
+def test_faults_use_placeholders_instead_of_lab_specific_values() -> None:
     """A fault uses names of the inventory only."""
     lab = {
         LAB.cluster.domain,
@@ -279,7 +279,7 @@ def test_what_only_a_cluster_knows_stands_in_braces() -> None:
     assert _by_fault(lambda fault: [*filter(repr(fault.kind).__contains__, lab)]) == {}
 
 
-def test_the_lab_has_what_stands_in_braces() -> None:
+def test_every_fault_placeholder_resolves_in_the_lab_inventory() -> None:
     names = {name for fault in FAULTS.values() for name in NAMES.findall(repr(fault.kind))}
     known = {name for name in names if name not in ASKED_FOR and not name.startswith("pods of ")}
     assert [name for name in known if not expand_text(TARGET, f"{{{name}}}")] == []
@@ -298,21 +298,21 @@ def test_the_lab_has_what_stands_in_braces() -> None:
         ("a{2} ${name:-x} { spaced }", "a{2} ${name:-x} { spaced }"),
     ],
 )
-def test_names_in_braces_are_those_of_the_inventory(words: str, are: str) -> None:
+def test_placeholders_expand_to_inventory_values(words: str, are: str) -> None:
     assert expand_text(TARGET, words) == are
 
 
 @pytest.mark.parametrize("name", ["services.none.namespace", "repository.path", "dns.nothing", "unheard"])
-def test_what_the_inventory_does_not_have_is_said(name: str) -> None:
+def test_placeholder_missing_from_the_inventory_is_an_error(name: str) -> None:
     with pytest.raises(LookupError, match=f"the inventory has no {name}"):
         expand_text(TARGET, f"{{{name}}}")
 
 
-def test_what_replaces_a_name_in_a_pattern_is_matched_as_it_stands() -> None:
+def test_placeholder_value_is_escaped_in_a_regular_expression() -> None:
     assert expand_text(TARGET, r"\.{vips.dns}$", escaped=True) == r"\.10\.0\.3\.3$"
 
 
-def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_symptom_checks_query_the_names_from_the_inventory(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[tuple[object, ...]] = []
 
     def workload(kind: str) -> Callable[[object, str, str], Workload]:
@@ -355,7 +355,7 @@ def test_a_symptom_is_asked_with_the_names_of_the_inventory(monkeypatch: pytest.
     assert not any("{" in gate.expected for gate in gates)
 
 
-def test_no_symptom_says_a_name_in_braces() -> None:
+def test_no_symptom_description_contains_a_placeholder() -> None:
     assert [slug for slug, fault in FAULTS.items() if fault.shows and "{" in fault.shows.expected] == []
 
 

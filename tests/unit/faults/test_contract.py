@@ -535,7 +535,9 @@ def _plain(value: Any) -> Any:
 
 
 @every_kind
-def test_looking_changes_nothing_and_what_is_unbroken_is_mended(world: World, kind: Kind) -> None:
+def test_inspecting_changes_nothing_and_an_uninjected_fault_counts_as_reverted(
+    world: World, kind: Kind
+) -> None:
     was = world.state()
     assert kind.available(target()) is None
     memo = said(kind)
@@ -544,7 +546,7 @@ def test_looking_changes_nothing_and_what_is_unbroken_is_mended(world: World, ki
 
 
 @every_kind
-def test_what_is_broken_is_not_mended_and_comes_back(world: World, kind: Kind) -> None:
+def test_revert_restores_the_original_state_and_is_idempotent(world: World, kind: Kind) -> None:
     was, memo = world.state(), said(kind)
     kind.inject(target(), memo)
     assert not kind.reverted(target(), memo)
@@ -556,7 +558,7 @@ def test_what_is_broken_is_not_mended_and_comes_back(world: World, kind: Kind) -
 
 
 @every_kind
-def test_to_break_twice_is_to_break_once(world: World, kind: Kind) -> None:
+def test_fault_injected_twice_is_undone_by_one_revert(world: World, kind: Kind) -> None:
     was, memo = world.state(), said(kind)
     kind.inject(target(), memo)
     kind.inject(target(), memo)
@@ -567,7 +569,7 @@ def test_to_break_twice_is_to_break_once(world: World, kind: Kind) -> None:
 
 @every_kind
 @pytest.mark.parametrize("done", [0, 1, 2, 3])
-def test_half_a_harm_is_mended(world: World, kind: Kind, done: int) -> None:
+def test_interrupted_injection_can_be_reverted(world: World, kind: Kind, done: int) -> None:
     was, memo = world.state(), said(kind)
     world.limit = done
     try:
@@ -581,7 +583,7 @@ def test_half_a_harm_is_mended(world: World, kind: Kind, done: int) -> None:
 
 
 @every_kind
-def test_the_memo_holds_no_secret(world: World, kind: Kind) -> None:
+def test_saved_state_contains_no_secret(world: World, kind: Kind) -> None:
     assert world.objects[KEY]["data"]["tls.key"] not in json.dumps(kind.before(target()))
 
 
@@ -598,7 +600,7 @@ def test_the_memo_holds_no_secret(world: World, kind: Kind) -> None:
         (identity.ProviderChanged("client unknown", {}), r"no \[relying_parties.unknown\]"),
     ],
 )
-def test_what_cannot_be_broken_says_why(world: World, kind: Kind, why: str) -> None:
+def test_unavailable_fault_reports_the_reason(world: World, kind: Kind, why: str) -> None:
     was = world.state()
     assert re.search(why, kind.available(target()) or "")
     assert world.state() == was
@@ -619,13 +621,13 @@ def test_what_cannot_be_broken_says_why(world: World, kind: Kind, why: str) -> N
         identity.ProviderChanged("realm", {"life": 60}),
     ],
 )
-def test_a_harm_that_would_change_nothing_is_refused(world: World, kind: Kind) -> None:
+def test_fault_that_would_change_nothing_is_refused(world: World, kind: Kind) -> None:
     with pytest.raises(LookupError, match=r"would (not )?change|no match of"):
         kind.before(target())
     assert world.limit == 1000
 
 
-def test_what_the_kernel_does_already_is_no_obstacle(world: World) -> None:
+def test_sysctl_that_already_has_the_value_can_be_injected_and_reverted(world: World) -> None:
     """A network namespace inherits the forwarding of the machine."""
     world.network["forwards"] = "1"
     kind = network.NetworkChanged("vps", "sysctl net.ipv4.ip_forward", value="1")
@@ -661,7 +663,7 @@ class Held(Change):
         self.done.append(f"release {reconciler}")
 
 
-def test_what_reconciles_is_held_off_first_released_last_and_written_down() -> None:
+def test_reconciler_is_recorded_paused_first_and_resumed_last() -> None:
     kind = Held()
     memo = said(kind)
     assert memo == {"was": {"": 1}, "held": ["gitops"]}
@@ -671,7 +673,7 @@ def test_what_reconciles_is_held_off_first_released_last_and_written_down() -> N
     assert kind.done == ["hold off gitops", "write 2", "write 1", "release gitops"]
 
 
-def test_external_secrets_reads_again_when_vault_is_unsealed(world: World) -> None:
+def test_external_secrets_resyncs_after_vault_is_unsealed(world: World) -> None:
     kind = secrets.VaultSealed(2)
     memo = said(kind)
     kind.inject(target(), memo)
@@ -695,7 +697,7 @@ def test_vault_recovers_when_its_unseal_key_is_back(world: World) -> None:
 
 
 @pytest.mark.parametrize("anew", [False, True])
-def test_flux_leaves_a_changed_object_alone_until_it_is_mended(world: World, *, anew: bool) -> None:
+def test_flux_reconciliation_is_disabled_until_the_fault_is_reverted(world: World, *, anew: bool) -> None:
     metadata = world.objects[f"{APPS}/app"]["metadata"]
     metadata["labels"] = {"kustomize.toolkit.fluxcd.io/name": "storage"}
     was = world.state()
@@ -709,12 +711,12 @@ def test_flux_leaves_a_changed_object_alone_until_it_is_mended(world: World, *, 
     assert same(world, was)
 
 
-def test_the_bases_cannot_be_made() -> None:
+def test_abstract_fault_kind_cannot_be_instantiated() -> None:
     with pytest.raises(TypeError, match="abstract"):
         Change()  # pyright: ignore[reportAbstractUsage]
 
 
-def test_every_kind_is_tried_here() -> None:
+def test_every_fault_kind_is_covered_by_the_contract_tests() -> None:
     modules = (
         certificates,
         files,

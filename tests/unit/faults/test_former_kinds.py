@@ -3,7 +3,7 @@
 from clusterspec.faults.kinds.base import Change, FaultKind
 
 
-def test_a_kind_defines_them():
+def test_fault_kind_that_defines_the_former_method_names_still_works():
     state = {"": "whole"}
 
     class Broken(FaultKind):
@@ -27,7 +27,7 @@ def test_a_kind_defines_them():
     assert state == {"": "whole"}
 
 
-def test_a_kind_extends_one():
+def test_fault_kind_can_extend_a_method_by_its_former_name():
     written = []
 
     class Doubled(Change):

@@ -27,7 +27,7 @@ def _impatient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(injection, "REVERT_TIMEOUTS", Timeouts(within=1.0, every=0.01))
 
 
-def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) -> None:
+def test_journal_entry_exists_while_the_fault_is_injected(tmp_path: Path) -> None:
     kind = Recording()
     with inject_fault(fault(kind), target(), tmp_path / "faults"):
         (file,) = (tmp_path / "faults").glob("*.json")
@@ -37,21 +37,21 @@ def test_the_journal_has_the_fault_for_as_long_as_it_is_there(tmp_path: Path) ->
     assert not (tmp_path / "faults").exists()
 
 
-def test_an_error_in_between_is_mended_and_passed_on(tmp_path: Path) -> None:
+def test_exception_during_a_fault_reverts_it_and_propagates(tmp_path: Path) -> None:
     kind = Recording()
     with pytest.raises(ZeroDivisionError), inject_fault(fault(kind), target(), tmp_path):
         raise ZeroDivisionError
     assert not kind.broken
 
 
-def test_half_a_fault_is_mended(tmp_path: Path) -> None:
+def test_partly_injected_fault_is_reverted(tmp_path: Path) -> None:
     kind = Recording(break_fails=True)
     with pytest.raises(CannotInject, match="half way"), inject_fault(fault(kind), target(), tmp_path):
         pytest.fail("it was not broken as said")
     assert kind.done[-1] == "mend 7"
 
 
-def test_what_is_not_available_is_not_touched(tmp_path: Path) -> None:
+def test_unavailable_fault_is_not_injected(tmp_path: Path) -> None:
     kind = Recording(why_not="there is nothing to break")
     with (
         pytest.raises(CannotInject, match="there is nothing to break"),
@@ -61,7 +61,7 @@ def test_what_is_not_available_is_not_touched(tmp_path: Path) -> None:
     assert kind.done == []
 
 
-def test_what_would_change_nothing_cannot_be_injected(
+def test_fault_that_would_change_nothing_is_not_injected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def before(_self: Recording, _target: Target) -> dict[str, int]:
@@ -77,7 +77,7 @@ def test_what_would_change_nothing_cannot_be_injected(
     assert kind.done == []
 
 
-def test_mending_is_tried_again(tmp_path: Path) -> None:
+def test_failed_revert_is_retried(tmp_path: Path) -> None:
     kind = Recording(mend_fails=2)
     with inject_fault(fault(kind), target(), tmp_path):
         pass
@@ -85,14 +85,14 @@ def test_mending_is_tried_again(tmp_path: Path) -> None:
     assert not kind.broken
 
 
-def test_what_cannot_be_mended_stays_in_the_journal(tmp_path: Path) -> None:
+def test_fault_that_cannot_be_reverted_stays_in_the_journal(tmp_path: Path) -> None:
     kind = Recording(mend_fails=1000)
     with pytest.raises(CannotObserve, match="not now"), inject_fault(fault(kind), target(), tmp_path):
         pass
     assert [file.name for file in tmp_path.glob("*.json")] == ["something_broken.json"]
 
 
-def test_a_fault_that_is_not_felt_is_none(tmp_path: Path) -> None:
+def test_fault_without_its_symptom_is_rejected_and_reverted(tmp_path: Path) -> None:
     kind = Recording()
     with (
         pytest.raises(CannotInject, match="had no effect"),
@@ -102,7 +102,7 @@ def test_a_fault_that_is_not_felt_is_none(tmp_path: Path) -> None:
     assert not kind.broken
 
 
-def test_a_symptom_that_is_there_before_proves_nothing(tmp_path: Path) -> None:
+def test_fault_is_not_injected_if_its_symptom_already_exists(tmp_path: Path) -> None:
     kind = Recording()
     with (
         pytest.raises(CannotInject, match="exists already: it hurts"),
@@ -112,7 +112,7 @@ def test_a_symptom_that_is_there_before_proves_nothing(tmp_path: Path) -> None:
     assert kind.done == []
 
 
-def test_the_symptom_must_be_gone_in_the_end(tmp_path: Path) -> None:
+def test_symptom_must_disappear_after_the_revert(tmp_path: Path) -> None:
     with inject_fault(fault(Recording(), shows([False, False, True, True, True, False])), target(), tmp_path):
         pass
     with (
@@ -134,7 +134,9 @@ def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
     assert "mend 7" not in inner.done
 
 
-def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_leftover_cleanup_skips_a_fault_that_is_still_in_use(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     kind = Recording()
     monkeypatch.setattr(injection, "discover", lambda: {"something_broken": fault(kind)})
     with inject_fault(fault(kind), target(), tmp_path):
@@ -142,13 +144,13 @@ def test_what_somebody_looks_after_is_left_alone(tmp_path: Path, monkeypatch: py
         assert kind.broken
 
 
-def test_a_slug_cannot_lead_out_of_the_folder(tmp_path: Path) -> None:
+def test_fault_name_with_path_traversal_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(ValueError, match="not a valid fault name"), journal.write_entry(tmp_path, "../x", {}):
         pass
     assert list(tmp_path.iterdir()) == []
 
 
-def test_nobody_sees_half_an_entry(tmp_path: Path) -> None:
+def test_partly_written_journal_entry_is_ignored(tmp_path: Path) -> None:
     (tmp_path / f".something_broken.{os.getpid() + 1}").write_text('{"fault": ')
     with journal.lock_abandoned_entries(tmp_path) as entries:
         assert entries == ()

@@ -34,7 +34,9 @@ FEW = settings(max_examples=60)
 
 @FEW
 @given(OBJECTS, PATCHES)
-def test_the_inverse_of_a_patch_takes_it_back(found: dict[str, object], patch: dict[str, object]) -> None:
+def test_inverse_patch_restores_the_original_object(
+    found: dict[str, object], patch: dict[str, object]
+) -> None:
     broken = patches.apply_patch(found, patch)
     restore = patches.invert_patch(found, patch)
     assert patches.is_patch_applied(patches.apply_patch(broken, restore), restore)
@@ -56,11 +58,11 @@ def _without_empty(value: object) -> object:
 
 @FEW
 @given(OBJECTS, PATCHES)
-def test_a_patch_holds_once_it_is_applied(found: dict[str, object], patch: dict[str, object]) -> None:
+def test_applied_patch_is_detected_as_applied(found: dict[str, object], patch: dict[str, object]) -> None:
     assert patches.is_patch_applied(patches.apply_patch(found, patch), patch)
 
 
-def test_a_label_that_was_empty_comes_back_empty() -> None:
+def test_inverse_patch_restores_an_empty_label() -> None:
     node = {"metadata": {"labels": {"role": "", "zone": "lab"}}}
     patch = {"metadata": {"labels": {"role": None}}}
     assert patches.invert_patch(node, patch) == {"metadata": {"labels": {"role": ""}}}
@@ -77,16 +79,18 @@ def test_a_label_that_was_empty_comes_back_empty() -> None:
         ({}, False),
     ],
 )
-def test_a_workload_is_settled_when_every_pod_is_there(status: dict[str, int], *, settled: bool) -> None:
+def test_workload_is_rolled_out_when_all_replicas_are_updated_and_ready(
+    status: dict[str, int], *, settled: bool
+) -> None:
     deployment = {"metadata": {"generation": 3}, "spec": {"replicas": 2, "template": {}}, "status": status}
     assert kubernetes.has_rolled_out(deployment) is settled
 
 
-def test_an_object_without_pods_is_settled() -> None:
+def test_object_without_pods_counts_as_rolled_out() -> None:
     assert kubernetes.has_rolled_out({"metadata": {"generation": 3}, "spec": {"addresses": []}})
 
 
-def test_the_original_comes_back_with_its_rights(tmp_path: Path) -> None:
+def test_edited_file_is_restored_with_its_content_and_mode(tmp_path: Path) -> None:
     file = tmp_path / "kubelet.yaml"
     file.write_text("anonymous: false")
     file.chmod(0o600)
@@ -105,14 +109,14 @@ def test_the_original_comes_back_with_its_rights(tmp_path: Path) -> None:
     assert [each.name for each in tmp_path.iterdir()] == ["kubelet.yaml"]
 
 
-def test_what_was_not_changed_is_not_restored(tmp_path: Path) -> None:
+def test_restoring_a_file_without_a_backup_leaves_it_unchanged(tmp_path: Path) -> None:
     file = tmp_path / "kubelet.yaml"
     file.write_text("of another build")
     files.restore(file)
     assert file.read_text() == "of another build"
 
 
-def test_a_copy_that_was_interrupted_is_no_original(tmp_path: Path) -> None:
+def test_interrupted_backup_copy_is_not_used_as_the_original(tmp_path: Path) -> None:
     file = tmp_path / "kubelet.yaml"
     file.write_text("whole")
     (tmp_path / "kubelet.yaml.part").write_text("wh")
@@ -121,7 +125,7 @@ def test_a_copy_that_was_interrupted_is_no_original(tmp_path: Path) -> None:
     assert file.read_text() == "whole"
 
 
-def test_parts_are_mended_in_the_reverse_order() -> None:
+def test_combined_faults_are_reverted_in_reverse_order() -> None:
     log: list[str] = []
     parts = tuple(Recording(memo={"was": number}, done=log) for number in (1, 2))
     both = Together(cast("Any", parts))
@@ -144,16 +148,16 @@ def test_parts_are_mended_in_the_reverse_order() -> None:
         ("vps", ("vps",)),
     ],
 )
-def test_hosts_are_named_by_what_they_are(words: str, names: tuple[str, ...]) -> None:
+def test_hosts_are_selected_by_role_and_position(words: str, names: tuple[str, ...]) -> None:
     assert hosts.select(target(), words) == names
 
 
 @pytest.mark.parametrize("words", ["third worker", "some worker", "first", "every", ""])
-def test_words_that_mean_no_host_are_refused(words: str) -> None:
+def test_selector_that_matches_no_host_is_rejected(words: str) -> None:
     with pytest.raises(LookupError, match="has no host"):
         hosts.select(target(), words)
 
 
-def test_one_host_is_not_several() -> None:
+def test_single_host_selector_rejects_several_matches() -> None:
     with pytest.raises(LookupError, match="means 2 hosts"):
         hosts.select_one(target(), "every worker")

@@ -28,7 +28,7 @@ def shown(monkeypatch: pytest.MonkeyPatch, *names: str, wanted: int) -> bool:
     return detect_ready_pods("Deployment", "space", "operator", 0).holds(TARGET)
 
 
-def test_pods_of_another_workload_whose_name_begins_alike_are_not_counted(
+def test_pods_of_a_workload_with_the_same_name_prefix_are_not_counted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     assert shown(monkeypatch, "operator-webhook-84959c9bc7-5w6dt", wanted=0)
@@ -39,7 +39,7 @@ def test_a_pod_that_is_still_there_is_counted(monkeypatch: pytest.MonkeyPatch) -
     assert not shown(monkeypatch, wanted=1)
 
 
-def test_what_the_provider_says_of_itself_is_told_by_status_and_by_name(
+def test_provider_symptoms_match_by_http_status_and_by_issuer(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     fails, renamed = symptoms.detect_provider_status(503), symptoms.detect_provider_issuer("it.svc")
@@ -56,7 +56,7 @@ def test_what_the_provider_says_of_itself_is_told_by_status_and_by_name(
         assert (fails.holds(made.target()), renamed.holds(made.target())) == expected
 
 
-def test_what_waits_is_told_by_its_namespace_and_reason(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_waiting_container_symptom_matches_by_namespace_and_reason(monkeypatch: pytest.MonkeyPatch) -> None:
     found = (Waiting("gitea", "gitea-0", "configure", "CreateContainerConfigError"),)
     monkeypatch.setattr(symptoms.identity, "list_waiting_pods", lambda _one: found)
     asked = (

@@ -83,7 +83,7 @@ def owners(live, service: str | None = "headscale"):
         ("control_server_stopped", {"runs": False}),
     ],
 )
-def test_a_fault_of_a_live_tailnet_is_restored_from_its_memo(live, slug, changed):
+def test_live_tailnet_fault_is_reverted_from_its_saved_state(live, slug, changed):
     kind, cluster, was = FAULTS[slug].kind, owners(live), dict(live.state)
     assert kind.available(cluster) is None
     memo = json.loads(json.dumps(kind.before(cluster)))
@@ -103,12 +103,12 @@ def test_the_control_server_is_stopped_only_if_the_inventory_names_its_service(l
 
 
 @pytest.mark.parametrize("slug", ["router_key_expired", "router_joined_twice", "own_route_accepted"])
-def test_what_only_a_lab_can_restore_is_refused_elsewhere(live, slug):
+def test_lab_only_tailnet_fault_is_unavailable_on_other_clusters(live, slug):
     assert FAULTS[slug].kind.available(owners(live)) == "the target is not a local lab"
     assert "[tailnet]" in str(FAULTS[slug].kind.available(target()))
 
 
-def test_the_route_can_be_taken_away_in_a_lab_or_with_a_tailnet(live):
+def test_route_switch_is_available_in_a_lab_or_with_a_tailnet_section(live):
     inventory = owners(live).inventory
     assert (
         needs.explain_first_unmet(inventory, ["route-switch"])

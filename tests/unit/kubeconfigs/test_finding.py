@@ -30,7 +30,9 @@ def inventory_of(file, **cluster):
     )
 
 
-def test_a_replaced_authority_does_not_admit_the_next_cluster_at_the_address(home, staging, production):
+def test_replacing_the_ca_file_does_not_make_a_resolved_kubeconfig_trust_another_cluster(
+    home, staging, production
+):
     (home / "ca.crt").write_bytes(production.authority.file.read_bytes())
     file = write(home / "config", staging, certificate_authority_data="", certificate_authority="ca.crt")
     path = kubeconfig.find(file).path
@@ -40,7 +42,7 @@ def test_a_replaced_authority_does_not_admit_the_next_cluster_at_the_address(hom
         identity(Api(path, HERE))
 
 
-def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, production):
+def test_worker_without_the_kubeconfig_copy_refuses_another_cluster(home, staging, production):
     file = write(home / "config", production, staging)
     options = ProviderOptions(identity="staging", kubeconfig=home / "gone")
     with pytest.raises(
@@ -49,7 +51,7 @@ def test_a_worker_that_has_lost_the_copy_refuses_another_cluster(home, staging, 
         ExistingProvider(inventory_of(file), options).attach()
 
 
-def test_the_default_is_in_the_home_folder(home, staging, production, monkeypatch):
+def test_kubeconfig_defaults_to_the_variable_and_then_the_home_folder(home, staging, production, monkeypatch):
     with pytest.raises(UserError, match=f"is not set, and {home}/.kube/config does not exist"):
         kubeconfig.find()
     write(home / ".kube/config", staging)
@@ -61,7 +63,7 @@ def test_the_default_is_in_the_home_folder(home, staging, production, monkeypatc
     )
 
 
-def test_the_inventory_names_the_context_and_the_command_line_overrules_it(home, staging, production):
+def test_command_line_context_overrides_the_inventory_context(home, staging, production):
     file = write(home / ".kube/config", staging, production)
     named = inventory_of(file, context="production")
     assert ExistingProvider(named).attach().identity == "production"
@@ -119,7 +121,7 @@ def with_nodes(cluster, inventory, prefix):
     }
 
 
-def test_a_rebuild_takes_its_new_kubeconfig_and_no_other_cluster(home, staging, production):
+def test_rebuild_accepts_the_new_kubeconfig_only_for_the_same_machines(home, staging, production):
     inventory = inventory_of(home / "config")
     inventory = replace(inventory, patience={"node_ready": replace(inventory.patience["node_ready"], hold=0)})
     with_nodes(staging, inventory, "10.")

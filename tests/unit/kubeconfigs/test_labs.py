@@ -80,7 +80,7 @@ def refusal(access, vantage=HERE) -> str:
     return ""
 
 
-def test_it_is_known_whatever_was_changed(file, tmp_path):
+def test_lab_kubeconfig_is_recognized_after_its_ca_or_user_is_changed(file, tmp_path):
     access = kubeconfig.read([file])
     server = {"server": access.server}
     by_file = yaml.safe_load(file.read_text())
@@ -97,7 +97,7 @@ def test_it_is_known_whatever_was_changed(file, tmp_path):
         assert LAB in refusal(each)
 
 
-def test_the_lab_of_an_earlier_release_is_known_while_it_exists(production, tmp_path):
+def test_lab_of_an_earlier_release_is_recognized_by_its_stored_ca(production, tmp_path):
     access = kubeconfig.read([write(tmp_path / "config", production)])
     known = labs._HOME / "former/pki/shared/ca"
     certificates.create_ca(known, "kubernetes")
@@ -116,13 +116,13 @@ def test_a_real_cluster_at_the_same_address_is_never_refused(file, production, t
 
 
 @pytest.mark.parametrize("data", ["no base64", "AAAA", 7, ["a"], "ä"])
-def test_a_malformed_authority_is_left_to_the_client(data, file):
+def test_malformed_ca_data_is_left_for_the_client_to_reject(data, file):
     access = kubeconfig.read([file])
     cluster = {**access.cluster, "certificate-authority-data": data}
     assert refusal(dataclasses.replace(access, cluster=cluster)) == ""
 
 
-def test_a_vantage_point_must_be_one_of_that_lab(file):
+def test_lab_is_reachable_only_from_its_own_vantage_points(file):
     access = kubeconfig.read([file])
     own = NamespaceVantage("the workstation", f"{LAB}-workstation")
     assert refusal(access, own) == refusal(access, Limited(own, 1.0)) == ""
@@ -132,7 +132,7 @@ def test_a_vantage_point_must_be_one_of_that_lab(file):
             Api(file, outside)
 
 
-def test_a_process_in_its_namespace_is_admitted_and_another_is_told_the_way(file):
+def test_process_in_a_lab_namespace_is_allowed_and_others_get_the_shell_command(file):
     access = kubeconfig.read([file])
     (labs._NETNS / f"{LAB}-workstation").touch()
     (labs._NETNS / "another-workstation").symlink_to(labs._OWN_NETWORK)
@@ -145,7 +145,7 @@ def test_a_process_in_its_namespace_is_admitted_and_another_is_told_the_way(file
     assert refusal(access) == ""
 
 
-def test_a_process_on_its_machine_is_admitted_but_not_by_a_variable_alone(file, monkeypatch):
+def test_lab_variable_allows_a_process_only_in_the_lab_network_namespace(file, monkeypatch):
     access = kubeconfig.read([file])
     monkeypatch.setenv("CLUSTERSPEC_LAB", LAB)
     (labs._FIRST_PROCESS / "ns").mkdir(parents=True)
@@ -155,7 +155,7 @@ def test_a_process_on_its_machine_is_admitted_but_not_by_a_variable_alone(file, 
     assert refusal(access) == ""
 
 
-def test_a_pod_of_the_lab_is_admitted_but_not_one_of_another_cluster(file, production, tmp_path):
+def test_pod_of_the_lab_is_allowed_but_a_pod_of_another_cluster_is_not(file, production, tmp_path):
     access = kubeconfig.read([file])
     of_a_night = {**access.cluster, "server": "https://kubernetes.default.svc"}
     assert refusal(dataclasses.replace(access, cluster=of_a_night)) == ""

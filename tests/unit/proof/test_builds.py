@@ -20,7 +20,7 @@ from tests.proof.placing import Selected
         ("provisioning/README.md", False),
     ],
 )
-def test_the_tests_their_subjects_and_their_imports_select_the_builds(path, expected):
+def test_changes_to_build_tests_or_the_code_they_use_select_the_build_tests(path, expected):
     assert affects_builds(Change(path, "limit = 1", "limit = 2")) is expected
 
 

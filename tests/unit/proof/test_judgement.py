@@ -27,7 +27,7 @@ def _outcome(witness="pass", client=CLIENT, said=""):
     return Outcome(1, said, results)
 
 
-def test_a_run_that_names_each_fault_passes():
+def test_run_that_diagnoses_each_fault_passes():
     assert list(matrix._reasons(_outcome(), BATCH)) == []
 
 
@@ -45,7 +45,7 @@ def test_a_run_that_names_each_fault_passes():
         ),
     ],
 )
-def test_every_reason_is_given(outcome, reasons):
+def test_failure_message_lists_every_reason(outcome, reasons):
     with pytest.raises(pytest.fail.Exception) as failure:
         matrix._judge(outcome, BATCH)
     assert [each for each in reasons if each not in str(failure.value)] == []

@@ -30,14 +30,14 @@ def _users(root, files, name):
         "from app import probe\nstep = getattr(probe, 'used')",
     ],
 )
-def test_a_use_is_found(tmp_path, text):
+def test_use_of_a_definition_is_found_through_any_import_form(tmp_path, text):
     files = {"app/step.py": text, "app/again.py": "from app.probe import used"}
     assert Place("app/step.py", "step") in _users(tmp_path, files, "used")
     assert _users(tmp_path, files, "other") == set()
 
 
 @pytest.mark.parametrize("text", ["@then('it is')\ndef step(used): ...", "step = it.getfixturevalue('used')"])
-def test_a_fixture_is_used_by_its_name(tmp_path, text):
+def test_fixture_use_is_found_by_the_fixture_name(tmp_path, text):
     files = {
         "app/probe.py": "@pytest.fixture(name='used')\ndef made(): ...",
         "app/step.py": f"from app import probe\ndef helper(used): ...\n{text}",
@@ -45,7 +45,7 @@ def test_a_fixture_is_used_by_its_name(tmp_path, text):
     assert _users(tmp_path, files, "made") == {Place("app/step.py", "step")}
 
 
-def test_comments_docstrings_and_layout_are_no_code():
+def test_comments_docstrings_and_layout_do_not_count_as_code_changes():
     def code(text):
         return definitions("probe.py", text)["used"].code
 

@@ -19,7 +19,7 @@ SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: key, namespace: dns}, 
     ],
     ids=["both kinds", "another kind", "no namespace", "no YAML"],
 )
-def test_all_else_is_left_to_kubectl(manifest, number):
+def test_only_namespaced_secrets_and_configmaps_are_applied_without_kubectl(manifest, number):
     assert len(applying.parse_config_objects(manifest)) == number
 
 
@@ -27,7 +27,7 @@ def test_all_else_is_left_to_kubectl(manifest, number):
     ("status", "said", "error"),
     [(500, "etcdserver: leader changed", ConnectionError), (403, "not for you", OSError)],
 )
-def test_only_an_api_that_did_not_answer_is_asked_again(status, said, error):
+def test_server_error_is_retryable_and_a_forbidden_response_is_not(status, said, error):
     reply = SimpleNamespace(status=status, data=said.encode())
     api = SimpleNamespace(unrecorded=lambda: api, request=lambda *_, **__: reply)
     with pytest.raises(OSError, match=f"secret/key could not be applied: .*{said}") as raised:

@@ -25,13 +25,13 @@ def open_store(tmp_path):
     return open_store
 
 
-def test_each_copy_restores_the_other(open_store):
+def test_canary_record_survives_the_loss_of_either_its_file_or_its_configmap(open_store):
     assert open_store("ci").load() == FIRST
     assert open_store("ci", "rebuilt").load() == FIRST
     assert open_store("pod", "rebuilt").load() == FIRST
 
 
-def test_the_first_of_two_machines_wins(open_store):
+def test_first_saved_canary_record_wins_over_a_later_machine(open_store):
     assert open_store("ci").save(SECOND) == open_store("ci").load() == FIRST
 
 
@@ -78,6 +78,6 @@ def test_a_rebuild_keeps_the_records_that_other_machines_created(open_store, tmp
     assert open_store(cluster="rebuilt").load() == FIRST
 
 
-def test_the_user_of_a_canary_is_not_drift():
+def test_user_created_by_a_canary_is_excluded_from_drift():
     users = {f"Keycloak user platform/{name}": {} for name in ("canary", format_data_name("u1"))}
     assert list(exclude_scenario_objects(users)) == ["Keycloak user platform/canary"]

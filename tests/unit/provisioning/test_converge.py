@@ -103,13 +103,13 @@ def gate(
     return Gate(observe, "it is so", until, timeouts)
 
 
-def test_needs_come_first() -> None:
+def test_dependencies_start_first() -> None:
     world = World()
     converge([unit("c", "b"), unit("b", "a"), unit("a"), unit("d", "a", "c")], world)
     assert world.happened == ["a", "b", "c", "d"]
 
 
-def test_nothing_to_do_is_done() -> None:
+def test_empty_plan_succeeds() -> None:
     converge([], World())
 
 
@@ -122,7 +122,7 @@ def test_independent_units_run_at_the_same_time() -> None:
     converge([unit(name, start=meet) for name in "abc"], World())
 
 
-def test_a_unit_starts_as_soon_as_its_own_needs_are_ready() -> None:
+def test_unit_starts_as_soon_as_its_own_dependencies_are_ready() -> None:
     started = threading.Event()
     units = [
         unit("quick"),
@@ -133,7 +133,7 @@ def test_a_unit_starts_as_soon_as_its_own_needs_are_ready() -> None:
     converge(units, World())
 
 
-def test_never_more_at_once_than_allowed() -> None:
+def test_parallel_limit_is_respected() -> None:
     running, most, lock = 0, 0, threading.Lock()
 
     def work(_world: World) -> None:
@@ -149,7 +149,7 @@ def test_never_more_at_once_than_allowed() -> None:
     assert most == 2
 
 
-def test_a_need_is_ready_only_when_its_gate_has_passed() -> None:
+def test_dependent_unit_waits_until_the_readiness_gate_passes() -> None:
     world = World()
     looks = iter([False, False, True])
 
@@ -161,7 +161,7 @@ def test_a_need_is_ready_only_when_its_gate_has_passed() -> None:
     assert world.happened == ["a", "look", "look", "look", "b"]
 
 
-def test_every_unit_leaves_an_event() -> None:
+def test_every_unit_emits_an_event() -> None:
     heard = Heard()
     converge(
         [unit("a", start=lambda _: "already running"), unit("b", "a")],
@@ -177,7 +177,7 @@ def test_every_unit_leaves_an_event() -> None:
     assert list(heard.events) == ["a", "b"]
 
 
-def test_a_gate_that_never_opens_says_everything_on_one_screen() -> None:
+def test_gate_timeout_reports_the_last_observation_the_log_and_unstarted_units() -> None:
     heard = Heard()
     units = [
         unit("etcd", gate=gate(lambda _: ["controlplane2"], lambda sick: not sick, timeouts="short")),
@@ -202,7 +202,7 @@ def test_a_gate_that_never_opens_says_everything_on_one_screen() -> None:
     assert heard.outcomes() == {"etcd": Outcome.FAILED}
 
 
-def test_what_could_not_be_observed_is_told_as_that() -> None:
+def test_unobservable_gate_is_reported_as_cannot_observe() -> None:
     def blind(_world: World) -> bool:
         raise CannotObserve("the API", "the workstation", "forbidden")
 
@@ -213,7 +213,7 @@ def test_what_could_not_be_observed_is_told_as_that() -> None:
     assert isinstance(failed.value.__cause__, NeverObserved)
 
 
-def test_a_start_that_fails_is_told_with_the_type_of_its_error() -> None:
+def test_failed_start_is_reported_with_its_error_type() -> None:
     def start(_world: World) -> None:
         raise OSError("no space left on device")
 
@@ -223,7 +223,7 @@ def test_a_start_that_fails_is_told_with_the_type_of_its_error() -> None:
 
 
 @pytest.mark.parametrize("silence", [CannotObserve("the API", "here", "no answer"), ConnectionError("reset")])
-def test_a_start_that_got_no_answer_is_tried_again(silence: Exception) -> None:
+def test_start_is_retried_after_a_connection_error(silence: Exception) -> None:
     world, clock = World(), Clock()
 
     def start(context: World) -> str:
@@ -238,7 +238,7 @@ def test_a_start_that_got_no_answer_is_tried_again(silence: Exception) -> None:
     assert (heard.events["a"].outcome, heard.events["a"].detail) == (Outcome.READY, "done")
 
 
-def test_a_start_that_never_gets_an_answer_says_whose() -> None:
+def test_start_that_never_connects_reports_the_connection_error() -> None:
     def start(_world: World) -> None:
         raise ConnectionError("connection refused")
 
@@ -247,7 +247,7 @@ def test_a_start_that_never_gets_an_answer_says_whose() -> None:
     assert isinstance(failed.value.__cause__, NeverObserved)
 
 
-def test_what_an_interrupt_left_at_work_can_be_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unit_threads_left_by_an_interrupt_can_be_awaited(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "INTERRUPT_GRACE_SECONDS", 0.1)
     world, left = World(), threading.Event()
 
@@ -265,7 +265,7 @@ def test_what_an_interrupt_left_at_work_can_be_waited_for(monkeypatch: pytest.Mo
     assert world.happened == ["written"]
 
 
-def test_a_long_story_is_cut_to_a_screen() -> None:
+def test_long_error_is_truncated_to_one_screen() -> None:
     def start(_world: World) -> None:
         raise OSError("\n".join(f"line {number} {'x' * 300}" for number in range(100)))
 
@@ -277,7 +277,7 @@ def test_a_long_story_is_cut_to_a_screen() -> None:
     assert "  ... and 84 more lines" in lines
 
 
-def test_a_dead_process_ends_the_wait_long_before_its_patience() -> None:
+def test_dead_process_ends_the_wait_before_its_timeout() -> None:
     world, clock = World(), Clock()
 
     def observe(context: World) -> bool:
@@ -290,7 +290,7 @@ def test_a_dead_process_ends_the_wait_long_before_its_patience() -> None:
     assert clock.time < 10
 
 
-def test_after_a_failure_others_are_not_waited_for_and_nothing_is_started() -> None:
+def test_failure_abandons_waiting_units_and_starts_no_new_ones() -> None:
     heard, world = Heard(), World()
     waiting = threading.Event()
 
@@ -327,7 +327,7 @@ def test_two_failures_at_the_same_time_are_both_named() -> None:
     assert {failed.value.unit, *failed.value.others} == {"a", "b"}
 
 
-def test_an_interrupt_stops_the_waits_and_passes_through() -> None:
+def test_interrupt_stops_waiting_units_and_propagates() -> None:
     heard = Heard()
 
     def interrupt(_world: World) -> None:
@@ -345,7 +345,7 @@ def test_an_interrupt_stops_the_waits_and_passes_through() -> None:
         assert not thread.is_alive()
 
 
-def test_an_interrupt_that_takes_a_report_along_still_ends_the_build(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interrupt_that_drops_a_unit_result_still_ends_the_build(monkeypatch: pytest.MonkeyPatch) -> None:
     class Losing(queue.SimpleQueue[object]):
         """Interrupted between the arrival of a report and its reading."""
 
@@ -363,7 +363,7 @@ def test_an_interrupt_that_takes_a_report_along_still_ends_the_build(monkeypatch
     assert len(lost) == 1
 
 
-def test_an_interrupt_does_not_wait_for_ever_for_a_start_that_hangs(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_interrupt_does_not_wait_indefinitely_for_a_hanging_start(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "INTERRUPT_GRACE_SECONDS", 0.2)
     released = threading.Event()
 
@@ -378,7 +378,7 @@ def test_an_interrupt_does_not_wait_for_ever_for_a_start_that_hangs(monkeypatch:
     released.set()
 
 
-def test_a_patience_that_the_inventory_does_not_name_is_refused_before_anything_starts() -> None:
+def test_unknown_timeout_name_is_rejected_before_anything_starts() -> None:
     world = World()
     units = [unit("a"), unit("b", "a", gate=gate(lambda _: True, timeouts="shrt"))]
     with pytest.raises(PlanError, match=r"needs the timeouts 'shrt'.* \(did you mean 'short'\?\)"):
@@ -386,7 +386,7 @@ def test_a_patience_that_the_inventory_does_not_name_is_refused_before_anything_
     assert world.happened == []
 
 
-def test_a_listener_that_breaks_is_not_taken_for_success() -> None:
+def test_listener_exception_fails_the_build() -> None:
     class Broken(NullListener):
         def finished(self, event: PhaseEvent) -> None:
             raise ValueError(f"cannot write {event.unit}")
@@ -395,7 +395,7 @@ def test_a_listener_that_breaks_is_not_taken_for_success() -> None:
         converge([unit("a")], World(), listener=Broken())
 
 
-def test_a_long_wait_is_told() -> None:
+def test_long_wait_is_reported_to_the_listener() -> None:
     clock, heard = Clock(), Heard()
     converge(
         [unit("a", gate=gate(lambda _: clock.time, lambda now: now >= 8, timeouts="slow"))],  # type: ignore[operator]
@@ -414,7 +414,7 @@ def test_a_long_wait_is_told() -> None:
     assert first.elapsed >= 2
 
 
-def test_signs_of_life_are_asked_for_once_for_all_gates(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_process_liveness_is_checked_once_for_all_gates(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "PROCESS_CHECK_SECONDS", 3600.0)
     asked: list[int] = []
 
@@ -430,7 +430,7 @@ def test_signs_of_life_are_asked_for_once_for_all_gates(monkeypatch: pytest.Monk
 EVENT = PhaseEvent("bootstrap", "01-infrastructure", "etcd", 1764000000.0, 1.5, Outcome.READY, "3 members")
 
 
-def test_the_log_of_phases_is_read_back(tmp_path: Path) -> None:
+def test_phase_log_round_trips(tmp_path: Path) -> None:
     log = PhaseLog(tmp_path / "state" / "phases.jsonl")
     failed = dataclasses.replace(EVENT, unit="api", outcome=Outcome.FAILED, detail="line one\nline two")
     log.finished(EVENT)
@@ -439,7 +439,7 @@ def test_the_log_of_phases_is_read_back(tmp_path: Path) -> None:
     assert events.read(log.path)[1].outcome is Outcome.FAILED
 
 
-def test_a_line_that_a_kill_cut_off_is_no_event(tmp_path: Path) -> None:
+def test_truncated_log_line_is_ignored(tmp_path: Path) -> None:
     log = PhaseLog(tmp_path / "phases.jsonl")
     log.finished(EVENT)
     with log.path.open("a") as file:
@@ -451,7 +451,7 @@ def test_without_a_log_there_are_no_events(tmp_path: Path) -> None:
     assert events.read(tmp_path / "phases.jsonl") == ()
 
 
-def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
+def test_console_prints_each_wait_and_result_on_one_line() -> None:
     stream = io.StringIO()
     console = ListenerGroup((NullListener(), Console(stream)))
     console.waiting(WaitEvent("01-infrastructure", "etcd", "3 members", ["a", "b\n"], 7.0, 60.0))
@@ -469,14 +469,14 @@ def test_the_console_tells_waits_and_ends_on_one_line_each() -> None:
     [(False, 0, 0), (False, 3, 5), (True, 0, 2)],
     ids=["only looks, and finds it ready", "has to wait", "has changed something"],
 )
-def test_a_hold_is_left_out_only_for_what_was_ready_and_is_not_touched(starts, ready_at, seconds):
+def test_hold_time_is_skipped_only_for_an_untouched_unit_that_is_already_ready(starts, ready_at, seconds):
     clock = Clock()
     waits = Unit("a", Layer.SERVICES, gate=Gate(lambda _: clock.now() < ready_at, "ready", timeouts="held"))
     converge([dataclasses.replace(waits, start=lambda _: None) if starts else waits], World(), clock=clock)
     assert clock.now() == seconds
 
 
-def test_a_build_goes_on_without_an_optional_unit_and_those_that_need_it() -> None:
+def test_failed_optional_unit_fails_its_dependents_but_not_the_build() -> None:
     def fails(_world: World) -> None:
         raise OSError("no such file")
 

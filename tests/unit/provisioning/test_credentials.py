@@ -63,14 +63,14 @@ def test_text_is_redacted_longest_first() -> None:
     assert redact_secrets("x abcdef abc y", [short, long, Secret("empty", "")]) == f"x {long!r} {short!r} y"
 
 
-def test_a_file_is_read_without_its_last_line_end(tmp_path: Path) -> None:
+def test_trailing_newline_is_stripped_from_a_credential_file(tmp_path: Path) -> None:
     (tmp_path / "token").write_text(f"{VALUE}\n")
     assert resolve(with_credential(file=tmp_path / "token")).reveal() == VALUE
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_a_file_gives_the_same_value_however_it_was_saved(
+def test_credential_file_gives_the_same_value_in_any_encoding_and_line_ending(
     tmp_path: Path, encoding: str, newline: str
 ) -> None:
     (tmp_path / "key").write_text("Käse\nline\n", encoding=encoding, newline=newline)
@@ -114,7 +114,7 @@ def test_a_variable_is_read_when_it_is_needed(monkeypatch: pytest.MonkeyPatch) -
     assert resolve(inventory) == Secret("kubeconfig", VALUE)
 
 
-def test_a_secret_in_the_cluster_is_asked_for() -> None:
+def test_credential_is_read_from_a_kubernetes_secret() -> None:
     inventory = with_credential(kubernetes_secret=SecretRef("harbor", "admin", "password"))
     asked: list[tuple[str, str]] = []
 
@@ -126,25 +126,25 @@ def test_a_secret_in_the_cluster_is_asked_for() -> None:
     assert asked == [("harbor", "admin")]
 
 
-def test_a_key_that_the_cluster_s_secret_has_not() -> None:
+def test_missing_key_in_a_kubernetes_secret_is_an_error() -> None:
     inventory = with_credential(kubernetes_secret=SecretRef("harbor", "admin", "password"))
     with pytest.raises(UserError, match="Secret harbor/admin has no key 'password'") as raised:
         credentials.load_secret_value(inventory, "kubeconfig", lambda *_: {"other": VALUE})
     assert VALUE not in str(raised.value)
 
 
-def test_an_unknown_name_says_which_there_are() -> None:
+def test_unknown_credential_error_lists_the_defined_credentials() -> None:
     with pytest.raises(UserError, match=r"has no credential 'vault'\n.*present: kubeconfig"):
         resolve(load(MINIMAL), "vault")
 
 
-def test_a_variable_that_is_not_set(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unset_credential_variable_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("SOME_TOKEN", raising=False)
     with pytest.raises(UserError, match=r"'kubeconfig' is in \$SOME_TOKEN, which is not set"):
         resolve(with_credential(environment="SOME_TOKEN"))
 
 
-def test_a_file_that_went_away_or_is_empty(tmp_path: Path) -> None:
+def test_missing_or_empty_credential_file_is_an_error(tmp_path: Path) -> None:
     inventory = with_credential(file=tmp_path / "token")
     with pytest.raises(UserError, match="'kubeconfig' cannot be read"):
         resolve(inventory)
@@ -153,7 +153,9 @@ def test_a_file_that_went_away_or_is_empty(tmp_path: Path) -> None:
         resolve(inventory)
 
 
-def test_the_kubeconfig_is_a_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_kubeconfig_credential_resolves_to_a_file_path(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     path = tmp_path / "config"
     path.write_text("{clusters: [], contexts: [], users: [], current-context: none}")
     monkeypatch.setenv("KUBECONFIG", str(path))

@@ -105,7 +105,7 @@ def test_the_inventory_chooses_the_provider() -> None:
     provider.check()
 
 
-def test_attaching_gives_the_handle(cluster: Cluster) -> None:
+def test_attach_returns_a_target_with_identity_and_vantage_points(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     assert (target.name, target.provider, target.identity) == ("small", "existing", IDENTITY)
     assert kubeconfigs.load_context(target.kubeconfig).files == (cluster.kubeconfig,)
@@ -116,7 +116,7 @@ def test_attaching_gives_the_handle(cluster: Cluster) -> None:
 
 
 @pytest.mark.usefixtures("cluster")
-def test_attaching_needs_the_rights_that_every_profile_has() -> None:
+def test_attach_needs_exactly_the_recorded_startup_permissions() -> None:
     needed.take_recorded_permissions()
     ExistingProvider(inventory(IDENTITY)).attach()
     run = Run(
@@ -129,7 +129,7 @@ def test_attaching_needs_the_rights_that_every_profile_has() -> None:
 
 
 @pytest.mark.usefixtures("cluster")
-def test_a_cluster_that_may_be_switched_off_comes_with_the_switch() -> None:
+def test_power_capability_gives_the_target_a_power_switch() -> None:
     commands = PowerCommands(("off", "{node}"), ("on", "{node}"), ("status", "{node}"))
     allowed = inventory(IDENTITY, capabilities=Capabilities(power=True), power=commands)
     target = ExistingProvider(allowed).attach()
@@ -138,12 +138,12 @@ def test_a_cluster_that_may_be_switched_off_comes_with_the_switch() -> None:
     assert target.power.hosts() == ("controlplane0", "worker0")
 
 
-def test_without_a_pinned_identity_any_cluster_is_looked_at(cluster: Cluster) -> None:
+def test_any_cluster_is_accepted_without_a_pinned_identity(cluster: Cluster) -> None:
     cluster.says(identity=OTHER)
     assert ExistingProvider(inventory()).attach().identity == OTHER
 
 
-def test_an_identity_that_the_run_has_verified_needs_no_api(cluster: Cluster) -> None:
+def test_already_verified_identity_needs_no_api_request(cluster: Cluster) -> None:
     cluster.forbids()
     assert (
         ExistingProvider(inventory(IDENTITY), ProviderOptions(identity=IDENTITY)).attach().identity
@@ -151,7 +151,7 @@ def test_an_identity_that_the_run_has_verified_needs_no_api(cluster: Cluster) ->
     )
 
 
-def test_another_cluster_than_the_pinned_one_is_refused(cluster: Cluster) -> None:
+def test_cluster_with_a_different_identity_than_pinned_is_refused(cluster: Cluster) -> None:
     cluster.says(identity=OTHER)
     error = problem(inventory(IDENTITY))
     assert (
@@ -160,32 +160,32 @@ def test_another_cluster_than_the_pinned_one_is_refused(cluster: Cluster) -> Non
     assert "update cluster.identity" in error.change
 
 
-def test_another_version_than_the_planned_one_is_refused(cluster: Cluster) -> None:
+def test_kubernetes_version_that_differs_from_the_inventory_is_refused(cluster: Cluster) -> None:
     cluster.says(version="v1.35.0")
     assert problem(inventory()).says == "small runs Kubernetes v1.35.0, but the inventory says v1.36.3"
 
 
-def test_a_cluster_that_forbids_is_told_in_its_own_words(cluster: Cluster) -> None:
+def test_authorization_error_quotes_the_api_response(cluster: Cluster) -> None:
     cluster.forbids()
     error = problem(inventory())
     assert "from the operator's workstation" in error.says
     assert "Unauthorized" in error.says
 
 
-def test_a_cluster_that_does_not_answer_is_told(cluster: Cluster) -> None:
+def test_unreachable_cluster_is_reported_with_the_kubeconfig_path(cluster: Cluster) -> None:
     cluster.kubeconfig.write_text(kubeconfig(1))
     error = problem(inventory())
     assert "refused" in error.says
     assert str(cluster.kubeconfig) in error.change
 
 
-def test_a_kubeconfig_that_is_none_is_told(cluster: Cluster) -> None:
+def test_invalid_kubeconfig_is_reported(cluster: Cluster) -> None:
     for text in ("what is this?", "", "a: [", "clusters: []"):
         cluster.kubeconfig.write_text(text)
         assert problem(inventory()).says == f"{cluster.kubeconfig} is not a kubeconfig", text
 
 
-def test_a_missing_kubeconfig_is_told(cluster: Cluster) -> None:
+def test_missing_kubeconfig_is_reported(cluster: Cluster) -> None:
     cluster.kubeconfig.unlink()
     assert (
         problem(inventory()).says
@@ -194,7 +194,7 @@ def test_a_missing_kubeconfig_is_told(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("verb", ["build", "destroy"])
-def test_it_never_builds_and_never_destroys(verb: str) -> None:
+def test_existing_cluster_is_never_built_or_destroyed(verb: str) -> None:
     with pytest.raises(UserError, match=f"small is an existing cluster, which the suite does not {verb}"):
         getattr(ExistingProvider(inventory(IDENTITY)), verb)()
 
@@ -213,11 +213,11 @@ def refusal(target: Target, name: str | None, identify: Any = never) -> UserErro
     return raised.value
 
 
-def test_the_lab_of_this_checkout_is_free() -> None:
+def test_local_lab_needs_no_consent_for_disruption() -> None:
     consent.require_consent(target_of(inventory(), provider="lab"), None, identify=never)
 
 
-def test_any_other_target_must_be_named() -> None:
+def test_other_target_needs_confirm_target_for_disruption() -> None:
     error = refusal(target_of(inventory(IDENTITY)), None)
     assert (error.says, error.change) == (
         "this would disrupt small, which is not the lab",
@@ -225,22 +225,22 @@ def test_any_other_target_must_be_named() -> None:
     )
 
 
-def test_an_attached_lab_is_any_other_target() -> None:
+def test_lab_attached_as_an_existing_cluster_needs_consent() -> None:
     assert "is not the lab" in refusal(target_of(inventory(IDENTITY)), None).says
 
 
 @pytest.mark.parametrize("name", ["smalls", "Small", "", "small "], ids=repr)
-def test_the_name_must_be_the_inventory_s(name: str) -> None:
+def test_confirm_target_must_match_the_cluster_name_exactly(name: str) -> None:
     assert f"--confirm-target names {name}, but" in refusal(target_of(inventory(IDENTITY)), name).says
 
 
-def test_a_cluster_without_identity_cannot_be_consented_to() -> None:
+def test_consent_is_refused_without_a_pinned_cluster_identity() -> None:
     error = refusal(target_of(inventory()), "small")
     assert "does not pin the identity of" in error.says
     assert f'set identity = "{IDENTITY}" in [cluster]' in error.change
 
 
-def test_consent_counts_while_the_cluster_is_the_same(cluster: Cluster) -> None:
+def test_consent_is_valid_only_while_the_cluster_identity_is_unchanged(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     consent.require_consent(target, "small")
     cluster.says(identity=OTHER)
@@ -251,7 +251,7 @@ def test_consent_counts_while_the_cluster_is_the_same(cluster: Cluster) -> None:
     )
 
 
-def test_a_cluster_that_cannot_be_asked_is_not_disrupted(cluster: Cluster) -> None:
+def test_disruption_is_refused_if_the_cluster_identity_cannot_be_read(cluster: Cluster) -> None:
     target = ExistingProvider(inventory(IDENTITY)).attach()
     cluster.forbids()
     assert (
@@ -259,7 +259,7 @@ def test_a_cluster_that_cannot_be_asked_is_not_disrupted(cluster: Cluster) -> No
     )
 
 
-def test_a_lab_is_chosen_by_the_same_key(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_lab_inventory_selects_the_lab_provider(monkeypatch: pytest.MonkeyPatch) -> None:
     class Lab:
         def __init__(self, *given: object) -> None:
             self.given = given

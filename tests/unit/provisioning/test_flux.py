@@ -47,7 +47,7 @@ def lab(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> Lab:
     return made
 
 
-def test_every_setting_is_used(lab: Lab, tmp_path: Path) -> None:
+def test_every_flux_variable_is_used_in_the_manifests(lab: Lab, tmp_path: Path) -> None:
     files = (path for path in REPOSITORY.glob("k8s/*/*") if path.is_file() and path.suffix != ".py")
     used = {found[2] for file in files for found in VARIABLE.finditer(file.read_text())}
     unused = settings.build_flux_variables(paper.empty(lab.inventory, tmp_path)).keys() - used
@@ -62,14 +62,14 @@ def test_an_inventory_that_contradicts_the_repository_is_refused(lab: Lab) -> No
         fixed_settings.check(replace(lab.inventory, services=services))
 
 
-def test_a_unit_needs_what_its_kustomization_depends_on() -> None:
+def test_unit_dependencies_follow_kustomization_dependencies() -> None:
     needs = {unit.name: unit.needs for unit in kustomizations.UNITS}
     assert needs["storage"] == ("flux", "core")
     assert needs["external_dns"] == ("flux", "powerdns")
     assert needs["vault_snapshot"] == ("flux", "vault", "vault_configuration")
 
 
-def test_the_conditions_beyond_workloads_belong_to_kustomizations_that_exist() -> None:
+def test_extra_readiness_conditions_refer_to_existing_kustomizations() -> None:
     assert kustomizations.MORE.keys() <= {
         found["metadata"]["name"] for found in kustomization.read_kustomizations()
     }
@@ -93,14 +93,14 @@ def test_the_reason_of_a_failed_kustomization_is_named(lab: Lab, monkeypatch: py
     assert kustomization.find_fatal_problem(lacks) == lacks[0]
 
 
-def test_an_older_commit_does_not_count(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_kustomization_at_an_older_commit_is_not_ready(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     answering(lab, monkeypatch, conditions=[READY], lastAppliedRevision="main@sha1:ffff")
     (lack,) = kustomization.readiness_problems(lab, "storage")
     assert re.fullmatch(f"storage: main@sha1:ffff is applied, but .* has {HEAD}", lack)
     assert kustomization.find_fatal_problem((lack,)) is None
 
 
-def test_the_workloads_that_it_applied_must_be_complete_too(
+def test_kustomization_is_ready_only_if_its_workloads_have_rolled_out(
     lab: Lab, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     ids = (
@@ -121,6 +121,6 @@ def test_the_workloads_that_it_applied_must_be_complete_too(
     assert asked == [("storage", "deployment/provisioner")]
 
 
-def test_flux_and_the_operator_know_the_same_address() -> None:
+def test_git_url_uses_the_git_server_hostname_in_the_example_domain() -> None:
     assert git_server.url() == f"ssh://git@{git_server.get_hostname()}/srv/git/platform.git"
     assert cast("str", git_server.get_hostname()).endswith(".example")

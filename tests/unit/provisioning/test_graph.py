@@ -16,7 +16,7 @@ def batches(*units: Unit[object]) -> list[list[str]]:
     return [[each.name for each in batch] for batch in plan_batches(units)]
 
 
-def test_a_batch_needs_only_earlier_ones() -> None:
+def test_batch_depends_only_on_earlier_batches() -> None:
     assert batches(unit("etcd", "pki"), unit("pki"), unit("api", "etcd", "pki"), unit("cni", "api")) == [
         ["pki"],
         ["etcd"],
@@ -30,7 +30,7 @@ def test_the_same_units_give_the_same_batches_in_any_order() -> None:
     assert batches(*units) == batches(*reversed(units)) == [["z", "a", "b"], ["c"]]
 
 
-def test_nothing_is_a_plan() -> None:
+def test_empty_unit_list_gives_an_empty_plan() -> None:
     assert plan_batches([]) == ()
     assert format_plan([]) == "no units"
 
@@ -68,7 +68,7 @@ def test_nothing_is_a_plan() -> None:
         ),
     ],
 )
-def test_units_that_do_not_fit_are_refused(units: list[Unit[object]], problems: list[str]) -> None:
+def test_inconsistent_units_are_rejected(units: list[Unit[object]], problems: list[str]) -> None:
     with pytest.raises(PlanError) as refused:
         plan_batches(units)
     assert _rotated(refused.value.problems) == _rotated(problems)
@@ -85,11 +85,11 @@ def _rotated(problems: object) -> list[str]:
     return found
 
 
-def test_a_need_of_an_earlier_layer_is_fine() -> None:
+def test_dependency_on_an_earlier_layer_is_allowed() -> None:
     assert batches(unit("a"), unit("b", "a", layer=SERVICES)) == [["a"], ["b"]]
 
 
-def test_the_picture() -> None:
+def test_formatted_plan_shows_layers_batches_dependencies_and_gates() -> None:
     gate: Gate[object] = Gate(lambda _: 3, "3 of 3 members healthy", bool, "etcd")
     units = [
         unit("pki"),

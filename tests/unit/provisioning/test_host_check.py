@@ -77,7 +77,7 @@ FIT = {
 
 
 @pytest.mark.parametrize("name", FIT)
-def test_a_fit_machine_passes(tmp_path: Path, name: str) -> None:
+def test_suitable_host_passes(tmp_path: Path, name: str) -> None:
     assert found(tmp_path, FIT[name]) == []
 
 
@@ -136,7 +136,7 @@ def test_a_fit_machine_passes(tmp_path: Path, name: str) -> None:
         ),
     ],
 )
-def test_an_obstacle_is_named_with_its_cure(
+def test_unmet_host_requirement_is_reported_with_its_fix(
     tmp_path: Path, files: dict[str, str], facts: dict[str, Any], says: str, change: str
 ) -> None:
     (one,) = found(tmp_path, files, **facts)
@@ -144,12 +144,12 @@ def test_an_obstacle_is_named_with_its_cure(
     assert change in one.change
 
 
-def test_built_artifacts_need_no_room(tmp_path: Path) -> None:
+def test_cached_artifacts_reduce_the_required_disk_space(tmp_path: Path) -> None:
     built = {f"{CACHE.relative_to('/')}/artifacts/{name}-0123/root": "" for name in ("image-seed", "flannel")}
     assert found(tmp_path, built, free=lambda _: 5 * GIB) == []
 
 
-def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
+def test_all_obstacles_are_reported_together_and_each_fix_once(tmp_path: Path) -> None:
     text = host_check.report(
         found(tmp_path, {"dev/kmsg": None, "proc/self/uid_map": "0 1 1"}, architecture="aarch64")
     )
@@ -162,14 +162,14 @@ def test_all_causes_are_told_at_once_and_each_cure_once(tmp_path: Path) -> None:
     ]
 
 
-def test_a_cache_that_the_system_would_cover_is_refused(tmp_path: Path) -> None:
+def test_cache_directory_under_usr_is_rejected(tmp_path: Path) -> None:
     found(tmp_path, {})
     system = HostSystem(tmp_path, "Linux", "x86_64", lambda _: 50 * GIB, lambda: "")
     (obstacle,) = host_check.find_obstacles(system, STATE, Path("/usr/local/cache"))
     assert "below /usr" in obstacle.says
 
 
-def test_it_runs_before_anything_is_installed() -> None:
+def test_host_check_imports_only_the_standard_library() -> None:
     tree = ast.parse(Path(host_check.__file__).read_text(), feature_version=(3, 8))
     imported = {node.module for node in ast.walk(tree) if isinstance(node, ast.ImportFrom)}
     imported |= {each.name for node in ast.walk(tree) if isinstance(node, ast.Import) for each in node.names}
@@ -177,6 +177,8 @@ def test_it_runs_before_anything_is_installed() -> None:
 
 
 @pytest.mark.parametrize("variable", ["CLUSTERSPEC_CACHE", "XDG_CACHE_HOME", "HOME"])
-def test_it_examines_the_cache_that_the_lab_uses(monkeypatch: pytest.MonkeyPatch, variable: str) -> None:
+def test_host_check_uses_the_same_cache_directory_as_the_lab(
+    monkeypatch: pytest.MonkeyPatch, variable: str
+) -> None:
     monkeypatch.setenv(variable, "/elsewhere")
     assert host_check.default_cache() == cache.default_root()

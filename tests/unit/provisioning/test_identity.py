@@ -98,25 +98,25 @@ def keycloak(password: str = PASSWORD) -> Iterator[tuple[Keycloak, list[tuple[st
         thread.join()
 
 
-def test_who_is_not_let_in_is_told_so_in_the_provider_s_words_and_not_by_the_password() -> None:
+def test_rejected_login_quotes_the_provider_error_without_the_password() -> None:
     with keycloak("wrong-horse") as (it, _), pytest.raises(OSError, match="invalid_grant; No") as refused:
         it.people("")
     assert "wrong-horse" not in str(refused.value)
 
 
-def test_a_provider_that_is_not_there_is_an_error_of_the_network() -> None:
+def test_unreachable_provider_raises_a_network_error() -> None:
     it = Keycloak(HERE, "http://127.0.0.1:9", "it", "admin", Secret("admin", "unused-admin-password"), None)
     with pytest.raises(OSError, match=r"http://127\.0\.0\.1:9 from here: "):
         it.realm()
 
 
-def test_nobody_is_half_made_when_a_group_is_missing() -> None:
+def test_user_is_not_created_if_a_group_is_missing() -> None:
     with keycloak() as (it, asked), pytest.raises(OSError, match="no group 'nowhere'"):
         it.create_person(ANNA, ["people", "nowhere"])
     assert {method for method, _, _ in asked} == {"GET"}
 
 
-def test_people_are_found_by_their_whole_name_and_put_into_groups() -> None:
+def test_users_are_matched_by_full_name_and_added_to_groups() -> None:
     with keycloak() as (it, asked):
         it.create_person(ANNA, ["people"])
         it.remove_person("ann")
@@ -126,14 +126,14 @@ def test_people_are_found_by_their_whole_name_and_put_into_groups() -> None:
     assert changed == [("POST", "/users"), ("PUT", "/users/1/groups/9")]
 
 
-def test_every_new_user_joins_a_default_group() -> None:
+def test_default_group_is_added_to_the_realm() -> None:
     with keycloak() as (it, asked):
         it.put_default_group("people")
     assert [(method, path) for method, path, _ in asked if method != "GET"] == [("PUT", "/default-groups/9")]
 
 
 @pytest.mark.parametrize(("allowed", "default"), [("people", []), (None, [call(realm.EVERYONE)])])
-def test_a_user_of_the_lab_has_a_group_even_if_none_is_needed_to_sign_in(
+def test_lab_realm_has_a_default_group_only_if_no_group_is_required_to_sign_in(
     monkeypatch: pytest.MonkeyPatch, allowed: str | None, default: list[object]
 ) -> None:
     it, lab = create_autospec(Keycloak, instance=True), cast("Lab", SimpleNamespace(inventory=LAB))
@@ -146,7 +146,7 @@ def test_a_user_of_the_lab_has_a_group_even_if_none_is_needed_to_sign_in(
     assert it.put_default_group.call_args_list == default
 
 
-def test_a_client_keeps_what_is_not_spoken_of_and_shows_its_secret_to_nobody() -> None:
+def test_client_update_keeps_unspecified_settings_and_hides_the_secret() -> None:
     with keycloak() as (it, asked):
         found = it.client("web")
         assert found
@@ -160,7 +160,7 @@ def test_a_client_keeps_what_is_not_spoken_of_and_shows_its_secret_to_nobody() -
     assert ("PUT", "/clients/5/optional-client-scopes/7", b"") in asked
 
 
-def test_who_has_been_here_before_is_asked_for_the_role_too() -> None:
+def test_restricted_flow_checks_the_role_for_existing_sessions_too() -> None:
     known, outsiders = make_restricted_flow("people")
     assert [step.requirement for step in (known, outsiders)] == ["REQUIRED", "CONDITIONAL"]
     assert [step.name for step in known.steps] == ["auth-cookie", "by a password"]
@@ -171,7 +171,7 @@ def test_who_has_been_here_before_is_asked_for_the_role_too() -> None:
     assert outsiders.steps[1].name == "deny-access-authenticator"
 
 
-def test_the_inventory_says_whose_administration_it_is() -> None:
+def test_inventory_selects_the_keycloak_or_authentik_admin_client() -> None:
     token = Secret("identity-admin", "t")
     assert isinstance(make_admin_client(LAB, HERE, token, None), Keycloak)
     assert isinstance(make_admin_client(LIVE, HERE, token, None), Authentik)
@@ -180,7 +180,7 @@ def test_the_inventory_says_whose_administration_it_is() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(LAB.relying_parties))
-def test_a_client_gets_codes_only_and_at_one_place_only(name: str) -> None:
+def test_oidc_client_allows_only_the_code_flow_and_one_redirect_uri(name: str) -> None:
     party = LAB.relying_parties[name]
     made = relying_parties.build_oidc_client(party, Secret("s", "hidden"))
     assert made["redirectUris"] == [party.redirect_uri]
@@ -197,7 +197,7 @@ def configured(party: str, key: str) -> str:
     return next(one["data"][key] for one in objects if key in one.get("data", ()))
 
 
-def test_synapse_makes_names_of_the_claims_that_the_inventory_names() -> None:
+def test_synapse_maps_preferred_username_and_has_no_inline_client_secret() -> None:
     text = configured("matrix", "homeserver.yaml")
     provider = yaml.safe_load(text)["oidc_providers"][0]
     assert (

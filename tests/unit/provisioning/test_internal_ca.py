@@ -23,7 +23,9 @@ SECRET = {"data": {"tls.crt": base64.b64encode(b"internal\n").decode()}}
 @pytest.mark.parametrize(
     ("environment", "trusted"), [("production", "internal\n"), ("staging", "internal\nstaging\n")]
 )
-def test_the_bundle(environment: str, trusted: str, tmp_path: Path) -> None:
+def test_trust_bundle_includes_staging_roots_only_in_the_staging_environment(
+    environment: str, trusted: str, tmp_path: Path
+) -> None:
     assert LAB.acme is not None
     (tmp_path / "acme").mkdir()
     for name in ("production", "staging"):

@@ -41,7 +41,9 @@ SECRETS = {
 
 
 @pytest.mark.parametrize("user", SECRETS.values(), ids=SECRETS)
-def test_every_secret_of_a_kubeconfig_is_known(user: dict[str, Any], tmp_path: Path, known: Redactor) -> None:
+def test_every_kubeconfig_secret_is_registered_for_redaction(
+    user: dict[str, Any], tmp_path: Path, known: Redactor
+) -> None:
     (tmp_path / "token").write_text(TOKEN)
     kubeconfig.register_secrets(written(tmp_path, user))
     canary = KEY.splitlines()[1] if "client-key-data" in user else TOKEN
@@ -49,7 +51,7 @@ def test_every_secret_of_a_kubeconfig_is_known(user: dict[str, Any], tmp_path: P
     assert known.text("get-token public-id") == "get-token public-id"
 
 
-def test_a_file_that_is_no_kubeconfig_is_refused(tmp_path: Path) -> None:
+def test_file_that_is_not_a_kubeconfig_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "kubeconfig").write_text("- a list")
     with pytest.raises(UserError, match="is not a kubeconfig"):
         kubeconfig.register_secrets(tmp_path / "kubeconfig")

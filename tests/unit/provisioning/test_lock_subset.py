@@ -25,7 +25,7 @@ def test_a_requirement_that_is_not_locked_is_an_error():
 
 
 @pytest.mark.parametrize("level", ["minimal", "unit"])
-def test_a_level_leaves_out_the_large_tools(level):
+def test_minimal_and_unit_levels_omit_the_large_tools(level):
     requirements = list_requirements((paths.ROOT / "pyproject.toml").read_text("utf-8"), level)
     subset = select_entries((paths.ROOT / "requirements.lock").read_text("utf-8"), requirements)
     names = set(re.findall(r"(?m)^(\S+)==", subset))

@@ -17,7 +17,7 @@ def _private_cache(tmp_path, monkeypatch):
     monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path))
 
 
-def test_it_needs_no_go_toolchain(monkeypatch):
+def test_minimal_lab_needs_no_go_toolchain(monkeypatch):
     monkeypatch.delattr(toolchain, "find")
     programs = {link.name for link in build.programs(variants=MINIMAL).iterdir()}
     assert {"coredns", "etcd", "gitea", "kubelet", "traefik"} <= programs
@@ -29,12 +29,12 @@ def test_the_full_lab_reuses_all_its_debian_packages_except_lego():
     assert {"chromium", "systemd", "zonemaster-cli"} <= full - minimal
 
 
-def test_it_has_one_node_and_no_flux():
+def test_minimal_lab_has_one_node_and_no_flux():
     inventory = load(composition.compose_inventory(MINIMAL))
     assert ([node.name for node in inventory.nodes], inventory.gitops) == (["controlplane0"], None)
 
 
-def test_it_cannot_be_combined_with_another_variant():
+def test_minimal_lab_cannot_be_combined_with_another_variant():
     with pytest.raises(UserError, match="minimal is a smaller lab"):
         variants.load(["owner", "minimal"])
 
@@ -44,7 +44,7 @@ def test_every_listed_scenario_exists():
     assert [pattern for pattern in patterns if not any(name.matches(pattern) for name in SCENARIOS)] == []
 
 
-def test_it_lists_the_three_main_scenarios():
+def test_minimal_lab_lists_the_three_main_scenarios():
     patterns = variants.find_subset(MINIMAL).scenarios
     listed = {str(name) for name in SCENARIOS if any(map(name.matches, patterns))}
     assert {"sso-admin[Gitea]", "axfr-complete[the VPS]", "units-converge-without-help"} <= listed
@@ -61,7 +61,7 @@ def test_damaged_downloads_are_not_reused(tmp_path):
     assert not cache.is_intact(downloads)
 
 
-def test_its_tools_do_not_replace_those_of_the_full_lab(tmp_path):
+def test_minimal_lab_tools_do_not_replace_those_of_the_full_lab(tmp_path):
     def provide(name, programs):
         (tmp_path / name / "usr/bin").mkdir(parents=True, exist_ok=True)
         for program in programs:

@@ -32,7 +32,9 @@ def _empty_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     "words", ["shell workstation", "layers tofu plan", "kubeconfig", "rehearse", "status"]
 )
-def test_both_spellings_say_so(words: str, capsys: pytest.CaptureFixture[str]) -> None:
+def test_current_and_former_lab_commands_report_that_no_lab_is_running(
+    words: str, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert cli.main(["lab", *words.split()]) == (1 if words == "status" else 4)
     assert f"{NONE}`" in "".join(capsys.readouterr())
     assert former.main(words.split()) == 1
@@ -43,21 +45,25 @@ def test_both_spellings_say_so(words: str, capsys: pytest.CaptureFixture[str]) -
     ("words", "how"),
     [("faults revert", "`"), ("lab shell --variant=gateway workstation", " --variant=gateway`")],
 )
-def test_the_advice_builds_the_lab_that_was_meant(
+def test_missing_lab_advice_includes_the_requested_variant(
     words: str, how: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert cli.main(words.split()) == 4
     assert f"{NONE}{how}" in capsys.readouterr().err
 
 
-def test_the_files_from_before_a_boot_are_no_lab(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_state_files_from_before_a_reboot_do_not_count_as_a_running_lab(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "labs/never-built").mkdir(parents=True)
     (tmp_path / "labs/never-built/generation").write_text("1")
     assert cli.main(["lab", "rehearse"]) == 4
     assert NONE in capsys.readouterr().err
 
 
-def test_the_files_of_a_killed_build_are_no_lab(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_state_folder_of_a_killed_build_does_not_count_as_a_running_lab(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "labs/never-built").mkdir(parents=True)
     assert cli.main(["lab", "shell", "workstation"]) == 4
     assert NONE in capsys.readouterr().err
@@ -70,7 +76,7 @@ def test_the_files_of_a_killed_build_are_no_lab(tmp_path: Path, capsys: pytest.C
         ("lab shell --variant=minimal vps ls -l", ["", "lab-shell", "--variant=minimal", "vps", "ls", "-l"]),
     ],
 )
-def test_a_user_who_is_not_root_reaches_the_lab_in_the_container(
+def test_non_root_lab_commands_are_forwarded_to_the_container(
     words: str, expected: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def replace_process(_program: Path, argv: list[str]) -> None:

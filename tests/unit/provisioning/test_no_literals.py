@@ -42,11 +42,11 @@ def _values(document: str) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: "/".join(path.parts[-3:]))
-def test_no_secret_is_written_out(path: Path) -> None:
+def test_no_file_contains_a_literal_secret(path: Path) -> None:
     assert list(written_out(path.read_text(encoding="utf-8"))) == []
 
 
-def test_the_manifests_have_secrets() -> None:
+def test_scanned_files_include_secret_manifests() -> None:
     assert any("\nkind: Secret\n" in path.read_text(encoding="utf-8") for path in FILES)
 
 
@@ -62,5 +62,5 @@ def test_the_manifests_have_secrets() -> None:
         "env:\n  - {name: DB_PASSWORD, value: opens-nothing}\n",
     ],
 )
-def test_what_is_written_out_is_found(text: str) -> None:
+def test_literal_secret_is_detected(text: str) -> None:
     assert list(written_out(text))

@@ -26,7 +26,7 @@ def target(inventory: Inventory) -> Target:
     return Target("it", "existing", inventory, Path("/kubeconfig"), "uid", vantages.open_all(inventory))
 
 
-def test_each_kind_of_vantage_point() -> None:
+def test_namespace_ssh_and_local_vantage_points_are_opened() -> None:
     assert vantages.open_all(EVERYTHING) == {
         "workstation": NamespaceVantage("the operator's workstation", "desk", ("10.0.0.1",), whole=True),
         "vps": ExecVantage(
@@ -49,7 +49,7 @@ def clients(address: str, workstation: VantageSpec = HERE) -> Mapping[str, Vanta
     return vantages.open_with_internet_fallback(replace(EVERYTHING, vantages=places, services=websites))
 
 
-def test_without_the_internet_the_workstation_is_the_client() -> None:
+def test_workstation_substitutes_for_a_missing_internet_vantage_point() -> None:
     name = "the operator's workstation instead of the public internet"
     assert clients("127.0.0.1")["internet"] == LocalVantage(name)
     # Names that do not resolve are a finding of scenarios.
@@ -57,13 +57,13 @@ def test_without_the_internet_the_workstation_is_the_client() -> None:
     assert clients("127.0.0.1", nowhere)["internet"] == NamespaceVantage(name, "no-such-namespace")
 
 
-def test_where_names_bypass_the_vps_the_vps_is_the_client() -> None:
+def test_vps_substitutes_for_the_internet_if_dns_records_bypass_it() -> None:
     found = clients("198.51.100.7")
     assert isinstance(found["vps"], ExecVantage)
     assert found["internet"] == replace(found["vps"], name="the VPS instead of the public internet")
 
 
-def test_the_internet_of_the_inventory_is_used_and_none_is_invented() -> None:
+def test_no_internet_fallback_is_added_if_one_is_configured_or_the_inventory_is_minimal() -> None:
     assert vantages.open_with_internet_fallback(EVERYTHING) == vantages.open_all(EVERYTHING)
     assert set(vantages.open_with_internet_fallback(MINIMAL)) == {"workstation"}
 
@@ -75,7 +75,7 @@ def test_ssh_without_a_user_or_a_key_leaves_both_to_its_configuration() -> None:
     assert opened.prefix == ("ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "vps.example.org", "--")
 
 
-def test_a_pod_is_reached_from_where_the_workstation_is() -> None:
+def test_pod_exec_runs_in_the_workstation_namespace() -> None:
     inside = vantages.in_pod(target(EVERYTHING), "dns-system", "powerdns-0", container="pdns")
     kubectl = (
         "kubectl",
@@ -99,7 +99,7 @@ def test_a_pod_is_reached_from_where_the_workstation_is() -> None:
     assert inside.name == "the pod dns-system/powerdns-0"
 
 
-def test_a_pod_is_reached_directly_from_this_machine() -> None:
+def test_pod_exec_runs_kubectl_directly_on_a_local_workstation() -> None:
     inside = vantages.in_pod(target(MINIMAL), "site", "deployment/site")
     assert inside.prefix == (
         "kubectl",
@@ -113,13 +113,13 @@ def test_a_pod_is_reached_directly_from_this_machine() -> None:
     )
 
 
-def test_a_node_is_reached_through_the_probe() -> None:
+def test_node_is_reached_through_the_probe_pod() -> None:
     inside = vantages.on_node(target(EVERYTHING), "worker0", "node-probe-x7k2p")
     assert inside.name == "the node worker0"
     assert inside.prefix[-4:] == ("-n", "clusterspec-probe", "node-probe-x7k2p", "--")
 
 
-def test_without_a_probe_there_is_no_way_onto_a_node() -> None:
+def test_node_access_requires_a_probe_section() -> None:
     with pytest.raises(UserError, match=r"has no \[probe\]"):
         vantages.on_node(target(MINIMAL), "worker0", "pod")
 
@@ -140,10 +140,10 @@ def switch(tmp_path: Path) -> CommandPower:
     return made
 
 
-def test_only_nodes_of_the_inventory_are_switched(tmp_path: Path) -> None:
+def test_power_command_rejects_a_node_that_is_not_in_the_inventory(tmp_path: Path) -> None:
     with pytest.raises(UserError, match="the inventory has no node 'atlas'"):
         switch(tmp_path).off("atlas")
 
 
-def test_without_commands_there_is_no_switch() -> None:
+def test_no_power_switch_exists_without_power_commands() -> None:
     assert CommandPower.of(MINIMAL) is None

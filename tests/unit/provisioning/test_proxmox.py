@@ -113,7 +113,7 @@ def ask(host: Host, capsys: pytest.CaptureFixture[str]):
     return asked
 
 
-def test_the_example_allows_outages_once_its_owner_consents(tmp_path: Path) -> None:
+def test_example_inventory_allows_outages_once_capabilities_are_uncommented(tmp_path: Path) -> None:
     text = re.sub(r"(?m)^# (identity = .*|\[capabilities\]|\w+ = true)$", r"\1", EXAMPLE.read_text())
     (tmp_path / "inventory.toml").write_text(text)
     shipped, completed = (ExistingProvider(load(one)) for one in (EXAMPLE, tmp_path / "inventory.toml"))
@@ -121,13 +121,13 @@ def test_the_example_allows_outages_once_its_owner_consents(tmp_path: Path) -> N
     assert explain_missing_capability(completed.capabilities, ["power", "reboot"]) == ""
 
 
-def test_a_machine_that_is_already_so_is_left_alone(host: Host, ask) -> None:
+def test_powering_on_a_running_vm_sends_no_start_request(host: Host, ask) -> None:
     """After every scenario all its nodes are switched on, and Proxmox fails to start one that runs."""
     assert (ask("on", "talos-worker0"), ask("status", "talos-worker0")) == ((0, "on"), (0, "on"))
     assert host.posted == []
 
 
-def test_it_waits_for_a_machine_that_stops_after_its_task(host: Host, ask) -> None:
+def test_power_off_waits_for_a_vm_that_stops_after_its_task_ends(host: Host, ask) -> None:
     host.lag, host.result = 2, "WARNINGS: 1"
     assert (ask("off", "talos-worker0"), host.status[2000]) == ((0, "off"), "stopped")
 
@@ -153,7 +153,9 @@ def test_a_failed_task_is_quoted(host: Host, ask) -> None:
         ("talos-worker0", {2001: "talos-worker0"}, "is the name of 2000, 2001"),
     ],
 )
-def test_only_one_machine_of_the_given_ids_is_switched(host: Host, ask, name, twin, why) -> None:
+def test_vm_is_switched_only_if_its_name_matches_exactly_one_allowed_id(
+    host: Host, ask, name, twin, why
+) -> None:
     host.names |= twin
     host.status[2001] = "running"
     status, said = ask("off", name)
@@ -171,14 +173,14 @@ def test_only_one_machine_of_the_given_ids_is_switched(host: Host, ask, name, tw
         ((200, '{"data": "TOKEN"}'), "not a Proxmox response"),
     ],
 )
-def test_a_bad_answer_is_neither_on_nor_off_and_shows_no_token(host: Host, ask, instead, why) -> None:
+def test_bad_api_response_is_an_error_that_hides_the_token(host: Host, ask, instead, why) -> None:
     host.instead = instead
     status, said = ask("status", "talos-worker0")
     assert (status, why in said) == (4, True), said
 
 
 @pytest.mark.parametrize("token", ["", SECRET, f"{TOKEN}\nsecond line", f"PVEAPIToken={TOKEN}"])
-def test_a_malformed_token_is_not_repeated(ask, monkeypatch, token: str) -> None:
+def test_malformed_token_is_rejected_without_being_shown(ask, monkeypatch, token: str) -> None:
     monkeypatch.setenv("PROXMOX_VE_API_TOKEN", token)
     status, said = ask("status", "talos-worker0")
     assert (status, "token" in said) == (4, True)

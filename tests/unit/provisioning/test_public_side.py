@@ -26,14 +26,14 @@ def lab() -> Lab:
     )
 
 
-def test_the_gateway_stands_on_all_three_networks_and_hides_the_cluster_on_one(lab: Lab) -> None:
+def test_gateway_joins_every_network_and_masquerades_only_on_the_public_one(lab: Lab) -> None:
     gateway = lab.topology.host("gateway")
     assert {nic.network for nic in gateway.nics} == {each.name for each in lab.topology.networks}
     assert [nic.network for nic in gateway.nics if nic.device == gateway.hides_behind] == ["public"]
     assert [host.name for host in lab.topology.hosts if host.hides_behind] == ["gateway"]
 
 
-def test_only_the_vps_has_a_way_to_the_advertised_route(lab: Lab) -> None:
+def test_only_the_vps_has_a_route_to_the_advertised_network(lab: Lab) -> None:
     advertised = str(lab.inventory.routes.advertised)
     ways = {
         host.name: route for host in lab.topology.hosts for route in host.routes if route.to == advertised
@@ -41,21 +41,21 @@ def test_only_the_vps_has_a_way_to_the_advertised_route(lab: Lab) -> None:
     assert ways == {"vps": Route(advertised, topology.GATEWAY_TAILNET_IP, advmss=1460)}
 
 
-def test_with_cilium_the_vps_announces_segments_that_fit() -> None:
+def test_vps_route_sets_no_mss_override_with_cilium() -> None:
     inventory = replace(
         load(ROOT / "inventories" / "lab.toml"), cni=Cni(cilium=Cilium(replaces_kube_proxy=True))
     )
     assert [route.advmss for route in topology.from_inventory(inventory).host("vps").routes] == [0]
 
 
-def test_a_route_is_written_as_ip_reads_it() -> None:
+def test_route_is_formatted_as_an_ip_route_command() -> None:
     assert network._route_command(Route("default", "10.0.0.1")) == "route add default via 10.0.0.1"
     assert network._route_command(Route("10.0.3.0/27", "100.64.0.1", 1460)) == (
         "route add 10.0.3.0/27 via 100.64.0.1 advmss 1460"
     )
 
 
-def test_the_root_and_the_registry_lead_to_the_parent(lab: Lab) -> None:
+def test_root_and_tld_zones_delegate_to_the_parent_name_server(lab: Lab) -> None:
     assert parent_zone.build_zone_records(lab, "") == [
         "com. IN NS ns.parent.example.",
         "example. IN NS ns.parent.example.",
@@ -63,7 +63,7 @@ def test_the_root_and_the_registry_lead_to_the_parent(lab: Lab) -> None:
     assert parent_zone.build_zone_records(lab, "com") == ["agentydragon.com. IN NS ns.parent.example."]
 
 
-def test_the_parent_delegates_with_glue_and_names_the_vps_own_sites(lab: Lab) -> None:
+def test_parent_zone_has_the_delegation_glue_and_vps_site_records(lab: Lab) -> None:
     vps = lab.inventory.lab.vps_public
     assert parent_zone.build_zone_records(lab, "agentydragon.com") == [
         "test-cluster.agentydragon.com. IN NS ns1.test-cluster.agentydragon.com.",
@@ -74,13 +74,13 @@ def test_the_parent_delegates_with_glue_and_names_the_vps_own_sites(lab: Lab) ->
     ]
 
 
-def test_both_acme_servers_have_a_public_name(lab: Lab) -> None:
+def test_both_acme_servers_have_a_public_dns_record(lab: Lab) -> None:
     internet = lab.inventory.lab.internet
     records = parent_zone.build_zone_records(lab, "example")
     assert {f"acme.example. IN A {internet}", f"acme-staging.example. IN A {internet}"} <= set(records)
 
 
-def test_the_registry_that_nodes_have_a_mirror_for_has_a_public_name(lab: Lab) -> None:
+def test_mirrored_registry_has_a_public_dns_record(lab: Lab) -> None:
     (name,) = lab.inventory.registry.mirrored if lab.inventory.registry else ("none",)
     assert f"{name}. IN A {lab.inventory.lab.internet}" in parent_zone.build_zone_records(lab, "example")
     assert (
@@ -88,11 +88,11 @@ def test_the_registry_that_nodes_have_a_mirror_for_has_a_public_name(lab: Lab) -
     )
 
 
-def test_the_roots_are_where_the_provider_says_that_they_are(lab: Lab) -> None:
+def test_acme_root_ca_file_is_in_the_lab_state_folder(lab: Lab) -> None:
     assert acme.root_ca_file(lab, "staging") == lab.state / "acme" / "staging-roots.pem"
 
 
-def test_an_authority_is_made_once_and_signs_what_serves(tmp_path: Path) -> None:
+def test_ca_is_created_once_and_signs_server_certificates(tmp_path: Path) -> None:
     certificates.create_ca(tmp_path / "ca", "an authority")
     made = (tmp_path / "ca.crt").read_bytes()
     certificates.create_ca(tmp_path / "ca", "an authority")

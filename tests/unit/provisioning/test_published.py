@@ -17,7 +17,7 @@ def linked(folder: Path, place: str) -> str:
     return (folder / "docker/registry/v2/repositories" / place / "link").read_text()
 
 
-def test_an_image_is_found_by_its_tag_and_whole(tmp_path: Path) -> None:
+def test_published_image_has_a_tag_and_all_its_blobs(tmp_path: Path) -> None:
     assert published.publish_image(tmp_path, "some/image", "1", b"busybox")
     digest = linked(tmp_path, "some/image/_manifests/tags/1/current")
     manifest = json.loads(data(tmp_path, digest))
@@ -45,7 +45,7 @@ def test_images_differ_and_share_the_layer_of_busybox(tmp_path: Path) -> None:
     assert first["layers"][1] != second["layers"][1]
 
 
-def test_an_image_of_another_builder_is_copied_whole(tmp_path: Path) -> None:
+def test_oci_layout_is_copied_with_all_its_blobs(tmp_path: Path) -> None:
     blobs = tmp_path / "layout/blobs/sha256"
     blobs.mkdir(parents=True)
 

@@ -38,7 +38,7 @@ def build_in(root: Path) -> None:
     (root / ".tools-7").symlink_to(entry.relative_to(root))
 
 
-def test_a_cache_is_removed_whole(root: Path) -> None:
+def test_purge_removes_a_folder_that_contains_only_the_cache(root: Path) -> None:
     build_in(root)
     (root / "tools").symlink_to((root / ".tools-7").readlink())
     write(
@@ -50,7 +50,7 @@ def test_a_cache_is_removed_whole(root: Path) -> None:
 
 
 @pytest.mark.parametrize("left", ["durations/home.json", ".removing-artifacts/a"])
-def test_so_is_what_runs_without_a_lab_or_an_interrupted_purge_have_left(root: Path, left: str) -> None:
+def test_purge_removes_leftovers_of_labless_runs_and_interrupted_purges(root: Path, left: str) -> None:
     write(root, left)
     purge.purge()
     assert not root.exists()
@@ -59,7 +59,7 @@ def test_so_is_what_runs_without_a_lab_or_an_interrupted_purge_have_left(root: P
 @pytest.mark.parametrize("built", [False, True])
 @pytest.mark.parametrize("linked", [False, True])
 @pytest.mark.parametrize("theirs", [CHECKOUT, A_HOME], ids=["checkout", "home"])
-def test_a_folder_of_a_person_loses_only_the_artifacts(
+def test_purge_removes_only_artifacts_from_a_folder_with_user_files(
     root: Path, theirs: tuple[str, ...], *, linked: bool, built: bool
 ) -> None:
     folder = root.with_name("elsewhere") if linked else root
@@ -82,7 +82,9 @@ def test_a_folder_of_a_person_loses_only_the_artifacts(
     ],
     ids=["no store", "no marker", "a shared store", "other durations"],
 )
-def test_the_names_alone_are_no_evidence(root: Path, theirs: tuple[str, ...]) -> None:
+def test_purge_keeps_user_folders_that_only_have_cache_like_names(
+    root: Path, theirs: tuple[str, ...]
+) -> None:
     write(root, *theirs)
     assert purge.paths_to_remove() == []
     purge.purge()
@@ -97,7 +99,7 @@ def test_a_link_in_the_cache_is_not_followed(root: Path, tmp_path: Path) -> None
     assert files(tmp_path) == {"theirs/file"}
 
 
-def test_the_command_says_what_it_keeps(root: Path, monkeypatch: pytest.MonkeyPatch, capsys) -> None:
+def test_purge_lists_the_files_that_it_keeps(root: Path, monkeypatch: pytest.MonkeyPatch, capsys) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr("sys.platform", "linux")
     write(root, *CHECKOUT)

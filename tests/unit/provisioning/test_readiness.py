@@ -24,10 +24,12 @@ def _condition(status: str, generation: int) -> dict[str, Any]:
     ],
     ids=["ready", "refused", "of before", "new"],
 )
-def test_a_certificate(conditions: tuple[dict[str, Any], ...], lacking: str) -> None:
+def test_readiness_follows_the_condition_of_the_current_generation(
+    conditions: tuple[dict[str, Any], ...], lacking: str
+) -> None:
     found = {"metadata": {"generation": 2}, "status": {"conditions": list(conditions)}}
     assert readiness.unready_reason(found) == lacking
 
 
-def test_a_missing_object() -> None:
+def test_missing_object_is_not_ready() -> None:
     assert readiness.unready_reason(None) == "does not exist"

@@ -9,7 +9,7 @@ from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
 
 
-def test_only_the_creation_may_take_minutes(monkeypatch):
+def test_only_realm_creation_has_a_long_timeout(monkeypatch):
     timeouts = {}
 
     def respond(_vantage, method, url, *, timeout, **_options):

@@ -114,13 +114,15 @@ INSIDE, DOUBT = "the destroy would delete it", "it may be destroyed with the clu
         ("local", {"path": "../state"}, {}, ""),
     ],
 )
-def test_a_state(refusals, tmp_path, kind, settings, variables, said):
+def test_state_backend_is_refused_if_it_may_be_inside_the_cluster(
+    refusals, tmp_path, kind, settings, variables, said
+):
     root(tmp_path, kind, **settings)
     found = refusals(variables=variables)
     assert (said in found, bool(found), "hunter2" in found) == (True, bool(said), False), found
 
 
-def test_the_owners_word_settles_only_a_doubt(refusals, tmp_path):
+def test_outside_setting_overrides_only_an_uncertain_location(refusals, tmp_path):
     root(tmp_path, "pg", conn_str="postgres://localhost,db.example.org/tofu")
     assert 'add "localhost" to rebuild.outside' in refusals()
     assert refusals(outside=["localhost", "db.example.org", "tf"]).splitlines() == [
@@ -130,7 +132,7 @@ def test_the_owners_word_settles_only_a_doubt(refusals, tmp_path):
 
 
 @pytest.mark.parametrize("text", ['terraform { backend "pg" {} }', "terraform {\n  cloud {\n  }\n}"])
-def test_a_root_that_is_not_initialised_is_refused_unless_it_is_not_used(refusals, tmp_path, text):
+def test_uninitialised_terraform_root_is_refused_unless_it_is_unused(refusals, tmp_path, text):
     root(tmp_path, "", text)
     with pytest.raises(UserError, match="tf is not initialised"):
         refusals()
@@ -139,7 +141,7 @@ def test_a_root_that_is_not_initialised_is_refused_unless_it_is_not_used(refusal
         refusals(states=["typo"])
 
 
-def test_an_address_that_has_changed_since_init_counts(refusals, tmp_path):
+def test_backend_address_changed_since_init_is_checked(refusals, tmp_path):
     text = '# backend "s3" {}\nterraform {\n backend "http" {\n address = "https://git.example.org/s"\n }\n}'
     root(tmp_path, "http", text, address="https://nas.example.org/s")
     assert INSIDE in refusals()
@@ -189,7 +191,7 @@ RESTIC = {"sourcePVC": "files", "restic": {"repository": "secret"}, "trigger": {
         ([item("volsync.backube/v1alpha1", "ReplicationSource", "data/files", spec=RESTIC)], DOUBT),
     ],
 )
-def test_a_git_server_or_a_backup_store(refusals, items, said):
+def test_git_server_or_backup_store_inside_the_cluster_is_refused(refusals, items, said):
     found = refusals(*items)
     assert (said in found, bool(found), "hunter2" in found) == (True, bool(said), False), found
 
@@ -222,7 +224,7 @@ ENTRANCES = (
         ("192.0.2.9", ""),
     ],
 )
-def test_the_table_of_backups_and_a_rebuild_know_the_same_addresses(refusals, host, owner):
+def test_backup_table_and_rebuild_agree_on_which_addresses_are_in_the_cluster(refusals, host, owner):
     items = (*ENTRANCES, *store(f"https://{host}:9000"))
     snapshot = snapshot_from_objects(json.loads(json.dumps([*CLUSTER, *items])))
     (found,) = {stores.locate_store(snapshot, backup) for backup in plans.backups(snapshot)}
@@ -289,14 +291,14 @@ K8UP = {
         (item("v1", "Service", "kube-system/kube-dns", spec={"ports": [{"port": 53}]}), ""),
     ],
 )
-def test_the_plan_lists_what_a_restore_needs(assess, added, need):
+def test_plan_lists_the_prerequisites_of_a_restore(assess, added, need):
     plan = assess(added)
     assert [need in line for line in plan["restore_needs"]] == [True] * bool(need)
     assert any(recoverability.find_regressions(assess(), plan)) == bool(need)
     assert not any(recoverability.find_regressions({}, plan)), "a plan of an earlier release stays valid"
 
 
-def test_data_in_a_host_path_is_a_loss(assess):
+def test_host_path_data_is_listed_as_lost(assess):
     pod = pod_with("postgres:17")
     pod["spec"]["volumes"] = [{"name": "data", "hostPath": {"path": "/srv/postgres"}}]
     pod["spec"]["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/var/lib/postgresql/data"}]
@@ -328,22 +330,22 @@ def test_only_a_worse_backup_is_a_regression(planned, state, is_worse):
     assert any(recoverability.find_regressions(planned, {"backup_states": {"a": state}})) == is_worse
 
 
-def test_the_checkouts_own_server_counts(refusals):
+def test_git_remote_of_the_checkout_inside_the_cluster_is_refused(refusals):
     assert INSIDE in refusals(remote="git@git.example.org:me/home.git")
     assert refusals(remote="https://me:hunter2@nas.example.org/home.git") == ""
 
 
-def test_a_machine_of_the_cluster_is_in_doubt(refusals, monkeypatch):
+def test_rebuild_from_a_cluster_node_is_refused(refusals, monkeypatch):
     monkeypatch.setattr(host_locations, "_is_local", lambda address: str(address) == "192.0.2.1")
     assert "this machine has the address of the Node one" in refusals()
 
 
-def test_what_was_not_listed_is_a_refusal(refusals):
+def test_rebuild_is_refused_if_a_required_kind_cannot_be_listed(refusals):
     with pytest.raises(UserError, match="does not list Service"):
         refusals(unread={"Service": "forbidden"})
 
 
-def test_only_what_has_applied_its_part_of_git_is_waited_for():
+def test_only_ready_and_unsuspended_gitops_resources_are_awaited():
     def kustomization(name, status, **spec):
         conditions = {"conditions": [{"type": "Ready", "status": status}]}
         return item(
@@ -368,12 +370,12 @@ def test_only_what_has_applied_its_part_of_git_is_waited_for():
         ("TOKEN=hunter task reset", "… … reset"),
     ],
 )
-def test_a_command_is_shown_without_what_may_be_a_secret(tmp_path, command, said):
+def test_possible_secrets_are_redacted_from_a_displayed_command(tmp_path, command, said):
     (tmp_path / "tf").mkdir()
     assert redact_command(command.split(), tmp_path) == said
 
 
-def test_no_argument_reaches_the_settings_of_a_report(tmp_path):
+def test_procedure_arguments_are_omitted_from_recorded_settings(tmp_path):
     words, sentinel = ["x", "hunter"], {"plant": ["x", "{value}", "hunter"], "read": ["x", "hunter"]}
     described = inventory(
         tmp_path, destroy=words, procedure=[*words, "up"], check=words, environment=words,
@@ -398,7 +400,7 @@ def test_no_argument_reaches_the_settings_of_a_report(tmp_path):
         ),
     ],
 )
-def test_a_wrong_table_is_one_error(tmp_path, keys, said):
+def test_invalid_rebuild_table_gives_one_error_without_its_values(tmp_path, keys, said):
     with pytest.raises(InventoryErrors, match="has 1 error") as raised:
         inventory(tmp_path, **keys)
     assert (said in str(raised.value), "hunter" in str(raised.value)) == (True, False)

@@ -122,7 +122,7 @@ def test_exactly_the_allowed_plans_are_accepted(seed: int) -> None:
         assert accepted == (deletes if allowed else None), (names, whole)
 
 
-def test_the_recorded_plan_is_accepted_with_and_without_the_key_that_only_terraform_has() -> None:
+def test_plan_is_accepted_with_or_without_the_terraform_only_complete_key() -> None:
     plain = {key: value for key, value in RECORDED.items() if key != "complete"}
     assert validate_destroy_plan(RECORDED, RULES) == validate_destroy_plan(plain, RULES)
     assert [each.address for each in validate_destroy_plan(plain, RULES)] == [
@@ -133,7 +133,7 @@ def test_the_recorded_plan_is_accepted_with_and_without_the_key_that_only_terraf
 @pytest.mark.parametrize(
     "plan", [None, [], {}, {**RECORDED, "resource_changes": {}}, {**RECORDED, "resource_changes": [1]}]
 )
-def test_what_is_no_plan_is_refused(plan: object) -> None:
+def test_malformed_plan_is_refused(plan: object) -> None:
     with pytest.raises(Refused):
         validate_destroy_plan(plan, RULES)
 
@@ -149,7 +149,7 @@ def test_a_machine_that_no_plan_deletes_is_named() -> None:
     assert missing_machines([{"resource_changes": CHANGES[:2]}], RULES.machines) == ["2000"]
 
 
-def test_what_the_gate_cannot_see_is_listed() -> None:
+def test_commands_that_the_plan_check_cannot_inspect_are_listed() -> None:
     program = {"address": "data.external.key", "mode": "data", "type": "external"}
     inside = {"module_calls": {"nodes": {"module": {"resources": [program]}}}}
     assert list(list_unchecked_commands({"configuration": {"root_module": inside}})) == [

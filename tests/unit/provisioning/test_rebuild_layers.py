@@ -49,7 +49,7 @@ def example():
     return tomllib.loads("\n".join(re.findall(r"(?m)^# (\[.*|\w+ = .*)$", section)))["rebuild"]
 
 
-def test_the_example_fits():
+def test_example_layer_patterns_match_the_resource_addresses():
     rebuild = example()
     layer, machines = rebuild["layers"][1], rebuild["machines"]
     assert [each for each in ADDRESSES if not matches_any_glob(each, layer["deletes"])] == []

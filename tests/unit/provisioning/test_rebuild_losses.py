@@ -14,7 +14,7 @@ from clusterspec.provisioning.rebuild import live
         ([""], "backed up", "in an unknown location"),
     ],
 )
-def test_a_copy_is_listed_with_its_place(places, state, last):
+def test_backup_is_listed_with_its_location(places, state, last):
     made = "2026-01-01T03:00:00Z"
     copies = tuple(
         table.Copy("K8up", "Schedule a", "", made, suspended=False, beside="", where=where)
@@ -26,7 +26,7 @@ def test_a_copy_is_listed_with_its_place(places, state, last):
     assert lines[-1] == f"the last copy by K8up: {made}, {last}"
 
 
-def test_a_folder_elsewhere_does_not_make_up_for_the_whole_copy():
+def test_partial_external_backup_does_not_count_as_a_backup_outside_the_cluster():
     copies = tuple(
         table.Copy(
             "K8up",

@@ -30,7 +30,7 @@ ONE = [
 TWO = [message("version"), ended("apply_errored", "c.d", "delete"), '{"type": "cut']
 
 
-def test_only_addresses_times_and_summaries_leave_a_stream(tmp_path: Path) -> None:
+def test_apply_log_is_reduced_to_addresses_times_and_error_summaries(tmp_path: Path) -> None:
     (tmp_path / "log").write_text("\n".join(["a script's own line", *ONE, *TWO]))
     first, second = streams.split_applies(tmp_path / "log")
     (phase,) = streams.parse_phase_events(first, "build", "01")
@@ -39,7 +39,7 @@ def test_only_addresses_times_and_summaries_leave_a_stream(tmp_path: Path) -> No
     assert streams.list_errors(first) == ["a.b: Bad"]
 
 
-def test_only_a_resource_without_an_object_of_its_own_can_be_forgotten(tmp_path: Path) -> None:
+def test_only_a_failed_null_resource_can_be_removed_from_the_state(tmp_path: Path) -> None:
     kinds = {'vm.a["b.null_resource.c"]': "vm", "module.a.null_resource.b": "null_resource"}
     lines = [
         message("provision_errored", hook={"resource": {"addr": address, "resource_type": kind}})

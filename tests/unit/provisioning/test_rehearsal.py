@@ -47,7 +47,7 @@ def test_the_dry_run_counts_the_resources(count: int, said: str) -> None:
     assert str(RebuildPlan("", {"layers": {"02": layer}, "untested": []})).startswith(f"02: {said}\n")
 
 
-def test_the_rebuilt_lab_has_accepted_settings_as_a_built_one(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_rehearsal_accepts_the_settings_baseline_of_the_rebuilt_lab(monkeypatch: pytest.MonkeyPatch) -> None:
     provider, accept = Mock(), Mock()
     monkeypatch.setattr(lab, "_create_provider", lambda _: provider)
     monkeypatch.setattr(options, "add_tools_to_path", Mock())

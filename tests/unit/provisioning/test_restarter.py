@@ -52,7 +52,7 @@ def workload(annotations: dict[str, str] | None, *, of_the_template: bool = Fals
     }
 
 
-def test_every_way_to_take_values_counts() -> None:
+def test_every_kind_of_secret_and_configmap_reference_is_detected() -> None:
     secrets = {"by-variable", "by-all-variables", "by-init", "by-volume", "by-projection"}
     assert used(SECRET, POD) == secrets
     assert used(CONFIG_MAP, POD) == {"settings", "files"}
@@ -72,7 +72,7 @@ def test_every_way_to_take_values_counts() -> None:
         ({"configmap.reloader.stakater.com/reload": "another"}, "another", False),
     ],
 )
-def test_who_asks_for_it_is_restarted(
+def test_reloader_annotations_select_the_workloads_to_restart(
     annotations: dict[str, str] | None, name: str, *, is_concerned: bool, of_the_template: bool
 ) -> None:
     asked = workload(annotations, of_the_template=of_the_template)
@@ -95,7 +95,7 @@ def secret(value: str, **labels: str) -> dict[str, Any]:
     return {"metadata": {"namespace": "n", "name": "s", "labels": labels}, "data": {"key": value}}
 
 
-def test_only_another_value_restarts() -> None:
+def test_only_a_changed_value_triggers_a_restart() -> None:
     watcher = Recorder()
     watcher.look(secret("b2xk"), first=True)
     watcher.look(secret("b2xk", looked="at"), first=False)
@@ -119,11 +119,11 @@ def test_a_restart_that_the_api_refused_is_tried_again(monkeypatch: pytest.Monke
     assert watcher.restarted == ["n/s"]
 
 
-def test_a_secret_that_is_new_restarts_nobody() -> None:
+def test_new_secret_triggers_no_restart() -> None:
     watcher = Recorder()
     watcher.look(secret("bmV3"), first=False)
     assert watcher.restarted == []
 
 
-def test_a_digest_does_not_tell_the_value() -> None:
+def test_digest_does_not_contain_the_value() -> None:
     assert "b2xk" not in digest(secret("b2xk"))

@@ -28,14 +28,14 @@ def lab(tmp_path, monkeypatch):
     )
 
 
-def test_the_plain_link_is_gone(lab):
+def test_tailnet_variant_removes_the_direct_link_to_the_vps(lab):
     vps = lab.topology.host("vps")
     assert [network.name for network in lab.topology.networks] == ["lan", "public"]
     assert ([nic.network for nic in vps.nics], vps.routes) == (["public"], ())
     assert {"headscale-api", "headscale-ca"} <= set(lab.inventory.credentials)
 
 
-def test_headscale_knows_only_addresses_of_the_lab(lab):
+def test_headscale_config_contains_only_lab_addresses(lab):
     text = lab.render("tailnet/headscale.yaml", url=lab.inventory.tailnet.control, port=8080, addresses="x")
     settings = yaml.safe_load(text)
     assert settings["derp"]["urls"] == []

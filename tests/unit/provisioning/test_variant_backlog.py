@@ -23,7 +23,7 @@ def test_each_built_scenario_exists_and_has_a_fault():
         ] == []
 
 
-def test_it_can_be_combined():
+def test_backlog_variant_combines_with_tailnet_and_monitoring():
     chosen = ["tailnet", "monitoring", "backlog"]
     found = load(composition.compose_inventory(chosen))
     assert found.tailnet.control.removeprefix("https://") in found.vps.own_sites
@@ -33,7 +33,7 @@ def test_it_can_be_combined():
     assert definitions.load(variants=chosen)
 
 
-def test_only_what_an_item_adds_may_fail():
+def test_only_units_added_by_the_backlog_variant_are_optional():
     optional = {unit.name for unit in discovery.discover(["backlog"]) if unit.optional}
     assert {"website", "website_outside"} <= optional
     assert optional.isdisjoint(unit.name for unit in discovery.discover())

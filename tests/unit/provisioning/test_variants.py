@@ -50,7 +50,7 @@ def provider_of(*chosen):
 
 
 @pytest.mark.parametrize("name", variants.list_names())
-def test_a_variant_fits_the_lab(name):
+def test_every_variant_has_a_valid_inventory_plan_and_pins(name):
     fixed_settings.check(load(composition.compose_inventory([name])))
     assert plan_batches(discovery.discover([name]))
     pinned = pins.load(variants=[name])
@@ -61,7 +61,7 @@ def test_a_variant_fits_the_lab(name):
 
 
 @pytest.mark.usefixtures("made")
-def test_a_variant_changes_the_inventory_once():
+def test_repeated_variant_is_applied_to_the_inventory_once():
     file = composition.compose_inventory(["made"])
     found = load(composition.compose_inventory(["made", "made"], file))
     assert [node.name for node in found.workers] == ["worker0", "worker1", "worker9"]
@@ -82,7 +82,7 @@ def test_a_variant_changes_the_repository_and_its_units():
 
 
 @pytest.mark.usefixtures("made")
-def test_reports_name_the_stand_ins_of_a_variant():
+def test_variant_substitutes_are_listed_for_reports():
     found = provider_of("made").stand_ins
     assert found.keys() ^ provider_of().stand_ins.keys() == {"cardboard", "Pebble"}
     assert found["cardboard"] == ("a wall", "it is cheaper")
@@ -96,7 +96,7 @@ def test_reports_name_the_stand_ins_of_a_variant():
         ("without_keys", "without_key", "without_key"),
     ],
 )
-def test_a_variant_that_does_not_fit_is_refused(made, old, new, says):
+def test_invalid_variant_definition_is_rejected(made, old, new, says):
     (made / "variant.toml").write_text(MADE.replace(old, new))
     with pytest.raises(UserError, match=says):
         composition.compose_repository(["made"])
@@ -107,7 +107,7 @@ def test_an_unknown_variant_is_refused():
         composition.compose_inventory(["onwer"])  # codespell:ignore onwer
 
 
-def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
+def test_running_lab_cannot_be_attached_with_different_variants(tmp_path, monkeypatch):
     monkeypatch.setattr(provider, "LABS_DIR", tmp_path)
     lab = provider_of()
     lab.state.mkdir()
@@ -117,7 +117,7 @@ def test_a_running_lab_keeps_its_variants(tmp_path, monkeypatch):
         lab.attach()
 
 
-def test_only_the_lab_has_variants(tmp_path):
+def test_variants_are_rejected_for_an_existing_cluster(tmp_path):
     lab, file = load(composition.compose_inventory(["owner"])), tmp_path / "attached.toml"
     (tmp_path / "kubeconfig").touch()
     identity, namespaces = "8c1f1f0e-0000-4000-8000-000000000000", dict.fromkeys(lab.vantages, "made")
@@ -129,7 +129,7 @@ def test_only_the_lab_has_variants(tmp_path):
         load(file)
 
 
-def test_another_platform_takes_only_what_it_names():
+def test_gateway_variant_includes_only_its_own_units_and_images():
     other = provider_of("gateway")
     units = {unit.name for unit in other.units()}
     assert {"etcd", "flux", "gateways", "hosted_zone"} <= units
@@ -140,7 +140,7 @@ def test_another_platform_takes_only_what_it_names():
     assert "OpenBao" in provider_of().stand_ins.keys() - other.stand_ins.keys()
 
 
-def test_another_platform_refuses_variants_a_run_and_the_layers():
+def test_gateway_variant_rejects_other_variants_direct_runs_and_rehearsal():
     file = composition.compose_inventory(["gateway"])
     for chosen, base in ((["owner", "gateway"], paths.LAB_INVENTORY), (["owner"], file)):
         with pytest.raises(UserError, match="cannot be combined"):

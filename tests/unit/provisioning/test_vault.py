@@ -88,26 +88,26 @@ def replicas(*states: str) -> tuple[Replica, ...]:
     )
 
 
-def test_the_first_is_initialized_once_and_its_token_is_kept_at_once(server: Server) -> None:
+def test_first_replica_is_initialized_and_its_root_token_is_stored(server: Server) -> None:
     assert vault.form_raft_cluster(LAB, replicas("new", "new", "new"))
     assert server.sent == [("instance-0", "PUT", "sys/init")]
     assert server.kept["vault-root"].reveal() == TOKEN
     assert TOKEN not in repr(server.kept)
 
 
-def test_nobody_is_initialized_beside_one_that_is_sealed(server: Server) -> None:
+def test_no_replica_is_initialized_while_another_is_sealed(server: Server) -> None:
     assert vault.form_raft_cluster(LAB, replicas("sealed", "new", "new")) == ("no replica is unsealed",)
     assert server.sent == []
 
 
-def test_the_others_join_the_one_that_is_open(server: Server) -> None:
+def test_new_replicas_join_the_unsealed_one(server: Server) -> None:
     server.members = ["instance-0"]
     assert vault.form_raft_cluster(LAB, replicas("open", "new", "new")) == ()
     joined = [name for name, _, path in server.sent if path.endswith("raft/join")]
     assert joined == ["instance-1", "instance-2"]
 
 
-def test_a_second_time_changes_nothing(server: Server) -> None:
+def test_forming_the_raft_cluster_is_idempotent(server: Server) -> None:
     server.members = ["instance-0", "instance-1", "instance-2"]
     vault.form_raft_cluster(LAB, replicas("open", "open", "open"))
     server.sent.clear()
@@ -120,13 +120,13 @@ def test_a_sealed_replica_is_named(server: Server) -> None:
     assert vault.form_raft_cluster(LAB, replicas("open", "sealed", "open")) == ("instance-1 is sealed",)
 
 
-def test_who_does_not_vote_is_named() -> None:
+def test_non_voting_replicas_are_reported() -> None:
     servers = [{"node_id": "instance-0", "voter": True}, {"node_id": "instance-1", "voter": False}]
     found = vault.describe_non_voters({"data": {"config": {"servers": servers}}})
     assert found == ("instance-1 does not vote yet", "instance-2 does not vote yet")
 
 
-def test_what_vault_holds_is_written_once(server: Server) -> None:
+def test_vault_configuration_is_written_only_once(server: Server) -> None:
     vault_configuration.reconcile_settings(LAB)
     drawn = {path: kept["data"] for path, kept in server.stored.items() if path.startswith("kv/data/")}
     assert set(drawn) == {f"kv/data/sso/{party}" for party in LAB.inventory.relying_parties}
@@ -136,7 +136,7 @@ def test_what_vault_holds_is_written_once(server: Server) -> None:
     assert server.sent == []
 
 
-def test_a_secret_that_somebody_has_written_meanwhile_stays(server: Server) -> None:
+def test_concurrently_written_secret_is_not_overwritten(server: Server) -> None:
     vault_configuration.reconcile_settings(LAB)
     kept = server.stored["kv/data/sso/gitea"]
     get = server.get

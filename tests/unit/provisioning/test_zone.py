@@ -30,7 +30,7 @@ def with_serial(serial: int) -> dict[tuple[str, str], tuple[str, ...]]:
     return {**RECORDS, (ZONE, "SOA"): (" ".join([*fields[:2], str(serial), *fields[3:]]),)}
 
 
-def test_each_name_server_in_the_zone_has_an_address_there() -> None:
+def test_in_zone_name_servers_get_address_records() -> None:
     assert {(name, kind) for name, kind in RECORDS if kind == "A"} == {
         (f"ns1.{ZONE}", "A"),
         (f"ns2.{ZONE}", "A"),
@@ -38,31 +38,31 @@ def test_each_name_server_in_the_zone_has_an_address_there() -> None:
     assert RECORDS[ZONE, "NS"] == (f"ns1.{ZONE}", f"ns2.{ZONE}")
 
 
-def test_a_name_server_outside_has_its_address_elsewhere() -> None:
+def test_out_of_zone_name_server_gets_no_address_record() -> None:
     assert LAB.dns is not None
     outside = desired_records(replace(LAB, dns=replace(LAB.dns, nameservers=("ns1.example.org",))))
     assert set(outside) == {(ZONE, "SOA"), (ZONE, "NS")}
 
 
-def test_refresh_and_retry_are_the_inventorys_in_seconds() -> None:
+def test_soa_refresh_and_retry_come_from_the_inventory_in_seconds() -> None:
     assert RECORDS[ZONE, "SOA"][0].split()[3:5] == ["10", "5"]
 
 
-def test_a_new_zone_gets_all_of_it() -> None:
+def test_new_zone_gets_all_desired_records() -> None:
     assert [(one["name"], one["type"]) for one in record_changes(None, RECORDS)] == list(RECORDS)
 
 
 @pytest.mark.parametrize("serial", [1, 4294967295])
-def test_a_zone_that_is_right_stays_as_it_is(serial: int) -> None:
+def test_correct_zone_is_not_changed(serial: int) -> None:
     assert list(record_changes(as_told(with_serial(serial), serial), RECORDS)) == []
 
 
-def test_records_of_others_stay_as_they_are() -> None:
+def test_unmanaged_records_are_not_changed() -> None:
     more = {**with_serial(7), (f"www.{ZONE}", "A"): ("192.0.2.1",)}
     assert list(record_changes(as_told(more, 7), RECORDS)) == []
 
 
-def test_only_what_is_wrong_is_written() -> None:
+def test_only_incorrect_records_are_written() -> None:
     wrong = {**with_serial(7), (f"ns2.{ZONE}", "A"): ("192.0.2.1",)}
     (written,) = record_changes(as_told(wrong, 7), RECORDS)
     assert (written["name"], written["records"][0]["content"]) == (

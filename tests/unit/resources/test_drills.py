@@ -60,7 +60,7 @@ SERVERS: dict[str, Any] = {
 }
 
 
-def test_a_pod_beside_the_job_has_its_volumes_and_does_nothing() -> None:
+def test_idle_pod_has_the_volumes_of_the_job_and_runs_a_shell() -> None:
     before = copy.deepcopy(JOB)
     made = drills.build_idle_pod_spec(JOB)
     assert before == JOB
@@ -72,7 +72,7 @@ def test_a_pod_beside_the_job_has_its_volumes_and_does_nothing() -> None:
     assert made["nodeSelector"] == {"role": "controller"}
 
 
-def test_a_server_alone_has_an_empty_disk_and_the_snapshots_to_read() -> None:
+def test_standalone_server_has_an_empty_data_volume_and_read_only_snapshots() -> None:
     made = drills.build_standalone_pod_spec(SERVERS, JOB, {"NODE": "drill"})
     (container,) = made["containers"]
     assert container["command"] == ["bao", "server"]
@@ -83,7 +83,7 @@ def test_a_server_alone_has_an_empty_disk_and_the_snapshots_to_read() -> None:
     assert "readinessProbe" not in container
 
 
-def test_a_server_alone_never_joins_the_platform_s_cluster() -> None:
+def test_standalone_server_unsealer_does_not_join_the_raft_cluster() -> None:
     servers = copy.deepcopy(SERVERS)
     recorded = json.loads(answers("vault_operator")["the containers besides vault"].text)
     servers["spec"]["template"]["spec"]["containers"] += recorded
@@ -92,7 +92,7 @@ def test_a_server_alone_never_joins_the_platform_s_cluster() -> None:
     assert unsealer["args"] == recorded[0]["args"]
 
 
-def test_the_program_in_the_server_s_container_finds_the_server() -> None:
+def test_standalone_server_gets_client_variables_unless_it_defines_its_own() -> None:
     def environment(*own: dict[str, str]) -> list[str]:
         servers = copy.deepcopy(SERVERS)
         servers["spec"]["template"]["spec"]["containers"][0]["env"] = list(own)
@@ -117,14 +117,14 @@ def drilling(api: Any) -> EtcdRestoreTest:
     return EtcdRestoreTest(target, api, RUN)
 
 
-def test_a_cluster_without_backups_has_no_drill() -> None:
+def test_etcd_restore_test_requires_a_backups_section() -> None:
     api: Any = Notes()
     target: Any = SimpleNamespace(inventory=SimpleNamespace(backups=ASSUMED_BACKUPS))
     with pytest.raises(LeftOut, match="backups"):
         EtcdRestoreTest(target, api, RUN).begin()
 
 
-def test_a_drill_is_ours_ends_by_itself_and_is_not_tried_again() -> None:
+def test_restore_test_jobs_have_run_labels_a_deadline_and_limited_retries() -> None:
     before, api = copy.deepcopy(JOB), Notes()
     drill = drilling(api)
     taken, begun = drill.take(), drill.begin()
@@ -140,7 +140,9 @@ def test_a_drill_is_ours_ends_by_itself_and_is_not_tried_again() -> None:
     assert (job["spec"]["backoffLimit"], beside["spec"]["backoffLimit"]) == (3, 0)
 
 
-def test_drills_are_removed_also_what_the_api_did_not_acknowledge(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_restore_test_job_is_removed_even_if_its_creation_was_not_acknowledged(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(base, "REMOVED", Timeouts(within=0.0))
     api = Notes(status=403)
     own = drilling(api)
@@ -155,7 +157,7 @@ def test_drills_are_removed_also_what_the_api_did_not_acknowledge(monkeypatch: p
     assert api.sent[-1][2] == {"propagationPolicy": "Background"}
 
 
-def test_drills_of_dead_runs_are_swept() -> None:
+def test_restore_test_jobs_of_dead_runs_are_swept() -> None:
     api = Notes()
     api.lists[JOBS] = [{"metadata": {"name": name}} for name in (DEAD, ALIVE, "etcd-snapshot-1")]
     assert tuple(drilling(api).sweep()) == (DEAD,)

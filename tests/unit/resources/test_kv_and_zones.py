@@ -77,7 +77,7 @@ def folders(engine: Engine) -> KvFolders:
     return KvFolders(servers, RUN)
 
 
-def test_secrets_are_below_a_name_of_their_own_and_go_with_all_versions(
+def test_test_secrets_use_their_own_path_and_are_removed_with_all_versions(
     engine: Engine, folders: KvFolders
 ) -> None:
     engine.kept["platform/grafana"] = [{}]
@@ -92,7 +92,7 @@ def test_secrets_are_below_a_name_of_their_own_and_go_with_all_versions(
 
 
 @pytest.mark.parametrize("lost", ["request", "answer"])
-def test_a_write_without_an_answer_is_repeated_once_and_makes_one_version(engine, folders, lost) -> None:
+def test_unanswered_write_is_retried_once_and_creates_one_version(engine, folders, lost) -> None:
     own = folders.make()
     for version, leaf in enumerate(("green", "black"), 1):
         engine.lost = [lost]
@@ -102,7 +102,7 @@ def test_a_write_without_an_answer_is_repeated_once_and_makes_one_version(engine
     assert own.write("tea", leaf="white") == TimedOut(5)
 
 
-def test_a_vault_that_is_sealed_keeps_its_secrets_and_that_is_said(
+def test_cleanup_reports_a_sealed_vault_and_succeeds_after_unsealing(
     engine: Engine, folders: KvFolders
 ) -> None:
     own = folders.make()
@@ -166,7 +166,7 @@ def zones(server: Server) -> Zones:
     return Zones(vantage, "192.0.2.1", Secret("powerdns-api", "a-key"), RUN)
 
 
-def test_a_zone_is_filled_two_records_to_a_name_and_removed(server: Server, zones: Zones) -> None:
+def test_zone_is_filled_with_two_records_per_name_and_then_removed(server: Server, zones: Zones) -> None:
     server.zones["example.org."] = {}
     zone = zones.make()
     records = zone.fill(5)
@@ -181,12 +181,12 @@ def test_a_zone_is_filled_two_records_to_a_name_and_removed(server: Server, zone
     assert list(server.zones) == ["example.org."]
 
 
-def test_a_zone_that_was_never_filled_is_no_failure(zones: Zones) -> None:
+def test_removing_an_unfilled_zone_succeeds(zones: Zones) -> None:
     zones.make()
     zones.remove()
 
 
-def test_a_server_that_is_away_is_unknown(server: Server, zones: Zones) -> None:
+def test_unreachable_dns_server_raises_cannot_observe(server: Server, zones: Zones) -> None:
     zone = zones.make()
     server.away = True
     with pytest.raises(CannotObserve, match="no answer within 60"):

@@ -23,7 +23,7 @@ def lease(run: str, seconds: float) -> dict[str, Any]:
     return {"metadata": metadata, "spec": {"renewTime": renewed.strftime("%Y-%m-%dT%H:%M:%S.%fZ")}}
 
 
-def test_it_is_renewed_from_the_first_thing_on_and_removed_at_the_end(
+def test_lease_is_renewed_from_begin_and_deleted_at_end(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(leases, "RENEWAL_SECONDS", 0.01)
@@ -45,7 +45,7 @@ def test_it_is_renewed_from_the_first_thing_on_and_removed_at_the_end(
     assert api.sent[0][2]["spec"]["holderIdentity"] == RUN.id
 
 
-def test_a_run_lives_while_one_of_its_processes_renews_its_lease() -> None:
+def test_run_is_alive_while_its_lease_is_renewed() -> None:
     api: Any = Notes(lists={LEASES: [lease("alive1", 70), lease("dead01", 700), lease("dead02", 4000)]})
     own = RunLease(RUN, lambda: api)
     assert [own.is_renewed(nonce) for nonce in ("alive1", "dead01", "dead02", "other1")] == [

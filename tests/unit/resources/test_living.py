@@ -17,7 +17,7 @@ def _elsewhere(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
 
 
-def test_a_folder_is_nobody_else_s_and_goes_with_its_process() -> None:
+def test_locked_folder_is_private_and_removed_on_exit() -> None:
     with process_locks.create_locked_folder("trial", "abc123") as mine:
         assert mine == process_locks.get_parent_directory("trial") / f"abc123-{os.getpid()}"
         assert mine.stat().st_mode & 0o777 == 0o700
@@ -25,7 +25,7 @@ def test_a_folder_is_nobody_else_s_and_goes_with_its_process() -> None:
     assert not mine.exists()
 
 
-def test_a_folder_is_seen_by_others_only_when_it_is_locked(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_folder_is_not_seen_as_orphaned_before_it_is_locked(monkeypatch: pytest.MonkeyPatch) -> None:
     seen: list[tuple[Path, ...]] = []
     lock = process_locks.fcntl.flock
 
@@ -41,7 +41,7 @@ def test_a_folder_is_seen_by_others_only_when_it_is_locked(monkeypatch: pytest.M
     assert list(process_locks.get_parent_directory("trial").iterdir()) == []
 
 
-def test_a_folder_that_was_only_half_made_goes_too() -> None:
+def test_folder_without_a_lock_file_is_found_as_orphaned_and_removed() -> None:
     left = process_locks.get_parent_directory("trial") / "abc123-1"
     left.mkdir(parents=True)
     assert process_locks.find_orphaned_folders("trial") == (left,)

@@ -51,7 +51,7 @@ def things(monkeypatch: pytest.MonkeyPatch) -> Things:
     return Things()
 
 
-def test_all_that_was_made_goes_also_what_is_half_made(things: Things) -> None:
+def test_cleanup_removes_partly_created_resources_too(things: Things) -> None:
     things.make()
     with pytest.raises(CannotObserve):
         things.make(fails=True)
@@ -62,7 +62,7 @@ def test_all_that_was_made_goes_also_what_is_half_made(things: Things) -> None:
     assert things.asked == asked, "the second time there is nothing to do"
 
 
-def test_what_does_not_go_is_asked_again_and_the_rest_only_once(things: Things) -> None:
+def test_only_failed_removals_are_retried(things: Things) -> None:
     one, other = things.make(), things.make()
     things.stays[one] = 2
     things.remove()
@@ -70,7 +70,9 @@ def test_what_does_not_go_is_asked_again_and_the_rest_only_once(things: Things) 
     assert things.begun == [[one, other]]
 
 
-def test_what_stays_is_named_with_the_reason(monkeypatch: pytest.MonkeyPatch, things: Things) -> None:
+def test_resources_that_cannot_be_removed_are_reported_with_the_reason(
+    monkeypatch: pytest.MonkeyPatch, things: Things
+) -> None:
     monkeypatch.setattr(base, "REMOVED", Timeouts(within=0.0))
     one, other, third = things.make(), things.make(), things.make()
     things.stays = {one: 9, third: 9}
@@ -81,7 +83,7 @@ def test_what_stays_is_named_with_the_reason(monkeypatch: pytest.MonkeyPatch, th
     assert other not in things.there
 
 
-def test_only_what_dead_runs_left_is_swept_and_one_that_stays_hinders_none(things: Things) -> None:
+def test_sweep_removes_only_leftovers_of_dead_runs_and_continues_after_a_failure(things: Things) -> None:
     things.there = {*EVERYBODY_S}
     things.stays[DEAD] = 1
     swept = things.sweep()
@@ -93,7 +95,7 @@ def test_only_what_dead_runs_left_is_swept_and_one_that_stays_hinders_none(thing
     assert things.there == {*EVERYBODY_S} - {DEAD, OLD}
 
 
-def test_what_is_insisted_on_raises_in_the_end() -> None:
+def test_cleanup_retry_raises_the_last_error_at_the_timeout() -> None:
     def never() -> None:
         raise CannotObserve("it", "here", "still not")
 

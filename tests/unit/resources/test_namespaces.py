@@ -62,7 +62,7 @@ def makes(api: Any, tmp_path: Path) -> Namespaces:
     return Namespaces(api, RUN, tmp_path)
 
 
-def test_what_is_applied_is_ours_and_of_this_run_and_can_be_removed(api: Cluster, makes: Namespaces) -> None:
+def test_applied_objects_have_run_labels_and_can_be_deleted(api: Cluster, makes: Namespaces) -> None:
     own = makes.make()
     own.apply("pair.yaml", name="tea")
     own.delete("service", "tea")
@@ -85,11 +85,11 @@ def test_what_is_applied_is_ours_and_of_this_run_and_can_be_removed(api: Cluster
     assert labels[1]["app"] == "x"
 
 
-def test_each_namespace_has_a_name_of_its_own(makes: Namespaces) -> None:
+def test_each_namespace_has_a_unique_name(makes: Namespaces) -> None:
     assert makes.make().namespace != makes.make().namespace
 
 
-def test_pods_are_made_once_the_cluster_has_made_their_account(
+def test_namespace_creation_waits_for_the_default_service_account(
     monkeypatch: pytest.MonkeyPatch, api: Cluster, makes: Namespaces
 ) -> None:
     monkeypatch.setattr(namespaces, "SETTLED", Timeouts(within=5.0, every=0.001))
@@ -98,7 +98,7 @@ def test_pods_are_made_once_the_cluster_has_made_their_account(
     assert api.asked_for == 3
 
 
-def test_a_namespace_whose_account_is_not_made_is_removed_all_the_same(
+def test_namespace_is_removed_even_if_its_service_account_never_appears(
     monkeypatch: pytest.MonkeyPatch, api: Cluster, makes: Namespaces
 ) -> None:
     monkeypatch.setattr(namespaces, "SETTLED", Timeouts(within=0.0))
@@ -119,9 +119,7 @@ class Busy(Cluster):
         return super().request(method, path, what=what, body=body, kind=kind)
 
 
-def test_what_the_api_cannot_take_now_is_asked_for_again(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
-) -> None:
+def test_request_to_a_busy_api_is_retried(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(namespaces, "APPLY_TIMEOUTS", Timeouts(within=5.0, every=0.001))
     monkeypatch.setattr(base, "REMOVED", Timeouts(within=5.0, every=0.001))
     api: Any = Busy()
@@ -133,7 +131,7 @@ def test_what_the_api_cannot_take_now_is_asked_for_again(
     assert [method for method, _ in api.asked] == ["DELETE", "DELETE"]
 
 
-def test_what_is_refused_is_not_applied_again(api: Cluster, makes: Namespaces) -> None:
+def test_forbidden_apply_is_not_retried(api: Cluster, makes: Namespaces) -> None:
     own = makes.make()
     api.sent.clear()
     api.status = 403
@@ -142,7 +140,7 @@ def test_what_is_refused_is_not_applied_again(api: Cluster, makes: Namespaces) -
     assert len(api.sent) == 1
 
 
-def test_what_cannot_be_applied_is_unknown_and_not_a_finding(
+def test_failed_apply_or_delete_raises_an_error_that_names_the_cause(
     monkeypatch: pytest.MonkeyPatch, api: Cluster, makes: Namespaces
 ) -> None:
     monkeypatch.setattr(namespaces, "APPLY_TIMEOUTS", Timeouts(within=0.0))
@@ -158,12 +156,12 @@ def test_what_cannot_be_applied_is_unknown_and_not_a_finding(
         own.apply("pair.yaml", name="tea")
 
 
-def test_only_what_dead_runs_left_is_swept(api: Cluster, makes: Namespaces) -> None:
+def test_only_namespaces_of_dead_runs_are_swept(api: Cluster, makes: Namespaces) -> None:
     api.lists[SPACES] = [{"metadata": {"name": name}} for name in EVERYBODY_S]
     assert tuple(makes.sweep()) == (DEAD, OLD)
     assert api.asked == [("DELETE", f"{SPACES}/{DEAD}"), ("DELETE", f"{SPACES}/{OLD}")]
 
 
-def test_what_is_going_already_is_not_swept(api: Cluster, makes: Namespaces) -> None:
+def test_terminating_namespace_is_not_swept(api: Cluster, makes: Namespaces) -> None:
     api.lists[SPACES] = [{"metadata": {"name": DEAD, "deletionTimestamp": "2025-12-10T21:04:11Z"}}]
     assert tuple(makes.sweep()) == ()

@@ -44,7 +44,7 @@ def change(nonce, *, others_ended=True):
     )
 
 
-def test_it_is_changed_back_once(engine):
+def test_changed_password_is_restored_exactly_once(engine):
     made = change("aaaaaa")
     assert made.make().reveal() == engine.versions[-1]["password"] != BEFORE["password"]
     made.remove()
@@ -52,27 +52,27 @@ def test_it_is_changed_back_once(engine):
     assert (engine.versions[2:], engine.refreshes[1:]) == ([BEFORE], [None])
 
 
-def test_the_next_run_changes_back_what_a_killed_one_has_left(engine):
+def test_next_run_restores_a_password_that_a_killed_run_changed(engine):
     change("aaaaaa").make()
     assert len(list(change("bbbbbb").sweep())) == 1
     assert engine.versions[-1] == BEFORE
 
 
-def test_it_also_changes_back_a_password_that_begins_with_the_name(engine):
+def test_password_that_starts_with_the_run_name_is_also_restored(engine):
     change("aaaaaa").make()
     engine.versions[-1]["password"] = engine.versions[-1]["password"].partition("_")[2]
     assert len(list(change("bbbbbb").sweep())) == 1
     assert engine.versions[-1] == BEFORE
 
 
-def test_the_names_of_the_run_are_not_taken_for_a_part_of_the_password(engine):
+def test_run_names_are_not_redacted_as_part_of_the_password(engine):
     del engine
     made = change("aaaaaa")
     said = f"the namespace {made.run.new_name()}"
     assert Redactor([("password", made.make().reveal())]).text(said) == said
 
 
-def test_the_password_of_a_living_run_is_neither_swept_nor_changed(engine):
+def test_password_changed_by_a_live_run_is_neither_swept_nor_changed(engine):
     change("aaaaaa").make()
     other = change("bbbbbb", others_ended=False)
     assert list(other.sweep()) == []
@@ -81,7 +81,7 @@ def test_the_password_of_a_living_run_is_neither_swept_nor_changed(engine):
     assert len(engine.versions) == 2
 
 
-def test_a_password_that_the_owner_has_set_since_remains(engine):
+def test_password_that_the_owner_has_set_since_is_kept(engine):
     made = change("aaaaaa")
     made.make()
     engine.versions.append({**engine.versions[-1], "password": "the owner's"})

@@ -101,7 +101,9 @@ def own(provider: Any, everywhere: Any, said: list[str]) -> TemporaryUsers:
     return TemporaryUsers(provider, HERE, "allowed", everywhere, RUN, said.append)
 
 
-def test_a_person_is_in_the_allowed_group_unless_outside(own: TemporaryUsers, provider: Provider) -> None:
+def test_temporary_user_is_in_the_allowed_group_unless_created_outside_it(
+    own: TemporaryUsers, provider: Provider
+) -> None:
     member, outside, locked = own.make("admins"), own.make(outside=True), own.make(enabled=False)
     assert provider.known == {
         member.username: {"allowed", "admins"},
@@ -116,19 +118,19 @@ def test_a_person_is_in_the_allowed_group_unless_outside(own: TemporaryUsers, pr
     assert provider.locked == {locked.username, member.username}
 
 
-def test_without_an_allowed_group_a_person_is_in_none(provider: Any, everywhere: Any) -> None:
+def test_temporary_user_has_no_group_without_an_allowed_group(provider: Any, everywhere: Any) -> None:
     person = TemporaryUsers(provider, HERE, None, everywhere, RUN, print).make()
     assert provider.known == {person.username: set()}
 
 
-def test_whoever_hears_of_secrets_hears_of_every_password(own: TemporaryUsers) -> None:
+def test_generated_user_password_is_passed_to_secret_listeners(own: TemporaryUsers) -> None:
     heard: dict[str, str] = {}
     with secret.notify_of_secrets(heard.__setitem__):
         person = own.make()
     assert heard[f"the password of {person.username}"] == person.password.reveal()
 
 
-def test_people_go_with_their_accounts_and_what_stays_there_is_said(
+def test_users_are_removed_with_their_accounts_and_failures_are_reported(
     own: TemporaryUsers, provider: Provider, everywhere: Everywhere, said: list[str]
 ) -> None:
     names = [own.make().username, own.make().username]
@@ -139,7 +141,7 @@ def test_people_go_with_their_accounts_and_what_stays_there_is_said(
     assert said == ["cleanup is left for the next run: the account at Gitea: away"]
 
 
-def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked_once(
+def test_partly_created_user_is_removed_and_an_unavailable_provider_is_not_retried(
     own: TemporaryUsers, provider: Provider
 ) -> None:
     provider.away = 2
@@ -153,7 +155,7 @@ def test_a_person_who_is_half_made_goes_too_and_a_provider_that_is_away_is_asked
 
 
 @pytest.mark.parametrize("failure", [Truncated(), Reset()])
-def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
+def test_closed_connection_is_reported_and_the_request_is_retried_twice(
     own: TemporaryUsers, provider: Provider, said: list[str], failure: NetworkFailure
 ) -> None:
     provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 2
@@ -168,7 +170,7 @@ def test_a_closed_connection_is_reported_and_the_work_is_repeated_twice(
 
 
 @pytest.mark.parametrize("failure", [Refused(), TimedOut(15)])
-def test_work_is_not_repeated_if_the_provider_does_not_answer(
+def test_request_is_not_retried_after_a_refused_connection_or_timeout(
     own: TemporaryUsers, provider: Provider, failure: NetworkFailure
 ) -> None:
     provider.error, provider.away = build_connection_error("https://auth.example.org", HERE, failure), 1
@@ -176,7 +178,7 @@ def test_work_is_not_repeated_if_the_provider_does_not_answer(
         own.make()
 
 
-def test_only_people_of_dead_runs_are_swept_with_their_accounts(
+def test_only_users_of_dead_runs_are_swept_with_their_accounts(
     own: TemporaryUsers, provider: Provider, everywhere: Everywhere
 ) -> None:
     provider.known = {name: set() for name in EVERYBODY_S}
@@ -195,7 +197,7 @@ def parties(**claims: str) -> Any:
     return SimpleNamespace(relying_parties=planned, cluster=SimpleNamespace(domain="example.org"))
 
 
-def test_accounts_are_removed_by_the_name_that_they_have_there(
+def test_accounts_are_removed_by_their_application_specific_username(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     asked: list[tuple[str, str]] = []
@@ -219,7 +221,7 @@ def test_accounts_are_removed_by_the_name_that_they_have_there(
     ]
 
 
-def test_what_helps_to_deactivate_an_account_at_matrix_is_heard_of_and_goes_last(
+def test_matrix_helper_credentials_are_registered_as_secrets_and_it_is_deactivated_last(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     asked: list[tuple[str, str]] = []
@@ -249,7 +251,7 @@ def test_what_helps_to_deactivate_an_account_at_matrix_is_heard_of_and_goes_last
     ("status", "errcode", "failures"),
     [(404, "M_NOT_FOUND", 0), (404, "M_UNRECOGNIZED", 1), (500, "M_UNKNOWN", 1)],
 )
-def test_the_helper_at_matrix_goes_even_if_the_account_does_not(
+def test_matrix_helper_is_deactivated_even_if_removing_the_account_fails(
     monkeypatch, tmp_path, status, errcode, failures
 ):
     asked = []

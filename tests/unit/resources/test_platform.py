@@ -33,7 +33,7 @@ def _quick(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(base, "REMOVED", Timeouts(within=0.0))
 
 
-def test_a_pod_is_killed_with_no_time_to_end() -> None:
+def test_pod_is_killed_with_a_zero_grace_period() -> None:
     api: Any = Notes()
     pods.kill(api, "vault", "instance-0")
     ((method, path, options),) = api.sent
@@ -41,13 +41,13 @@ def test_a_pod_is_killed_with_no_time_to_end() -> None:
     assert options["gracePeriodSeconds"] == 0
 
 
-def test_a_pod_that_was_not_there_to_be_killed_is_unknown() -> None:
+def test_killing_a_missing_pod_raises_cannot_observe() -> None:
     api: Any = Notes(status=404)
     with pytest.raises(CannotObserve, match=r"killing the pod vault/instance-0 .*\(404\)"):
         pods.kill(api, "vault", "instance-0")
 
 
-def test_a_pod_to_look_from_is_created_on_demand_and_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_idle_pod_is_created_on_demand_and_awaited(monkeypatch: pytest.MonkeyPatch) -> None:
     made: list[dict[str, Any]] = []
     ready = {"idle-worker0": True, "idle-worker1": False}
     monkeypatch.setattr(pods, "image_of", lambda *_: "an-image")
@@ -89,7 +89,7 @@ def sealed(monkeypatch: pytest.MonkeyPatch) -> set[str]:
     return found
 
 
-def test_what_is_sealed_still_is_started_again_and_nothing_else(sealed: set[str]) -> None:
+def test_cleanup_restarts_only_vault_pods_that_are_still_sealed(sealed: set[str]) -> None:
     killed: list[tuple[str, str]] = []
     servers: Any = SimpleNamespace(namespace="vault", place=Notes().vantage, client=lambda name: name)
     seals = VaultSealer(servers, lambda namespace, pod: killed.append((namespace, pod)), RUN)
@@ -120,7 +120,7 @@ class Switch:
         return self.done[-1] == f"{node} on"
 
 
-def test_machines_are_on_again_and_heard_of(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_cleanup_powers_nodes_on_and_waits_for_fresh_status(monkeypatch: pytest.MonkeyPatch) -> None:
     looks: list[str] = []
 
     def stale(_api: Any, node: str, cut: datetime) -> tuple[str, ...]:
@@ -142,7 +142,7 @@ def test_machines_are_on_again_and_heard_of(monkeypatch: pytest.MonkeyPatch) -> 
     assert power.made == []
 
 
-def test_a_machine_that_is_not_heard_of_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_node_with_stale_status_after_power_on_raises_cannot_observe(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         stale_status, "find_stale_status", lambda _api, node, _cut: (f"{node}, not heard of",)
     )
@@ -155,7 +155,7 @@ def test_a_machine_that_is_not_heard_of_is_unknown(monkeypatch: pytest.MonkeyPat
     assert power.is_on("worker0")
 
 
-def test_the_key_of_a_strange_certificate_is_of_no_use_to_anybody() -> None:
+def test_keyless_certificate_is_self_signed_valid_and_unique() -> None:
     one, other = (
         x509.load_pem_x509_certificate(certificates.generate_keyless_certificate()) for _ in range(2)
     )
@@ -164,7 +164,7 @@ def test_the_key_of_a_strange_certificate_is_of_no_use_to_anybody() -> None:
     assert one.public_key() != other.public_key()
 
 
-def test_a_credential_that_cannot_be_read_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unreadable_credential_raises_cannot_observe(monkeypatch: pytest.MonkeyPatch) -> None:
     def missing(*_: Any) -> Secret:
         raise UserError("the credential 'c' is empty", "add the value")
 
@@ -191,7 +191,7 @@ class Opened:
         Opened.open_now -= 1
 
 
-def test_there_is_one_browser_at_a_time_and_those_of_dead_processes_are_swept(
+def test_one_browser_is_open_at_a_time_and_orphaned_folders_are_swept(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
