@@ -73,7 +73,7 @@ def check_dump(tmp_path, capsys):
     return run
 
 
-def test_what_is_down_comes_first_then_other_problems_warnings_and_the_passes(check):
+def test_output_lists_outages_then_other_problems_warnings_and_passes(check):
     idle = Site("batch")
     idle.workload("worker", ended(137, "OOMKilled"))
     status, said = check([idle, crashing(), website("wiki", READY, app=ROOT_URL)])
@@ -114,13 +114,13 @@ def test_a_host_is_not_down_while_one_of_its_backends_works(check):
         (["--strict", "--disable", "PublicUrlInternal"], 0, "no problems"),
     ],
 )
-def test_a_warning_is_red_only_when_asked(check, options, status, headline):
+def test_warning_fails_the_check_only_with_strict(check, options, status, headline):
     answer = check([website("wiki", READY, app=ROOT_URL)], *options)
     assert (answer[0], answer[1].splitlines()[0].rpartition("): ")[2]) == (status, headline)
     assert ("note: Switched off: PublicUrlInternal." in answer[1]) == ("--disable" in options)
 
 
-def test_a_rule_that_does_not_exist_cannot_be_switched_off(check):
+def test_disabling_an_unknown_rule_is_an_error_with_a_suggestion(check):
     status, said = check([crashing()], "--disable=CrashLoopBackoff")
     assert (status, said) == (
         4,
@@ -128,7 +128,7 @@ def test_a_rule_that_does_not_exist_cannot_be_switched_off(check):
     )
 
 
-def test_a_rule_about_websites_can_be_switched_off_too(check):
+def test_website_rule_can_be_disabled(check):
     _, said = check([crashing()], "--disable=PathWithoutLogin")
     assert "Switched off: PathWithoutLogin." in said
 
@@ -143,7 +143,7 @@ def accepting(folder, subject, finding, expires="2999-01-01"):
     ("subject", "finding"),
     [("Deployment photos/web", "CrashLoopBackOff"), ("Deployment photos/*", "Crash*"), ("* photos/web", "*")],
 )
-def test_a_pattern_accepts_a_finding_with_all_that_it_causes(check, tmp_path, subject, finding):
+def test_acceptance_pattern_covers_a_finding_and_its_effects(check, tmp_path, subject, finding):
     status, said = check([crashing()], accepting(tmp_path, subject, finding))
     assert status == 0, said
     assert "accepted: Deployment photos/web: CrashLoopBackOff (accepted until 2999-01-01: it moves)" in said
@@ -159,7 +159,7 @@ def test_a_pattern_accepts_a_finding_with_all_that_it_causes(check, tmp_path, su
         ("Deployment photos/w?b", "CrashLoopBackOff"),
     ],
 )
-def test_an_entry_that_matches_nothing_is_named_with_what_was_meant(check, tmp_path, subject, finding):
+def test_unmatched_acceptance_is_reported_with_a_suggestion(check, tmp_path, subject, finding):
     status, said = check([crashing()], accepting(tmp_path, subject, finding))
     assert status == 1
     assert (
@@ -167,7 +167,7 @@ def test_an_entry_that_matches_nothing_is_named_with_what_was_meant(check, tmp_p
     ) in said
 
 
-def test_an_entry_past_its_date_matches_and_accepts_nothing(check, tmp_path):
+def test_expired_acceptance_matches_but_does_not_accept_the_finding(check, tmp_path):
     status, said = check([crashing()], accepting(tmp_path, "Deployment *", "CrashLoopBackOff", "2020-01-01"))
     assert (status, "accepted only until 2020-01-01" in said, "matches nothing" in said) == (1, True, False)
 
@@ -180,7 +180,7 @@ def starting(name="new"):
     return site
 
 
-def test_what_is_starting_and_logs_that_were_refused_are_counted(check):
+def test_starting_workloads_and_forbidden_logs_are_listed_as_not_checked(check):
     unread = [UnreadLog(Ref("Pod", "wiki", "web-0"), "app", "the user may not read them")]
     status, said = check([website("wiki", READY), starting()], unread_logs=unread)
     assert status == 0
@@ -188,12 +188,12 @@ def test_what_is_starting_and_logs_that_were_refused_are_counted(check):
     assert "not checked: 1 log: the user may not read them" in said
 
 
-def test_nothing_but_a_start_is_no_pass(check):
+def test_result_is_unknown_if_the_only_workload_is_still_starting(check):
     status, said = check([starting()])
     assert (status, said.splitlines()[-1].partition(":")[0]) == (2, "unknown")
 
 
-def test_a_scenario_does_not_pass_on_references_that_the_user_may_not_follow(check):
+def test_reference_check_is_unsupported_if_secrets_cannot_be_read(check):
     site = website("wiki", READY, app={"envFrom": [{"secretRef": {"name": "login"}}]})
     kinds = [kind for kind in KINDS if kind != "Secret"]
     status, said = check([site], "-o", "json", kinds=kinds, unread={"Secret": "forbidden: no"})
@@ -207,7 +207,7 @@ def test_a_scenario_does_not_pass_on_references_that_the_user_may_not_follow(che
     )
 
 
-def test_a_dump_is_not_green_for_what_it_lacks(check_dump):
+def test_dump_without_a_required_kind_does_not_pass_the_checks_that_need_it(check_dump):
     site = website("wiki", READY, app={"envFrom": [{"secretRef": {"name": "login"}}]})
     site.item("Service")["status"] = {"loadBalancer": {}}
     site.item("Service")["metadata"] |= {"uid": "1", "creationTimestamp": ago(600)}
@@ -224,7 +224,7 @@ def test_a_dump_is_not_green_for_what_it_lacks(check_dump):
     assert (status, verdicts["workloads-available"]) == (2, "unknown")
 
 
-def test_the_short_form_is_small_and_has_its_schema(check):
+def test_short_output_is_small_and_matches_its_schema(check):
     schema = json.loads(brief.SCHEMA_FILE.read_text())
     _, green = check([website(f"site{number}", READY) for number in range(40)], "--short")
     status, red = check([crashing(f"site{number}") for number in range(40)], "-o", "json", "--short")
@@ -236,7 +236,7 @@ def test_the_short_form_is_small_and_has_its_schema(check):
     assert (status, first["down"], first["reason"]) == (1, ["site0.example.org"], "CrashLoopBackOff")
 
 
-def test_a_long_message_is_cut_and_v_has_the_rest(check):
+def test_long_message_is_truncated_unless_verbose(check):
     site = website("photos", ended())
     site.log(f"FATAL: {'and so on ' * 20}in the middle {'and so on ' * 20}the disk is gone")
     brief_text, whole = (check([site], *options)[1] for options in ([], ["-v"]))
@@ -252,7 +252,7 @@ class Terminal(io.StringIO):
 
 
 @pytest.mark.parametrize(("no_color", "coloured"), [("", True), ("1", False)])
-def test_a_terminal_gets_colour_and_lines_that_fit(check, monkeypatch, no_color, coloured):
+def test_terminal_output_respects_no_color_and_the_terminal_width(check, monkeypatch, no_color, coloured):
     terminal, site = Terminal(), website("photos", ended())
     site.log(f"FATAL: \x1b[2J{'and so on ' * 12}")
     for name, value in {"NO_COLOR": no_color, "COLUMNS": "60", "TERM": "xterm"}.items():
@@ -275,11 +275,11 @@ def test_a_terminal_gets_colour_and_lines_that_fit(check, monkeypatch, no_color,
         ("Remove the key: `debug`", NextStep("Remove the key: `debug`")),
     ],
 )
-def test_a_next_step_ends_in_its_command(remediation, step):
+def test_remediation_is_split_into_text_and_a_trailing_command(remediation, step):
     assert NextStep.from_remediation(remediation) == step
 
 
-def test_since_has_the_date_only_after_a_day():
+def test_since_shows_the_date_only_for_times_older_than_a_day():
     now = datetime(2030, 6, 30, 12, tzinfo=UTC)
     assert re.fullmatch(r"since \d\d:\d\d", console.format_since("2030-06-30T10:00:00Z", now))
     assert console.format_since("2030-06-20T12:00:00Z", now).startswith("since 2030-06-2")

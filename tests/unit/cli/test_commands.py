@@ -72,7 +72,7 @@ def test_a_scenario_is_explained_with_its_reason_needs_and_faults(ask):
 
 
 @pytest.mark.usefixtures("own")
-def test_your_scenarios_are_explained_too(ask):
+def test_user_scenarios_can_be_explained(ask):
     assert [each["id"] for each in ask("explain wiki")["scenarios"]] == ["wiki-runs"]
 
 
@@ -105,7 +105,7 @@ def test_init_keeps_an_inventory_and_the_conftest_of_another_project(capsys):
         ("dns features/apps/a.feature", "-m conformance --scenario=dns --scenario=apps/a"),
     ],
 )
-def test_a_selection_becomes_options_of_pytest(line, options):
+def test_run_selection_is_translated_to_pytest_options(line, options):
     assert " ".join(run.build_selection_options(parser().read(["run", *shlex.split(line)]))) == options
 
 
@@ -118,11 +118,11 @@ def test_a_selection_becomes_options_of_pytest(line, options):
         ("destroy-leaves-no-trace", ["-n", "auto", "--scenario=destroy-leaves-no-trace"]),
     ],
 )
-def test_the_lab_is_built_once_unless_more_is_asked_for(line, options):
+def test_lab_run_omits_disruptive_scenarios_unless_they_are_selected(line, options):
     assert lab_run.build_selection_options(parser().read(["lab", "run", *shlex.split(line)])) == options
 
 
-def test_the_questions_about_runs_are_answered_in_json(ask):
+def test_report_subcommands_respond_in_json(ask):
     for day, verdict in (("01", Verdict.PASS), ("02", Verdict.FAIL)):
         one = made.scenario("it resolves", verdict, id="resolves")
         made.save(Path("elsewhere"), made.run(one, id=f"202512{day}T030000Z-aaaaaa"))
@@ -134,7 +134,7 @@ def test_the_questions_about_runs_are_answered_in_json(ask):
     assert Path(ask("report fleet")["report"]).is_file()
 
 
-def test_the_roles_need_neither_a_run_nor_an_inventory(ask):
+def test_rbac_roles_are_printed_without_a_run_or_an_inventory(ask):
     assert report.RBAC_PROFILES == rbac.PROFILES
     assert ("ClusterRole", "clusterspec-read") in {
         (each["kind"], each["metadata"]["name"]) for each in ask("report rights")["items"]
@@ -145,7 +145,7 @@ def test_a_rebuild_without_consent_is_refused(ask):
     assert ask(f"rebuild --inventory='{paths.LAB_INVENTORY}'")["exit_status"] == 3
 
 
-def test_the_plan_of_the_lab_and_the_faults_are_data(ask):
+def test_lab_plan_and_fault_list_are_available_as_json(ask):
     units = {each["unit"]: each["needs"] for each in ask("lab plan")["units"]}
     assert {need for needs in units.values() for need in needs} < units.keys()
     assert "vault_sealed" in {each["name"] for each in ask("faults list")["faults"]}

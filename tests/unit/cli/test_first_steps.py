@@ -13,7 +13,7 @@ from clusterspec.cli import COMMAND_GROUPS, main, parser
 README = (paths.ROOT / "README.md").read_text(encoding="utf-8")
 
 
-def test_the_example_has_its_three_faults_and_a_page_apart_from_the_users_runs(tmp_path, monkeypatch, capsys):
+def test_example_snapshot_reports_three_faults_in_a_separate_report_folder(tmp_path, monkeypatch, capsys):
     # After a change of it, or of how it is printed: make pictures
     monkeypatch.chdir(tmp_path)
     assert main(["check", "--snapshot", "example", "--short"]) == 1
@@ -27,7 +27,9 @@ def test_the_example_has_its_three_faults_and_a_page_apart_from_the_users_runs(t
     assert sorted(each.name for each in Path("reports/out").iterdir()) == [".gitignore", "example"]
 
 
-def test_a_file_called_example_is_the_users_and_has_a_page_only_on_request(tmp_path, monkeypatch, capsys):
+def test_user_file_named_example_takes_precedence_and_gets_a_report_only_on_request(
+    tmp_path, monkeypatch, capsys
+):
     monkeypatch.chdir(tmp_path)
     shutil.copy(paths.ROOT / "tests/corpus/samples/red-route-to-absent-service.yaml", "example")
     assert main(["check", "--snapshot", "example"]) == 1
@@ -38,7 +40,7 @@ def test_a_file_called_example_is_the_users_and_has_a_page_only_on_request(tmp_p
     assert json.loads(Path("mine/results.json").read_bytes())["versions"]["specification"] == paths.version()
 
 
-def test_the_help_lists_each_command_once_under_what_it_needs():
+def test_help_lists_each_command_once_grouped_by_prerequisites():
     sections = re.findall(r"(?m)^commands (.*):\n((?: .*\n)+)", parser().format_help())
     listed = {title: re.findall(r"(?m)^  (\S+)", rows) for title, rows in sections}
     assert list(listed) == list(COMMAND_GROUPS)
@@ -58,7 +60,7 @@ def test_the_commands_and_the_scenario_of_the_readme_exist():
         assert " ".join(scenario.split()) in " ".join(features.split())
 
 
-def test_the_skill_is_printed_and_its_commands_are_understood(capsys):
+def test_skill_is_printed_and_its_commands_parse(capsys):
     assert main(["mcp", "--skill"]) == 0
     _, head, body = capsys.readouterr().out.split("---\n", 2)
     assert yaml.safe_load(head).keys() == {"name", "description"}

@@ -32,12 +32,12 @@ def leaves(below=None):
         "lab --inventory ~/a.toml shell vps ls -l",
     ],
 )
-def test_a_path_has_both_forms_any_place_and_a_home(words, monkeypatch):
+def test_path_option_works_in_both_forms_at_any_position_and_expands_tilde(words, monkeypatch):
     monkeypatch.setenv("HOME", "/home/ann")
     assert parser().read(words.split()).inventory == Path("/home/ann/a.toml")
 
 
-def test_every_command_answers_in_json_and_has_no_other_spelling_of_a_shared_option():
+def test_every_command_supports_json_and_spells_shared_options_the_same_way():
     for leaf in leaves():
         options = leaf._option_string_actions
         assert options["--output"].choices == ("text", "json"), leaf.prog
@@ -47,7 +47,7 @@ def test_every_command_answers_in_json_and_has_no_other_spelling_of_a_shared_opt
 
 
 @pytest.mark.parametrize("module", COMMANDS)
-def test_a_command_that_is_declared_alone_has_the_same_help(module, capsys):
+def test_help_is_the_same_whether_one_command_or_all_commands_are_loaded(module, capsys):
     word = module.lstrip("_").replace("_", "-")
     assert main([word, "--help"]) == 0
     alone = capsys.readouterr().out
@@ -56,7 +56,7 @@ def test_a_command_that_is_declared_alone_has_the_same_help(module, capsys):
     assert alone == capsys.readouterr().out
 
 
-def test_the_words_of_another_program_are_kept_as_they_are():
+def test_arguments_for_another_program_are_passed_through_unchanged():
     words = ["kubectl", "get", "--output", "json", "--context=x"]
     given = parser().read(["lab", "shell", "workstation", *words])
     assert (given.words, given.output) == (words, "text")
@@ -81,7 +81,9 @@ def test_the_words_of_another_program_are_kept_as_they_are():
         ("explain axfr-complet", "did you mean axfr-complete"),
     ],
 )
-def test_a_mistake_is_named_with_what_was_meant(words, said, capsys, tmp_path, monkeypatch):
+def test_usage_error_is_reported_with_a_suggestion_in_text_and_json(
+    words, said, capsys, tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     assert main(words.split()) == Status.USAGE
     assert said in capsys.readouterr().err
@@ -111,7 +113,7 @@ def unreachable():
         (KeyboardInterrupt(), 130, 130),
     ],
 )
-def test_each_kind_of_error_has_one_status(error, status, former):
+def test_each_error_type_maps_to_its_exit_status(error, status, former):
     def fails(_given):
         raise error
 
@@ -119,15 +121,15 @@ def test_each_kind_of_error_has_one_status(error, status, former):
     assert (run_handler(fails, given), formerly(fails, given)) == (status, former)
 
 
-def test_a_defect_keeps_its_traceback():
+def test_unexpected_exception_propagates_with_its_traceback():
     with pytest.raises(ZeroDivisionError):
         run_handler(lambda _: 1 // 0, parser().read(["faults", "list"]))
 
 
-def test_the_version(capsys):
+def test_version_option_prints_the_version(capsys):
     assert main(["--version"]) == 0
     assert capsys.readouterr().out == f"clusterspec {paths.version()}\n"
 
 
-def test_nothing_is_suggested_for_what_is_like_nothing():
+def test_no_suggestion_is_made_without_a_similar_word():
     assert parsing.suggest_similar("zzz", ["run", "report"]) == ""

@@ -81,11 +81,11 @@ def wrong_commands(text):
     return [" ".join(call).strip() for call in wrong]
 
 
-def test_every_command_line_of_the_manual_is_understood():
+def test_every_command_line_in_the_manual_parses():
     assert [f"{page}: {command}" for page, text in TEXTS.items() for command in wrong_commands(text)] == []
 
 
-def test_a_wrong_command_is_found_wherever_it_stands():
+def test_invalid_command_is_detected_in_inline_code_and_code_blocks():
     page = (
         "Run `clusterspec examine`, `make tset`, `make test` or `clusterspec without`.\n"
         "```sh\ngit push && clusterspec verify --revison HEAD  # make sure\n.venv/bin/clusterspec lab upp\n```\n"
@@ -107,7 +107,7 @@ def test_the_public_api_is_documented_and_its_fixtures_exist(request):
     assert all(request._fixturemanager.getfixturedefs(name, request.node) for name in testing.FIXTURES)
 
 
-def test_each_example_of_a_shared_step_matches_it_alone_and_each_step_has_one(capsys):
+def test_every_shared_step_has_an_example_that_matches_only_that_step(capsys):
     assert main(["explain", "--steps", "--output=json"]) == 0
     examples = [each.split(" ", 1) for each in json.loads(capsys.readouterr().out)["examples"]]
     known = [
@@ -128,7 +128,7 @@ def test_each_example_of_a_shared_step_matches_it_alone_and_each_step_has_one(ca
     assert matched == {each.step_func for each in known if each.step_func.__module__ in shared}
 
 
-def test_the_feature_of_a_module_is_its_twin(tmp_path):
+def test_step_module_maps_to_the_feature_file_of_the_same_name(tmp_path):
     feature = tmp_path / "steps/features/apps/wiki.feature"
     feature.parent.mkdir(parents=True)
     feature.touch()

@@ -38,7 +38,7 @@ def read(tmp_path):
     return lambda name: parser().read(TOOLS[name].model_validate(ARGUMENTS[name]).command(setting).words)
 
 
-def test_each_argument_arrives(read, tmp_path):
+def test_tool_arguments_are_passed_to_the_command(read, tmp_path):
     assert ARGUMENTS.keys() == TOOLS.keys()
     verify = read("verify")
     assert (verify.revision, verify.timeout, verify.repository) == ("@{upstream}~1", 90, tmp_path)
@@ -46,7 +46,7 @@ def test_each_argument_arrives(read, tmp_path):
     assert (read("next_node").wait, read("explain").id) == (60, "axfr-complete[the VPS]")
 
 
-def test_no_tool_asks_for_scenarios_or_a_command(read):
+def test_no_tool_runs_scenarios_or_an_external_command(read):
     verify = read("verify")
     assert (verify.profile, verify.inventory, verify.passed, verify.commit_status) == ("none", None, [], None)
     assert verify.network not in {None, False, "all"}

@@ -44,19 +44,19 @@ def entry(finding):
         ("Unhealthy", ["DataSourceUnhealthy", *QUOTING]),
     ],
 )
-def test_a_word_leads_to_each_rule_whose_findings_have_or_had_it(capsys, word, rules):
+def test_reason_resolves_to_every_rule_that_uses_or_used_it(capsys, word, rules):
     assert main(["explain", word, "-o", "json"]) == 0
     first = json.loads(capsys.readouterr().out)
     assert [rule["reason"] for rule in (first, *first["other_rules"])] == rules
     assert parse_disabled_rules([word]) == {word}
 
 
-def test_a_slip_is_not_taken_for_a_products_word():
+def test_misspelled_rule_is_not_mistaken_for_a_product_reason():
     with pytest.raises(Failure, match="did you mean JobFailed"):
         parse_disabled_rules(["JobsFailed"])
 
 
-def test_an_unknown_word_leads_to_the_rules_that_quote(capsys):
+def test_unknown_reason_suggests_the_rules_that_quote_product_reasons(capsys):
     assert main(["explain", "KubeCPUOvercommit"]) == 4
     assert "EventRepeats and AlertFiring" in " ".join(capsys.readouterr().err.split())
 
@@ -74,7 +74,7 @@ def test_the_failed_states_of_backup_tools_are_known():
 @pytest.mark.parametrize(
     ("name", "matches"), [("AlertNotRouted", True), ("NoRoute", True), ("NoRule", False)]
 )
-def test_a_former_reason_accepts_and_disables(name, matches):
+def test_former_reason_name_still_accepts_and_disables_findings(name, matches):
     assert bool(acceptance.apply_acceptances([UNROUTED], [entry(name)], TODAY).accepted) is matches
     assert bool(acceptance.find_matching_entries("Receiver null", "AlertNotRouted", [entry(name)])) is matches
     judged = results.classify_findings([UNROUTED], Expectations(disabled=frozenset({name})), (), TODAY)

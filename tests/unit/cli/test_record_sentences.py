@@ -60,7 +60,7 @@ def test_secrets_and_unique_words_become_placeholders(writer, value, expected):
 
 
 @pytest.mark.parametrize("text", [f"Copy {KNOWN}", TYPED, "ghx0A1b2C3d4E5f6G7h8I9j0K", "a\x1b[31mb", "end\\"])
-def test_text_with_a_secret_or_a_control_character_is_no_name(writer, text):
+def test_text_with_a_secret_or_a_control_character_is_not_used_as_an_element_name(writer, text):
     assert writer.can_name("Delete unique1234")
     assert not writer.can_name(text)
 

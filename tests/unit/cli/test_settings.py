@@ -67,7 +67,7 @@ def with_entry(run, **changed):
 
 
 @pytest.mark.parametrize(("lamp", "status"), [("blue", 1), ("pink", 0)])
-def test_an_entry_that_can_match_is_not_named(run, lamp, status):
+def test_matching_operator_entry_gets_no_warning(run, lamp, status):
     found, said = with_entry(run, when={"status.lamp": lamp, "spec.upstream": "?*"}, labels={"tier": "gold"})
     assert (found, "matches nothing" in said) == (status, False)
 
@@ -87,7 +87,7 @@ def test_an_entry_that_can_match_is_not_named(run, lamp, status):
         *(({f"{key}x": "a"}, f"did you mean {key}?") for key in ENTRY),
     ],
 )
-def test_an_entry_that_matches_on_no_cluster_is_refused(run, changed, said):
+def test_operator_entry_that_can_never_match_is_rejected(run, changed, said):
     status, error = with_entry(run, **changed)
     assert status == 4
     assert said in error
@@ -117,14 +117,14 @@ def test_an_entry_that_matches_on_no_cluster_is_refused(run, changed, said):
         ({"quote": ["status.note"]}, "has status.note"),
     ],
 )
-def test_an_entry_that_matches_nothing_here_is_named(run, changed, said):
+def test_operator_entry_without_a_match_in_this_cluster_is_reported(run, changed, said):
     text = with_entry(run, **changed)[1]
     assert "operator entry “Mine” matches nothing: " in text
     assert said in text
 
 
 @pytest.mark.parametrize("command", ["check", "backups", "next-node", "verify", "drift", "run", "nightly"])
-def test_every_command_refuses_a_misplaced_promise_before_it_connects(run, command, monkeypatch):
+def test_every_command_rejects_misplaced_promised_backups_before_connecting(run, command, monkeypatch):
     monkeypatch.setenv("KUBECONFIG", "absent")
     promises = [{"data": "media/*", "max_age": "26h"}]
     inventory = {"cluster": {"name": "home", "context": "absent"}, "promised_backups": promises}
@@ -148,16 +148,16 @@ def promising(data):
         ("check", "etcd"),
     ],
 )
-def test_a_promise_that_matches_no_claim_is_named(run, command, data):
+def test_backup_requirement_that_matches_no_pvc_is_reported(run, command, data):
     said = run(command, [CLAIM, CRON_JOB], inventory=promising(data))[1]
     assert f"“{data}” matches nothing" in said or "no PVC or database has that name" in said
 
 
-def test_a_promise_about_another_namespace_is_not_named(run):
+def test_backup_requirement_for_another_namespace_is_not_reported(run):
     assert "promise" not in run("check -n media", [CLAIM, CRON_JOB], inventory=promising("shop/*"))[1]
 
 
-def test_a_file_without_any_backup_tool_does_not_show_that_there_is_no_backup(run):
+def test_backup_status_is_unknown_if_the_dump_has_no_backup_resources(run):
     status, said = run("backups", [CLAIM], inventory=promising("media/*"))
     assert (status, said.startswith("dump.json: 1 unknown; 0 problems")) == (2, True)
     assert (
@@ -176,12 +176,14 @@ def test_a_file_without_any_backup_tool_does_not_show_that_there_is_no_backup(ru
         ("disabled_rules", "CrashLoopBackOff", "CrashloopBackoff", "did you mean “CrashLoopBackOff”?"),
     ],
 )
-def test_other_keys_that_match_nothing_are_named(run, key, right, wrong, said):
+def test_unmatched_idle_workloads_optional_nodes_and_disabled_rules_are_reported(
+    run, key, right, wrong, said
+):
     assert "matches nothing" not in run("check", [GAME], inventory={"cluster": {key: [right]}})[1]
     assert said in run("check", [GAME], inventory={"cluster": {key: [wrong]}})[1]
 
 
-def test_a_disabled_rule_about_websites_is_no_slip(run):
+def test_disabled_website_rule_is_not_reported_as_unmatched(run):
     reasons = [rule.reason for rule in all_rules().values() if rule in vars(website_rules).values()]
     assert (
         "matches nothing" not in run("check", [GAME], inventory={"cluster": {"disabled_rules": reasons}})[1]
@@ -192,12 +194,12 @@ def is_accepted(pattern, name):
     return bool(find_matching_entries(name, "Down", [Accepted(pattern, "*", "why", date.max)]))
 
 
-def test_many_stars_take_no_time():
+def test_pattern_with_many_wildcards_is_matched_without_backtracking():
     assert not is_accepted(f"Pod {'a*' * 31}b", f"Pod {'a' * 200}")
     assert is_accepted(f"Pod {'a*' * 31}", f"Pod {'a' * 200}")
 
 
-def test_a_star_stands_for_any_text():
+def test_wildcard_matches_any_text():
     chance = random.Random(1)
     for _ in range(3000):
         pattern, name = (
@@ -213,7 +215,7 @@ def test_a_star_stands_for_any_text():
     ("phase", "status"),
     [("WaitForFirstConsumer", 0), ("PendingPopulation", 0), ("UploadReady", 0), ("Pending", 1)],
 )
-def test_a_disk_that_waits_by_design_is_no_problem(run, phase, status):
+def test_data_volume_that_waits_by_design_is_not_a_problem(run, phase, status):
     conditions = [{"type": "Ready", "status": "False", "lastTransitionTime": MADE}]
     disk = item(
         "cdi.kubevirt.io/v1beta1", "DataVolume", "vms/root", status={"phase": phase, "conditions": conditions}

@@ -38,7 +38,7 @@ def suite(tmp_path: Path) -> Suite:
         (":0", ["chromium", "chromium-headless-shell"], ""),
     ],
 )
-def test_a_visible_browser_names_its_obstacle(
+def test_headed_browser_reports_a_missing_display_or_program(
     monkeypatch: pytest.MonkeyPatch, display: str, programs: list[str], obstacle: str
 ) -> None:
     monkeypatch.setenv("DISPLAY", display)
@@ -59,7 +59,7 @@ def test_a_visible_browser_names_its_obstacle(
         ("--watch --suite features", "--watch reruns your own scenarios, but features has none"),
     ],
 )
-def test_an_unusable_option_is_one_error(
+def test_invalid_watch_option_is_a_usage_error(
     suite: Suite,
     monkeypatch: pytest.MonkeyPatch,
     capsys: pytest.CaptureFixture[str],
@@ -72,7 +72,7 @@ def test_an_unusable_option_is_one_error(
 
 
 @pytest.mark.parametrize("interim", ["missing", "empty"])
-def test_a_save_in_two_parts_is_one_change(
+def test_file_saved_in_two_steps_counts_as_one_change(
     suite: Suite, monkeypatch: pytest.MonkeyPatch, interim: str
 ) -> None:
     watched, feature = files.WatchedFiles(suite, suite.root / "inventory.toml"), suite.features / "a.feature"
@@ -89,7 +89,7 @@ def test_a_save_in_two_parts_is_one_change(
     assert feature.read_text() == "Feature: Changed"
 
 
-def test_the_temporary_files_of_editors_are_no_change(suite: Suite) -> None:
+def test_editor_temporary_files_are_ignored(suite: Suite) -> None:
     watched = files.WatchedFiles(suite, suite.root / "inventory.toml")
     for name in (".a.feature.swp", ".#a.feature", "a.feature~", "a.feature___jb_tmp___", "4913"):
         (suite.features / name).write_text("x")

@@ -42,7 +42,7 @@ def reasons(site, now, **expectations):
     }
 
 
-def test_a_served_certificate_expires_by_the_time_of_the_snapshot():
+def test_certificate_expiry_is_evaluated_at_the_snapshot_time():
     for ends in moments(12)[::3]:
         site = Site("shop")
         serves(site, {"tls.crt": base64.b64encode(certificate(ends)).decode(), "tls.key": "AAECAwQF"})
@@ -52,7 +52,7 @@ def test_a_served_certificate_expires_by_the_time_of_the_snapshot():
 
 
 @pytest.mark.parametrize("made", [certificate, token])
-def test_a_credential_ends_soon_and_then_has_ended(made):
+def test_credential_is_reported_as_expiring_soon_and_then_as_expired(made):
     expected = {-30 * DAY: [], 1 - 30 * DAY: ["ExpiresSoon"], -1: ["ExpiresSoon"], 0: ["Expired"]}
     for ends in moments(52):
         ((what, _, read),) = credentials._parse_lifetimes(made(ends))
@@ -63,7 +63,7 @@ def test_a_credential_ends_soon_and_then_has_ended(made):
 
 
 @pytest.mark.parametrize(("offset", "hours"), [("Z", 0), ("+14:00", 14), ("-09:30", -9.5)])
-def test_the_age_of_a_backup_is_in_real_hours(offset, hours):
+def test_backup_age_is_independent_of_the_utc_offset(offset, hours):
     for last in moments(4)[int(hours) % 5 :: 5]:
         site = Site("shop")
         objects.stored(site)
@@ -89,14 +89,14 @@ def days():
             yield last, today, (moment + later) // DAY > moment // DAY
 
 
-def test_an_acceptance_holds_through_its_last_day():
+def test_acceptance_is_valid_through_its_last_day():
     finding = Finding("Node laptop", "NotReady", "it is away", "")
     for last, today, has_ended in days():
         entry = Accepted(object="Node laptop", finding="NotReady", reason="it travels", expires=last)
         assert bool(health.apply_acceptances([finding], [entry], today).open) == has_ended, (last, today)
 
 
-def test_a_waiver_holds_through_its_last_day():
+def test_waiver_is_valid_through_its_last_day():
     for last, today, has_ended in days():
         waiver = Waiver(FileLocation("waivers.toml", 1), "pinned", "Deployment shop/web", "soon", last)
         assert bool(Waivers((waiver,)).problems([waiver], ["pinned"], today)) == has_ended, (last, today)

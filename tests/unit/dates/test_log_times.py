@@ -13,7 +13,7 @@ WITH_OFFSET = ("%Y-%m-%dT%H:%M:%S{} x", "[%d/%b/%Y:%H:%M:%S {}] x", '{{"time":"%
 
 
 @pytest.mark.parametrize("form", [*WITHOUT_YEAR, *WITH_YEAR])
-def test_a_line_of_the_last_months_or_the_next_weeks_has_its_year(form):
+def test_year_of_a_recent_or_near_future_log_timestamp_is_resolved_correctly(form):
     chance = random.Random(form)
     for moment in moments():
         for age in (0, HOUR, DAY, 330 * DAY, -14 * HOUR, -30 * DAY, chance.randrange(330 * DAY)):
@@ -24,12 +24,12 @@ def test_a_line_of_the_last_months_or_the_next_weeks_has_its_year(form):
 @pytest.mark.parametrize(
     ("offset", "hours"), [("+01:00", 1), ("+0200", 2), ("-0330", -3.5), ("+05:45", 5.75), ("+14:00", 14)]
 )
-def test_an_offset_is_taken_off(form, offset, hours):
+def test_timestamp_with_an_offset_is_converted_to_utc(form, offset, hours):
     for moment in moments():
         line = written(moment + hours * HOUR, form.format(offset))
         assert parse_timestamp(line, at(0)) == (at(moment), True)
 
 
 @pytest.mark.parametrize("line", ["E0230 10:00:00.0 1 x", "E1301 10:00:00.0 1 x", "2029/02/29 10:00:00 x"])
-def test_a_day_that_does_not_exist_is_no_time(line):
+def test_nonexistent_date_is_not_parsed_as_a_timestamp(line):
     assert {parse_timestamp(line, at(moment)) for moment in moments(12)} == {None}

@@ -18,7 +18,7 @@ from tests.unit.reports.made import earlier, run, scenario
 OFFSETS = (-11, -3.5, 0, 1, 2, 14)
 
 
-def test_a_night_touches_a_window_whose_ends_have_different_offsets():
+def test_maintenance_window_overlap_is_correct_with_different_utc_offsets():
     chance = random.Random(1)
     for start in moments():
         end = start + chance.randrange(1, 14 * DAY)
@@ -29,7 +29,7 @@ def test_a_night_touches_a_window_whose_ends_have_different_offsets():
         assert [window.touches(*night) for night in nights] == [False, True, True, False], window
 
 
-def test_drills_take_turns_through_a_year():
+def test_restore_tests_rotate_in_order_for_a_whole_year():
     names, chance = ["a", "b", "c", "d", "e"], random.Random(1)
     known, order = {}, []
     for day in range(367):
@@ -39,14 +39,14 @@ def test_drills_take_turns_through_a_year():
     assert order == (names * 74)[:367]
 
 
-def test_a_written_time_is_read_again_and_sorts_as_time_does():
+def test_timestamps_round_trip_and_sort_chronologically():
     chance = random.Random(1)
     stamps = [text.format_timestamp(at(moment, chance.choice(OFFSETS))) for moment in moments()]
     assert [text.parse_utc_time(stamp).timestamp() for stamp in stamps] == moments()
     assert all(one < later for one, later in pairwise(stamps))
 
 
-def test_the_history_has_the_newest_run_first_wherever_each_was_made(tmp_path):
+def test_history_lists_the_newest_run_first_regardless_of_time_zone(tmp_path):
     chance, first = random.Random(1), earlier(run(scenario("a")))
     index = history.History(tmp_path, ":memory:")
     for moment in chance.sample(moments(), len(moments())):
@@ -62,11 +62,11 @@ def muted(start, **period):
 
 
 @pytest.mark.parametrize(("change", "hours"), [*zip(CHANGES["Europe/Berlin"], (25, 23), strict=True)])
-def test_a_muted_sunday_is_as_long_as_the_clocks_make_it(change, hours):
+def test_muted_sunday_follows_daylight_saving_changes(change, hours):
     assert len(muted(unix(change) - 3 * DAY, weekdays=["sunday"], location="Europe/Berlin")) == hours * 60
 
 
 @pytest.mark.parametrize("month", ["2028-01", "2028-03", "2028-05", "2029-03"])
-def test_the_muted_last_day_of_a_month_is_the_one_before_the_first(month):
+def test_day_minus_one_mutes_the_last_day_of_the_month(month):
     start = unix(f"{month}-01T00:00") - 3 * DAY
     assert muted(start, days_of_month=["-1"]) == set(range(2 * DAY // MINUTE, 3 * DAY // MINUTE))

@@ -39,7 +39,7 @@ def first_missed(schedule, zone, last, now, **options):
 
 @pytest.mark.parametrize("zone", [*CHANGES, "Asia/Kathmandu"])
 @pytest.mark.parametrize("schedule", SCHEDULES)
-def test_a_schedule_is_overdue_from_the_second_after_its_start(schedule, zone):
+def test_schedule_is_overdue_one_second_after_a_missed_start(schedule, zone):
     for last in moments(12, zone):
         due = [*islice(starts(schedule, zone, last), 2)]
         for number, start in enumerate(due, 1):
@@ -49,7 +49,7 @@ def test_a_schedule_is_overdue_from_the_second_after_its_start(schedule, zone):
 
 @pytest.mark.parametrize("zone", CHANGES)
 @pytest.mark.parametrize("schedule", SCHEDULES)
-def test_a_controller_in_an_unknown_zone_is_not_overdue_while_it_keeps_its_times(schedule, zone):
+def test_punctual_schedule_in_an_unknown_time_zone_is_not_overdue(schedule, zone):
     for last in {next(starts(schedule, zone, moment, -STEP)) for moment in around(*CHANGES[zone])}:
         for number, start in enumerate(islice(starts(schedule, zone, last), 2), 1):
             found = first_missed(schedule, "", last, start, starts=number, last_was_due=True)
@@ -57,13 +57,13 @@ def test_a_controller_in_an_unknown_zone_is_not_overdue_while_it_keeps_its_times
 
 
 @pytest.mark.parametrize("schedule", ["30 2 * * *", "*/15 9-16 * * *"])
-def test_in_an_unknown_zone_a_schedule_that_has_stopped_is_overdue_within_two_days(schedule):
+def test_stopped_schedule_in_an_unknown_time_zone_is_overdue_within_two_days(schedule):
     for last in {next(starts(schedule, "Europe/Berlin", moment, -STEP)) for moment in moments(12)}:
         assert first_missed(schedule, "", last, last + 48 * HOUR + 1, last_was_due=True), written(last)
 
 
 @pytest.mark.parametrize("zone", ["", *CHANGES])
-def test_an_interval_does_not_follow_the_wall_clock(zone):
+def test_interval_schedule_ignores_daylight_saving_changes(zone):
     for last in moments(12, zone):
         assert first_missed("@every 24h", zone, last, last + 24 * HOUR) is None, written(last)
         assert first_missed("@every 24h", zone, last, last + 24 * HOUR + 1) == last + 24 * HOUR
@@ -80,6 +80,6 @@ def test_an_interval_does_not_follow_the_wall_clock(zone):
         ("@yearly", "2028-01-01T00:00", "2029-01-01T00:00"),
     ],
 )
-def test_a_day_that_a_month_lacks_is_not_missed(schedule, last, due):
+def test_day_that_does_not_exist_in_a_month_is_not_a_missed_run(schedule, last, due):
     assert first_missed(schedule, "UTC", unix(last), unix(due)) is None
     assert first_missed(schedule, "UTC", unix(last), unix(due) + 1) == unix(due)

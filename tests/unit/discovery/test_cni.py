@@ -32,7 +32,7 @@ WAY = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environ
         ("kube-flannel", "kube-system", {}, None),
     ],
 )
-def test_the_plugin_is_drafted(container, namespace, settings, drafted, tmp_path):
+def test_cni_plugin_settings_are_drafted(container, namespace, settings, drafted, tmp_path):
     pod = {"spec": {"containers": [{"name": container, "image": "agent:1"}]}}
     objects = {
         "DaemonSet": (item("DaemonSet", "cilium", namespace, spec={"template": pod}),),

@@ -10,7 +10,9 @@ from clusterspec.inventory.__main__ import main
 
 
 @pytest.mark.parametrize("option", ["--kubeconfig=nowhere", "--repository=nowhere"])
-def test_bad_input_is_one_sentence(option: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_nonexistent_input_path_is_named_in_the_error(
+    option: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "kubeconfig").write_text("what is this?")
     assert main(["discover", f"--kubeconfig={tmp_path / 'kubeconfig'}", option]) == 2
     assert "nowhere" in capsys.readouterr().err

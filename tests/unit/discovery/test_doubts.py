@@ -65,19 +65,19 @@ def provider(tmp_path, monkeypatch):
         yield facts
 
 
-def test_of_the_hosts_of_a_provider_its_own_is_where_logins_lead(provider):
+def test_provider_host_is_chosen_by_the_login_redirect(provider):
     found = provider(logins.healthy(), *BOTH)
     assert (found[HOST].value, found[HOST].is_to_check) == (PROVIDER, False)
     assert found["identity.issuer"].value.startswith(f"https://{PROVIDER}/")
 
 
-def test_or_the_one_that_a_setting_names(provider):
+def test_provider_host_is_chosen_by_a_client_setting(provider):
     client = program("wiki", "wiki", OIDC=f"https://{PROVIDER}/application/o/wiki/", URL=FRONT)
     found = provider({}, *BOTH, client)
     assert (found[HOST].value, found[HOST].is_to_check) == (PROVIDER, False)
 
 
-def test_without_evidence_it_is_a_guess_with_all_candidates(provider, tmp_path):
+def test_provider_host_without_evidence_is_a_guess_that_lists_all_candidates(provider, tmp_path):
     found = provider({}, *BOTH)
     assert {found[HOST].value, *found[HOST].others} == {APP, PROVIDER}
     made = draft.render_draft([*WAY, *found.values()], tmp_path / "a.toml")
@@ -97,7 +97,7 @@ def test_a_proxied_application_is_not_the_provider_even_as_its_only_host(provide
     assert provider(answers, AUTHENTIK, *routes).keys().isdisjoint({HOST, "identity.issuer"})
 
 
-def test_a_tie_counts_and_is_marked(tmp_path):
+def test_tied_candidates_are_counted_as_guesses_and_marked_for_review(tmp_path):
     known = cluster(*(program(name, "prom/prometheus", 9090) for name in ("new", "old")))
     rivals = [Fact("dns.owner_id", "a"), Fact("vault.engine", "kv", "one"), Fact("vault.engine", "team")]
     made = draft.render_draft([*WAY, *observability.discover_metrics(known), *rivals], tmp_path / "a.toml")
@@ -106,7 +106,7 @@ def test_a_tie_counts_and_is_marked(tmp_path):
     assert (tomllib.loads(made.text)["metrics"], made.guessed) == ({"service": "apps/new"}, 2)
 
 
-def test_sources_that_agree_and_a_guess_beside_a_fact_are_no_tie(tmp_path):
+def test_agreeing_sources_or_a_guess_beside_a_fact_are_not_a_tie(tmp_path):
     facts = [Fact("vault.engine", "a"), Fact("vault.engine", "a"), Fact("vault.engine", "b", guess=True)]
     assert draft.render_draft([*WAY, *facts], tmp_path / "a.toml").guessed == 0
 
@@ -129,7 +129,7 @@ def test_alertmanager_is_drafted_beside_a_store_that_is_not_supported(tmp_path):
     ]
 
 
-def test_an_object_that_one_finder_cannot_read_costs_only_its_part(monkeypatch):
+def test_unparsable_object_does_not_stop_the_other_discovery_functions(monkeypatch):
     odd = program("prometheus", "prom/prometheus")
     odd["Service"][0]["spec"]["ports"] = [{"name": "without a number"}]
     known, notes = cluster(odd, program("grafana", "grafana/grafana", 3000)), []
@@ -139,14 +139,14 @@ def test_an_object_that_one_finder_cannot_read_costs_only_its_part(monkeypatch):
     assert "discover_metrics could not parse an object (KeyError)" in notes
 
 
-def test_a_silent_worker_may_be_optional():
+def test_unresponsive_worker_is_guessed_to_be_an_optional_node():
     (fact,) = networks.discover_optional_nodes(
         cluster(node("laptop", ready="Unknown"), node("sick", ready="False"))
     )
     assert (fact.key, fact.value, fact.guess) == ("cluster.optional_nodes", ["laptop"], True)
 
 
-def test_the_best_addition_is_one_that_is_enough(tmp_path):
+def test_suggested_inventory_addition_is_one_that_alone_enables_scenarios(tmp_path):
     nodes = [{"name": "one", "role": "worker", "address": "192.0.2.1"}]
     document = {"cluster": {"name": "home", "context": "home"}, "nodes": nodes}
 

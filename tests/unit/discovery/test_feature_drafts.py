@@ -88,13 +88,13 @@ def list_steps(drafts):
         ),
     ],
 )
-def test_only_a_working_state_becomes_an_expectation(draft, respond, steps, note):
+def test_only_a_working_response_is_drafted_as_a_step(draft, respond, steps, note):
     drafts = draft(respond)
     assert list_steps(drafts) == [RUNS, *steps]
     assert [note in line for line in drafts.notes] == [True] * bool(note)
 
 
-def test_a_missing_login_is_not_expected(draft):
+def test_page_that_lacks_its_configured_login_gets_a_note_instead_of_a_step(draft):
     drafts = draft(
         always(200), build_app(annotations={f"{NGINX}/auth-type": "basic", f"{NGINX}/auth-secret": "a"})
     )
@@ -118,7 +118,7 @@ def test_plain_http_is_only_expected_of_a_host_without_tls(draft):
     ]
 
 
-def test_text_from_the_cluster_stays_text(draft, monkeypatch):
+def test_text_from_the_cluster_cannot_inject_steps_or_placeholders(draft, monkeypatch):
     drafts = draft(always(200), build_app(path='/a"\n{cluster.name}'))
     assert list_steps(drafts) == [RUNS, f'"{URL}a%22%0A%7Bcluster.name%7D" answers']
     monkeypatch.setattr(AppVisitor, "visit_app", lambda *_: [Visit(URL, "unclear", "x\nAnd more")])
@@ -150,7 +150,7 @@ def test_a_host_with_a_feature_is_skipped_even_if_that_is_disabled(draft, tmp_pa
     assert bool(draft(always(200)).files) is is_drafted
 
 
-def test_an_idle_application_gets_no_feature(draft):
+def test_application_scaled_to_zero_gets_no_feature(draft):
     drafts = draft(
         always(503), replace(build_app(), workloads=(replace(WORKLOAD, body={"spec": {"replicas": 0}}),))
     )

@@ -68,7 +68,7 @@ def inventory(tmp_path, *facts, **values):
         (Network(kubelets={"n1": 500, "n2": None}), ["node-proxy", "pods"]),
     ],
 )
-def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, places):
+def test_closed_port_is_marked_out_of_reach_but_a_cluster_failure_is_not(network, places):
     paths = [{"path": "/", "backend": {"service": {"name": "wiki", "port": {"number": 80}}}}]
     rules = [{"host": "wiki.example", "http": {"paths": paths}}]
     ingress = {"metadata": {"namespace": "wiki", "name": "wiki"}, "spec": {"rules": rules}}
@@ -88,7 +88,7 @@ def test_a_closed_port_is_left_out_and_a_failure_of_the_cluster_is_not(network, 
         ("", None),
     ],
 )
-def test_the_git_server_is_read_from_every_form_of_address(url, server):
+def test_git_server_is_parsed_from_every_url_form(url, server):
     assert reach.parse_git_server(url) == server
 
 
@@ -102,7 +102,7 @@ def test_the_git_server_is_read_from_every_form_of_address(url, server):
         (["browser"], "programs", "chromium"),
     ],
 )
-def test_a_scenario_is_unsupported_only_while_the_inventory_lists_what_it_needs(tags, key, entry, tmp_path):
+def test_scenario_is_unsupported_if_its_need_is_listed_as_out_of_reach(tags, key, entry, tmp_path):
     has = {"node__services": "talos", "probe__namespace": "a", "probe__daemonset": "b", "probe__image": "c"}
     assert explain_first_unmet(inventory(tmp_path, **has), parse_needs(tags)) == ""
     without = inventory(tmp_path, Fact(f"out_of_reach.{key}", [entry]), **has)
@@ -118,13 +118,13 @@ def test_a_scenario_is_unsupported_only_while_the_inventory_lists_what_it_needs(
         ({"cluster__conventions": True}, False, True),
     ],
 )
-def test_talos_and_the_platform_are_two_keys(values, talos, conventions, tmp_path):
+def test_talos_and_platform_conventions_are_separate_inventory_keys(values, talos, conventions, tmp_path):
     found = inventory(tmp_path, **values)
     met = [not explain_first_unmet(found, [need]) for need in ("talos-nodes", "conventions", "product=vault")]
     assert met == [talos, conventions, conventions]
 
 
-def test_a_guess_is_a_comment_and_takes_the_table_that_requires_it_along(tmp_path):
+def test_guessed_value_is_commented_out_with_the_table_that_requires_it(tmp_path):
     guesses = (
         Fact("routes.advertised", "192.0.2.0/28", "near the pools", guess=True),
         Fact("storage.class_name", "fast", "one of two", guess=True),
@@ -144,7 +144,7 @@ def test_a_cluster_runs_talos_only_if_every_node_does():
 
 
 @pytest.mark.parametrize(("address", "drafted"), [("10.244.1.7", ["10.244.0.0/16"]), ("192.168.5.7", [])])
-def test_a_pod_network_that_the_plugin_ignores_is_not_drafted(address, drafted):
+def test_pod_cidr_that_pods_do_not_use_is_not_drafted(address, drafted):
     settings = {
         "metadata": {"namespace": "kube-system", "name": "kubeadm"},
         "data": {"podSubnet": "10.244.0.0/16"},
@@ -156,7 +156,7 @@ def test_a_pod_network_that_the_plugin_ignores_is_not_drafted(address, drafted):
 
 
 @pytest.mark.parametrize(("schedule", "drafted"), [("0 3 * * *", 1), ("@daily", 1), ("0 3 * * 0", 0)])
-def test_only_daily_snapshots_are_promised_as_that(schedule, drafted):
+def test_only_a_daily_etcd_snapshot_schedule_is_drafted(schedule, drafted):
     pod = {"containers": [{"command": ["sh", "-c", "etcdctl snapshot save /backup"]}]}
     spec = {"schedule": schedule, "jobTemplate": {"spec": {"template": {"spec": pod}}}}
     job = {"metadata": {"namespace": "kube-system", "name": "backup"}, "spec": spec}

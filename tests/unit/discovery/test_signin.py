@@ -57,29 +57,29 @@ def draft(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Draft]:
         yield facts
 
 
-def test_the_provider_is_where_logins_lead(draft: Draft) -> None:
+def test_issuer_is_drafted_from_the_login_redirect(draft: Draft) -> None:
     assert draft({}) == {"sign_in.issuer": ISSUER, "sign_in.websites": [FRONT]}
 
 
-def test_the_host_of_the_proxy_is_no_website(draft: Draft) -> None:
+def test_auth_proxy_host_is_not_drafted_as_a_website(draft: Draft) -> None:
     central = redirect(request(redirect_uri=f"https://{PORTAL}/oauth2/callback"))
     assert draft({FRONT: central, f"https://{PORTAL}/": central})["sign_in.websites"] == [FRONT]
 
 
-def test_a_portal_has_no_issuer(draft: Draft) -> None:
+def test_login_portal_is_drafted_as_provider_without_an_issuer(draft: Draft) -> None:
     found = draft({FRONT: redirect(f"https://{PORTAL}/?rd={FRONT}"), f"https://{PORTAL}/": SHELL})
     assert found == {"sign_in.provider": PORTAL, "sign_in.websites": [FRONT]}
 
 
-def test_the_provider_of_another_owner_is_not_drafted(draft: Draft) -> None:
+def test_third_party_provider_is_not_drafted(draft: Draft) -> None:
     assert draft({FRONT: redirect(request(f"https://{OTHER}/authorize"))}, OIDC_URL=f"https://{OTHER}") == {}
 
 
-def test_a_setting_names_the_provider_of_a_login_by_script(draft: Draft) -> None:
+def test_issuer_of_a_javascript_login_is_drafted_from_a_workload_setting(draft: Draft) -> None:
     assert draft({FRONT: SHELL}, OAUTH_TOKEN_URL=f"{ISSUER}/token") == {"sign_in.issuer": ISSUER}
 
 
-def test_the_only_host_with_a_document_is_the_provider(draft: Draft) -> None:
+def test_only_host_with_an_oidc_discovery_document_is_drafted_as_issuer(draft: Draft) -> None:
     one = {FRONT: SHELL, f"https://{PROVIDER}{WELL_KNOWN}": document(f"https://{PROVIDER}")}
     assert draft(one) == {"sign_in.issuer": f"https://{PROVIDER}"}
     assert draft({**one, f"https://{APP}{WELL_KNOWN}": document(f"https://{APP}")}) == {}

@@ -77,7 +77,7 @@ class Talos:
         raise NotImplementedError(host, port, timeout)
 
 
-def test_a_talos_node_knows_its_network_resolvers_and_mirrors() -> None:
+def test_network_resolvers_and_mirrors_are_discovered_from_a_talos_node() -> None:
     found = values(list(machines.discover_talos_settings(Talos(), Path("/talosconfig"), "10.0.1.1")))
     assert found == {
         "credentials.talosconfig.file": "/talosconfig",
@@ -89,7 +89,7 @@ def test_a_talos_node_knows_its_network_resolvers_and_mirrors() -> None:
     }
 
 
-def test_a_vps_with_systemd_names_its_services() -> None:
+def test_systemd_services_of_a_vps_are_discovered() -> None:
     said = """--clusterspec-init
 systemd
 --clusterspec-addresses

@@ -25,7 +25,7 @@ def words(document):
 @pytest.mark.parametrize(
     "stored", [{"text": "a b"}, {"schema": 2, "words": "a b"}, {"schema": 3, "words": ["a", "b"]}]
 )
-def test_each_version_is_read_as_the_newest(tmp_path, stored):
+def test_every_schema_version_is_migrated_to_the_newest(tmp_path, stored):
     (tmp_path / "note").write_text(json.dumps(stored))
     assert NOTES.read(tmp_path / "note", words) == ["a", "b"]
 
@@ -33,20 +33,20 @@ def test_each_version_is_read_as_the_newest(tmp_path, stored):
 @pytest.mark.parametrize(
     "stored", ['{"text": "a', "[]", "{}", '{"schema": "3"}', '{"schema": 0}', "[" * 10**5], ids=range(6)
 )
-def test_a_damaged_file_is_refused_or_begins_anew(tmp_path, stored):
+def test_damaged_file_fails_read_and_is_treated_as_missing_by_recall(tmp_path, stored):
     (tmp_path / "note").write_text(stored)
     with pytest.raises(Unreadable, match="note cannot be read: it"):
         NOTES.read(tmp_path / "note", words)
     assert NOTES.recall(tmp_path / "note", words) is None
 
 
-def test_a_newer_file_never_begins_anew(tmp_path):
+def test_file_with_a_newer_schema_is_never_treated_as_missing(tmp_path):
     (tmp_path / "note").write_text('{"schema": 4}')
     with pytest.raises(Newer, match="has schema 4; this version reads up to 3"):
         NOTES.recall(tmp_path / "note", words)
 
 
-def test_a_private_file_replaces_a_public_one_and_leaves_nothing_beside_it(tmp_path):
+def test_private_write_replaces_a_public_file_and_leaves_no_temporary_file(tmp_path):
     file = tmp_path / "new" / "note"
     NOTES.write(file, {"words": []})
     written = Format("note", private=True).write(file, {"text": "ä"})
@@ -66,7 +66,7 @@ def test_a_lock_has_one_holder_at_a_time(tmp_path):
         assert lock.exists()
 
 
-def test_a_damaged_entry_of_a_fault_is_named(tmp_path):
+def test_damaged_fault_journal_entry_is_reported_by_file_name(tmp_path):
     (tmp_path / "cut.json").write_text('{"fault": "cut"}')
     with (
         pytest.raises(UserError, match=r"cut\.json cannot be read"),

@@ -57,21 +57,21 @@ def within(part, whole):
 
 
 @pytest.mark.parametrize("name", ["home", "lab", "example-live"])
-def test_inventories_load_with_a_note_about_expected(stored, name):
+def test_inventories_of_earlier_releases_load_with_a_note_if_they_have_expected_counts(stored, name):
     notes = []
     inventory = load(stored / f"inventories/{name}.toml", note=notes.append)
     assert inventory.timeouts["node_ready"].hold > 0
     assert ["[expected] is ignored" in each for each in notes] == [True] * (stored.name == OLDER)
 
 
-def test_pins_are_read_and_written_again(tmp_path):
+def test_pins_file_of_an_earlier_release_round_trips(tmp_path):
     text = (unpacked(OLD, tmp_path) / "inventories/home.pins").read_text()
     found = pins.parse(text)
     assert len(found) == 408
     assert pins.format_pins(found).splitlines()[1:] == ["schema = 1", *text.splitlines()[1:]]
 
 
-def test_a_run_loses_no_value_and_has_its_evidence(stored):
+def test_run_of_an_earlier_release_loads_with_all_values_and_attachments(stored):
     red, green = store.list_run_folders(stored / "out")
     for folder in (red, green):
         recorded = node_ids.upgrade_results(json.loads((folder / "run.json").read_text()))
@@ -92,7 +92,7 @@ def test_results_satisfy_the_schema_of_their_version(stored):
     jsonschema.validate(found, json.loads(results.SCHEMA_FILE.read_text()))
 
 
-def test_judged_again_a_run_keeps_its_verdicts_and_its_cause(stored):
+def test_reevaluated_run_of_an_earlier_release_keeps_its_verdicts_and_causes(stored):
     before = json.loads((stored / "out/results.json").read_text())
     green = store.list_run_folders(stored / "out")[1] / "results.json"
     green.write_text(
@@ -114,7 +114,7 @@ def test_judged_again_a_run_keeps_its_verdicts_and_its_cause(stored):
     assert not (stored / "out/cucumber.json").exists()
 
 
-def test_runs_of_both_have_one_history(tmp_path):
+def test_runs_of_two_earlier_releases_share_one_history(tmp_path):
     out = unpacked(OLD, tmp_path) / "out"
     assert main(["import", str(unpacked(OLDER, tmp_path) / "out"), f"--out={out}"]) == 0
     runs = history.query_index(out, lambda index: index.runs("home", "home"))
@@ -122,7 +122,7 @@ def test_runs_of_both_have_one_history(tmp_path):
     assert [each.causes for each in runs] == [{RED: "etcd-quorum-lost"}, {}, {RED: "static-ip-lost"}, {}]
 
 
-def test_every_former_id_is_that_of_a_scenario():
+def test_every_former_id_maps_to_an_existing_scenario():
     written = {
         name
         for file in paths.FEATURES.rglob("*.feature")
@@ -132,7 +132,7 @@ def test_every_former_id_is_that_of_a_scenario():
     assert {each.partition("[")[0] for each in node_ids.load_id_mapping().values()} <= written
 
 
-def test_the_expected_numbers_of_a_run_still_count(tmp_path):
+def test_expected_scenario_counts_of_an_old_run_are_still_enforced(tmp_path):
     run = store.load(store.list_run_folders(unpacked(OLDER, tmp_path) / "out")[1])
     run = codec.from_json(type(run), codec.to_json(run) | {"expected": {"conformance": 3}, "selection": ""})
     assert evaluate_run(run).why_red == ("Only 2 of the 3 pinned conformance scenarios were recorded.",)
@@ -140,7 +140,7 @@ def test_the_expected_numbers_of_a_run_still_count(tmp_path):
     assert not evaluate_run(replace(run, expected={"conformance": 2})).red
 
 
-def test_events_are_read_also_with_new_ones_behind_them(stored):
+def test_old_phase_log_is_readable_after_new_events_are_appended(stored):
     file = stored / "phases.jsonl"
     ready, failed = events.read(file)
     assert (ready.unit, ready.seconds, failed.outcome, failed.detail) == ("etcd", 4.25, "failed", "sealed")
@@ -148,7 +148,7 @@ def test_events_are_read_also_with_new_ones_behind_them(stored):
     assert events.read(file) == (ready, failed, ready)
 
 
-def test_a_rebuild_that_was_cut_goes_on(tmp_path):
+def test_interrupted_rebuild_journal_of_an_earlier_release_can_be_completed(tmp_path):
     folder = unpacked(OLD, tmp_path)
     with (folder / "journal.jsonl").open("a") as file:
         file.write('{"what": "beg')
@@ -158,14 +158,14 @@ def test_a_rebuild_that_was_cut_goes_on(tmp_path):
     assert not Journal.below(folder)[0].incomplete
 
 
-def test_faults_that_were_left_are_known(stored):
+def test_leftover_fault_entries_of_earlier_releases_are_recognized(stored):
     with fault_journal.lock_abandoned_entries(stored / "faults") as entries:
         assert "second_default_class" in {each.fault for each in entries}
         assert {former_faults.is_former(each.memo) for each in entries} == {stored.name == OLDER}
     assert faults.get_fault("soa_of_nobody").slug == "soa_mname_unknown"
 
 
-def test_an_overwritten_secret_is_not_taken_for_an_added_one():
+def test_saved_state_of_an_overwritten_secret_is_not_migrated_as_an_added_object():
     assert former_faults.migrate_saved_state({"parts": [{"path": "/api/v1/namespaces/a/secrets/b"}]}) is None
 
 
@@ -185,7 +185,7 @@ def _abandoned(folder):
     ],
     ids=["run", "results", "events", "rebuild", "faults"],
 )
-def test_a_newer_file_is_refused_whatever_its_shape(tmp_path, name, read):
+def test_file_with_a_newer_schema_is_rejected_whatever_its_content(tmp_path, name, read):
     folder = unpacked(OLD, tmp_path)
     for file in folder.glob(name):
         file.write_text('{"schema": 2, "all": "different"}\n')
@@ -203,7 +203,7 @@ def test_newer_inventories_and_pins_are_refused(tmp_path):
         pins.parse("schema = 2\nall different")
 
 
-def test_a_newer_history_is_left_alone(tmp_path):
+def test_history_index_with_a_newer_version_is_not_modified(tmp_path):
     out = unpacked(OLD, tmp_path) / "out"
     with closing(sqlite3.connect(out / history.FILE)) as index:
         index.execute("pragma user_version = 99")

@@ -44,7 +44,7 @@ def errors(read, text):
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
 @pytest.mark.parametrize("newline", ["\r\n", "\r"], ids=repr)
-def test_any_unicode_is_the_same_inventory(read, encoding, newline):
+def test_inventory_loads_the_same_in_any_unicode_encoding_and_line_ending(read, encoding, newline):
     assert read(TEXT, encoding, newline) == read()
 
 
@@ -60,12 +60,12 @@ def test_any_unicode_is_the_same_inventory(read, encoding, newline):
         ("1s700ms", 1.7),
     ],
 )
-def test_durations_have_several_parts(read, written, seconds):
+def test_duration_can_combine_several_units(read, written, seconds):
     assert read(TEXT.replace("90s", written)).timeouts["etcd"].within == seconds
 
 
 @pytest.mark.parametrize("written", ["1M", "1h30", "h", "-1s", "1,5h", "32d", "0h0m"])
-def test_what_is_no_timeout_is_refused_under_the_name_in_the_file(read, written):
+def test_invalid_timeout_is_reported_under_the_key_used_in_the_file(read, written):
     text = TEXT.replace("90s", written)
     assert [each.key for each in errors(read, text)] == ["timeouts.etcd.within"]
     assert [each.key for each in errors(read, text.replace("timeouts", "patience"))] == [
@@ -73,14 +73,14 @@ def test_what_is_no_timeout_is_refused_under_the_name_in_the_file(read, written)
     ]
 
 
-def test_patience_is_another_name_for_timeouts(read):
+def test_patience_is_an_alias_for_timeouts(read):
     assert read(TEXT.replace("timeouts", "patience")) == read()
     assert read(TEXT + '[patience]\nvault = "7s"').timeouts["vault"].within == 7
     assert "in both" in errors(read, TEXT + '[patience]\netcd = "7s"')[0].found
     assert 'did you mean "timeouts"' in errors(read, TEXT.replace("timeouts", "timeout"))[0].found
 
 
-def test_names_and_versions_as_programs_print_them(read):
+def test_trailing_dot_version_suffix_and_fqdn_node_name_are_accepted(read):
     text = (
         TEXT.replace("example.org", "example.org.")
         .replace("1.32.1", "1.32.1+k3s1")
@@ -105,16 +105,16 @@ def test_a_bare_address_in_a_pool_is_one_error(read):
 @pytest.mark.parametrize(
     ("line", "cause"), [('a =\u00a0"b"', "no-break space"), ("a = “b”", "typographic"), ("```", "code block")]
 )
-def test_what_was_pasted_along_is_named(read, line, cause):
+def test_characters_pasted_from_a_document_are_named_in_the_error(read, line, cause):
     assert cause in errors(read, TEXT + line)[0].found
 
 
-def test_only_the_first_errors_are_listed(read):
+def test_at_most_100_errors_are_listed(read):
     found = errors(read, "".join(f"key{number} = 1\n" for number in range(5000)) + TEXT)
     assert (len(found), found[-1].found) == (101, "more than these 100 errors")
 
 
-def test_dots_in_strings_and_comments_are_no_depth(tmp_path):
+def test_dots_in_strings_and_comments_do_not_count_as_nesting(tmp_path):
     dots = "a." * 50
     (tmp_path / "it").write_text(
         f"# {dots}\n'{dots}' = \"\\\"{dots}\"\nb = '''\n'{dots}'''\nc = \"\"\"\n{dots}\"\"\"\nd = {[1.5] * 50}"
@@ -122,14 +122,14 @@ def test_dots_in_strings_and_comments_are_no_depth(tmp_path):
     assert list(userfiles.read_toml(tmp_path / "it").values()) == [f'"{dots}', f"'{dots}", dots, [1.5] * 50]
 
 
-def test_spaces_in_pins_do_not_count():
+def test_whitespace_in_the_pins_file_is_ignored():
     plain = "[conformance]\na[x y]: run\nb: unsupported no VPS\n"
     assert pins.parse(
         "\ufeff# mine\n [conformance] \r\n\ta[x y] : run \nb:  unsupported  no VPS\t\n"
     ) == pins.parse(plain)
 
 
-def test_each_user_has_folders_of_their_own(tmp_path, monkeypatch):
+def test_temporary_folder_owned_by_another_user_is_not_used(tmp_path, monkeypatch):
     monkeypatch.setattr(process_locks.tempfile, "tempdir", str(tmp_path))
     with process_locks.create_locked_folder("trial", "abc123") as first:
         assert first.parent.stat().st_mode & 0o777 == 0o700

@@ -150,7 +150,7 @@ def test_each_endpoint_and_credential_is_queried_once(servers, tmp_path):
 
 
 @pytest.mark.parametrize("plugin", [{}, {"exec": {"command": "confirmed-login"}}])
-def test_aliases_have_the_same_endpoint_and_cluster_and_start_no_other_plugin(plugin, servers, tmp_path):
+def test_alias_search_matches_endpoint_and_cluster_and_runs_no_other_exec_plugin(plugin, servers, tmp_path):
     servers.uids = {"a": "1", "admin": "1", "tenant": "2", "vpn": "1", "sso": "1"}
     confirmed, *_ = load(
         tmp_path / "config",

@@ -21,6 +21,6 @@ from clusterspec.inventory.services import AcmeEnvironment
         ("acme.example", True, True),
     ],
 )
-def test_rate_limits_follow_from_the_directory_and_not_from_roots(host, said, limited):
+def test_rate_limiting_is_derived_from_the_directory_url_unless_configured(host, said, limited):
     environment = AcmeEnvironment(f"https://{host}/directory", Path("roots.pem"), rate_limits=said)
     assert environment.is_limited is limited

@@ -16,11 +16,11 @@ def patience_used_in(*packages: str) -> set[str]:
     return {name for file in files for name in named.findall(file.read_text())}
 
 
-def test_an_inventory_needs_exactly_the_patience_that_steps_use() -> None:
+def test_required_timeout_names_match_the_timeouts_that_steps_use() -> None:
     assert patience_used_in("steps", "fixtures", "resources", "faults") == {*checks_access.TIMEOUT_NAMES}
 
 
-def test_every_patience_of_the_bootstrap_is_in_the_lab_s_inventory() -> None:
+def test_lab_inventory_defines_every_bootstrap_timeout() -> None:
     used = patience_used_in("provisioning/lab/units")
     assert used
     assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["timeouts"]) == set()

@@ -19,7 +19,7 @@ def places(table):
             yield from places(value)
 
 
-def test_no_key_can_be_left_out():
+def test_example_inventory_has_no_redundant_key():
     document, needless = tomllib.loads(FILE.read_text()), []
     for table, key in places(document):
         value = table.pop(key)
@@ -32,7 +32,7 @@ def test_no_key_can_be_left_out():
     assert needless == ["schema"]
 
 
-def test_it_loads_with_all_that_is_commented_out(tmp_path, monkeypatch):
+def test_example_inventory_loads_with_all_optional_keys_uncommented(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     for layer in ("00-persistent-auth", "01-infrastructure", "02-services"):
         (tmp_path / "cluster/terraform" / layer).mkdir(parents=True)
@@ -44,7 +44,7 @@ def test_it_loads_with_all_that_is_commented_out(tmp_path, monkeypatch):
     assert len(found.rebuild.machines.ids) == len(found.nodes) == 6
 
 
-def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
+def test_planned_selectors_match_scenarios_and_exclude_gitea_and_harbor():
     named = scenarios.load_tags_by_name(paths.FEATURES, lambda: EXAMPLE)
     found = {
         word: [str(one) for one in named if suites.matches_selector(word, one)]
@@ -56,7 +56,7 @@ def test_what_is_planned_exists_and_is_no_login_of_the_next_steps():
     assert [each for each in planned if "Gitea" in each or "Harbor" in each] == []
 
 
-def test_it_names_the_scenarios_that_are_red_at_first_and_no_website_that_was_never_deployed():
+def test_example_warns_about_the_initially_failing_scenarios_and_omits_firecrawl():
     ids = {name.id for name in scenarios.load_tags_by_name(paths.FEATURES, lambda: EXAMPLE)}
     warnings = " ".join(re.findall(r"(?m)^# Expect .*", FILE.read_text()))
     named = set(re.findall(r"`([a-z-]+)`", warnings))

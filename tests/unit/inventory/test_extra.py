@@ -16,7 +16,7 @@ def with_extra(text):
     return validate_document(tomllib.loads(f"{MINIMAL.read_text()}\n{text}"), MINIMAL)
 
 
-def test_it_takes_any_table_and_a_run_records_it():
+def test_extra_accepts_any_table_and_is_recorded_in_the_run():
     inventory = with_extra(
         '[extra]\nsince = 2026-01-02\n[extra.wiki]\nsecret_name = "tls"\nusers = [{ name = "a" }, { age = 3 }]'
     )
@@ -33,7 +33,7 @@ def test_it_takes_any_table_and_a_run_records_it():
     "line",
     ['password = "hunter2"', 'users = [{ api_token = "hunter2" }]', 'url = "postgres://a:hunter2@db/x"'],
 )
-def test_a_secret_is_refused_and_not_shown(line):
+def test_literal_secret_in_extra_is_rejected_without_being_shown(line):
     with pytest.raises(InventoryErrors, match=r"extra\.wiki\..*a literal secret") as refused:
         with_extra(f"[extra.wiki]\n{line}")
     assert "hunter2" not in str(refused.value)

@@ -16,14 +16,14 @@ BAD_FILES, GOOD_FILES = 74, 4
 TOO_DEEP = "tables or lists that are nested too deeply (more than 32 levels)"
 
 
-def test_no_case_is_lost() -> None:
+def test_all_sample_inventories_and_their_expected_errors_are_present() -> None:
     assert len(BAD) == BAD_FILES
     assert len(GOOD) == GOOD_FILES
     assert {each.stem for each in BAD} == {each.stem for each in (HERE / "bad").glob("*.expected")}
 
 
 @pytest.mark.parametrize("path", BAD, ids=lambda path: path.stem)
-def test_a_bad_inventory_says_all_that_is_wrong(path: Path) -> None:
+def test_invalid_inventory_reports_all_its_errors(path: Path) -> None:
     with pytest.raises(InventoryErrors) as wrong:
         load(path)
     errors = str(wrong.value).replace(f"{path.parent}/", "")
@@ -32,7 +32,7 @@ def test_a_bad_inventory_says_all_that_is_wrong(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", BAD, ids=lambda path: path.stem)
-def test_no_error_repeats_a_secret(path: Path) -> None:
+def test_no_error_message_contains_a_secret(path: Path) -> None:
     with pytest.raises(InventoryErrors) as wrong:
         load(path)
     assert "canary" not in str(wrong.value) + repr(wrong.value.errors)
@@ -41,30 +41,30 @@ def test_no_error_repeats_a_secret(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", GOOD, ids=lambda path: path.stem)
-def test_a_good_inventory_is_read(path: Path) -> None:
+def test_valid_inventory_loads(path: Path) -> None:
     assert load(path).cluster.name
 
 
-def test_a_missing_inventory_names_those_that_are_there() -> None:
+def test_missing_inventory_error_lists_the_inventories_in_the_folder() -> None:
     with pytest.raises(InventoryErrors) as wrong:
         load(HERE / "good" / "minimul.toml")
     (error,) = wrong.value.errors
     assert (error.found, error.allowed) == ("no such file", "minimal.toml, with_everything.toml")
 
 
-def test_a_missing_folder_says_so_too(tmp_path: Path) -> None:
+def test_inventory_in_a_missing_folder_is_reported_as_missing(tmp_path: Path) -> None:
     with pytest.raises(
         InventoryErrors, match="found no such file; allowed: the path of a TOML file that exists"
     ):
         load(tmp_path / "nowhere" / "mine.toml")
 
 
-def test_a_folder_is_no_inventory(tmp_path: Path) -> None:
+def test_folder_is_rejected_as_an_inventory(tmp_path: Path) -> None:
     with pytest.raises(InventoryErrors, match="found a folder; allowed: an inventory"):
         load(tmp_path)
 
 
-def test_text_in_another_encoding_is_no_inventory(tmp_path: Path) -> None:
+def test_inventory_that_is_not_utf8_is_rejected(tmp_path: Path) -> None:
     path = tmp_path / "latin.toml"
     path.write_bytes('name = "Müller"'.encode("latin-1"))
     with pytest.raises(InventoryErrors, match="found text that is not UTF-8"):
@@ -83,7 +83,7 @@ def test_text_in_another_encoding_is_no_inventory(tmp_path: Path) -> None:
     ],
     ids=["size", "latin-1", "digits", "lists", "tables", "hexadecimal"],
 )
-def test_what_no_parser_takes_is_one_sentence(tmp_path: Path, content: bytes, found: str) -> None:
+def test_oversized_or_unparsable_file_gets_a_short_error(tmp_path: Path, content: bytes, found: str) -> None:
     path = tmp_path / "odd.toml"
     path.write_bytes(content)
     with pytest.raises(InventoryErrors) as wrong:
@@ -91,14 +91,16 @@ def test_what_no_parser_takes_is_one_sentence(tmp_path: Path, content: bytes, fo
     assert found in {each.found for each in wrong.value.errors}
 
 
-def test_paths_start_at_the_folder_of_the_inventory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def test_relative_paths_resolve_from_the_inventory_folder(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
     monkeypatch.chdir(tmp_path)
     inventory = load(HERE / "good" / "with_everything.toml")
     assert inventory.credentials["kubeconfig"].file == HERE / "good" / "files" / "kubeconfig"
     assert inventory.vantages["vps"].identity_file == HERE / "good" / "files" / "id_ed25519"
 
 
-def test_the_lab_has_the_addresses_of_the_roadmap() -> None:
+def test_lab_inventory_has_the_expected_addresses() -> None:
     lab = load(ROOT / "inventories" / "lab.toml")
     assert {node.name: str(node.address) for node in lab.nodes} == {
         "controlplane0": "10.0.1.1",
@@ -125,7 +127,7 @@ def test_the_lab_has_the_addresses_of_the_roadmap() -> None:
     assert lab.capabilities.granted() == {"rebuild", "power", "processes"}
 
 
-def test_the_live_cluster_is_the_lab_with_other_surroundings() -> None:
+def test_live_example_and_lab_share_addresses_pools_and_hostnames() -> None:
     live, lab = (load(ROOT / "inventories" / name) for name in ("example-live.toml", "lab.toml"))
     assert (live.nodes[:-1], live.vips, live.routes) == (lab.nodes, lab.vips, lab.routes)
     assert live.nodes[-1].name == "worker2"
@@ -146,7 +148,7 @@ def test_the_live_cluster_is_the_lab_with_other_surroundings() -> None:
         _ = live.lab
 
 
-def test_the_environment_in_force_is_not_the_other() -> None:
+def test_acme_environment_setting_selects_the_chosen_and_the_other_server() -> None:
     acme = load(HERE / "good" / "with_everything.toml").acme
     assert acme
     assert (acme.chosen, acme.other) == (acme.staging, acme.production)

@@ -7,11 +7,11 @@ import pytest
 from clusterspec.inventory.ordinals import ordinal, parse_ordinal
 
 
-def test_every_place_has_a_word_of_its_own_that_leads_back_to_it() -> None:
+def test_ordinals_round_trip() -> None:
     assert [parse_ordinal(ordinal(place)) for place in range(130)] == list(range(130))
 
 
-def test_words_are_english() -> None:
+def test_ordinals_are_words_up_to_twelfth_and_numerals_after() -> None:
     assert [ordinal(place) for place in (0, 2, 11, 12, 20, 21, 110)] == [
         "first",
         "third",
@@ -24,6 +24,6 @@ def test_words_are_english() -> None:
 
 
 @pytest.mark.parametrize("word", ["21th", "1st", "last", "x"])
-def test_another_word_is_none(word: str) -> None:
+def test_invalid_ordinal_is_rejected(word: str) -> None:
     with pytest.raises(ValueError, match=r"ordinal|invalid literal"):
         parse_ordinal(word)

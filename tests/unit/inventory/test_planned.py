@@ -16,7 +16,7 @@ from clusterspec.runner import verdicts
 GOOD = Path(__file__).parent / "good"
 
 
-def test_a_section_that_is_left_out_makes_a_scenario_unsupported() -> None:
+def test_missing_section_makes_a_scenario_unsupported() -> None:
     planned = Planned.of(load(GOOD / "minimal.toml"))
     with pytest.raises(LeftOut, match=r"^the inventory has no \[dns\]$") as left_out:
         _ = planned.dns
@@ -24,7 +24,7 @@ def test_a_section_that_is_left_out_makes_a_scenario_unsupported() -> None:
     assert verdicts.describe_error(left_out.value) == "the inventory has no [dns]"
 
 
-def test_a_section_that_is_there_is_the_file_s() -> None:
+def test_present_section_is_returned_unchanged() -> None:
     inventory = load(GOOD / "with_everything.toml")
     planned = Planned.of(inventory)
     for each in dataclasses.fields(inventory):
@@ -33,7 +33,7 @@ def test_a_section_that_is_there_is_the_file_s() -> None:
     assert planned.controlplanes == inventory.controlplanes
 
 
-def test_a_platform_without_traces_can_be_copied_and_compared():
+def test_inventory_view_without_traces_can_be_copied_and_compared():
     inventory = dataclasses.replace(load(GOOD / "with_everything.toml"), traces=None)
     copy = dataclasses.replace(Planned.of(inventory))
     assert to_plain_inventory(copy) == inventory
@@ -41,7 +41,7 @@ def test_a_platform_without_traces_can_be_copied_and_compared():
         _ = copy.traces.service
 
 
-def test_only_what_may_be_left_out_is_asked_for() -> None:
+def test_inventory_view_redeclares_only_optional_fields() -> None:
     written = get_type_hints(Inventory, include_extras=True)
     for name in Planned.__annotations__:
         assert types.NoneType in get_args(written[name]), name
@@ -50,7 +50,7 @@ def test_only_what_may_be_left_out_is_asked_for() -> None:
 @pytest.mark.parametrize(
     "key", ["cluster.domain", "cluster.pod_network", "node.services", "vips.api", "routes.advertised"]
 )
-def test_a_key_that_is_left_out_is_none_or_raises(key, tmp_path):
+def test_missing_key_is_none_in_the_inventory_and_raises_in_its_views(key, tmp_path):
     file = tmp_path / "mine.toml"
     file.write_text(
         'schema = 1\n[cluster]\nname = "a"\nkubeconfig = "k"\n[credentials.k]\nenvironment = "K"\n'

@@ -85,7 +85,7 @@ def test_every_misspelt_key_is_refused_with_a_suggestion(table: KeyPath) -> None
             assert "did you mean" in said or len(key) <= 3, (key, slip, said)
 
 
-def test_every_key_in_another_table_is_refused_and_a_rare_one_with_its_place() -> None:
+def test_misplaced_key_is_rejected_and_a_unique_key_names_its_table() -> None:
     homes: dict[str, list[KeyPath]] = {}
     for table in TABLES:
         for key in list_keys_at(table):
@@ -96,7 +96,7 @@ def test_every_key_in_another_table_is_refused_and_a_rare_one_with_its_place() -
             assert len(own) > 1 or key == "patience" or f'{key}"' in said, (table, key, said)
 
 
-def test_a_run_refuses_the_same() -> None:
+def test_run_rejects_a_misplaced_key_with_a_suggestion() -> None:
     findings = read({"schema": 1, "cluster": {"name": "a"}, "promised_backups": []}, Origin(Path()))[1]
     assert [each.found for each in findings] == ['an unknown key (did you mean "cluster.promised_backups"?)']
 
@@ -113,7 +113,7 @@ def said_by_a_check(folder: Path, text: str) -> tuple[bool, str]:
 
 
 @pytest.mark.parametrize("key", [*HEALTH_SETTING_KEYS, "accepted"])
-def test_a_key_of_a_check_is_named_in_every_other_table(tmp_path: Path, key: str) -> None:
+def test_check_setting_in_any_other_table_is_reported(tmp_path: Path, key: str) -> None:
     heads = ["", "[[accepted]]", "[check]", "[[cluster.promised_backups]]", "[[cluster]]"]
     heads += (
         f"[[{name}]]" if is_list(each.hint) else f"[{name}]"
@@ -141,22 +141,22 @@ def test_a_key_of_a_check_is_named_in_every_other_table(tmp_path: Path, key: str
         ("schema = 2\n", "needs a newer clusterspec"),
     ],
 )
-def test_a_check_says_what_was_meant(tmp_path: Path, text: str, said: str) -> None:
+def test_check_rejects_a_mistaken_key_with_a_suggestion(tmp_path: Path, text: str, said: str) -> None:
     refused, error = said_by_a_check(tmp_path, text)
     assert refused
     assert said in error
 
 
-def test_a_file_of_another_program_is_named_and_not_refused(tmp_path: Path) -> None:
+def test_unknown_keys_in_a_file_of_another_program_are_ignored_with_a_note(tmp_path: Path) -> None:
     refused, said = said_by_a_check(tmp_path, '[ungrouped.hosts.nuc]\nansible_user = "root"\n')
     assert (refused, said.partition(": ")[2]) == (False, "ignoring unknown keys: ungrouped")
 
 
-def test_a_check_needs_no_file_or_value_that_only_a_run_reads(tmp_path: Path) -> None:
+def test_check_ignores_files_and_values_that_only_a_run_needs(tmp_path: Path) -> None:
     text = '[cluster]\nname = "home"\n[credentials.a]\nfile = "absent"\n[dns]\n[expected]\nconformance = 3\n'
     assert said_by_a_check(tmp_path, text) == (False, "")
 
 
 @pytest.mark.parametrize("file", sorted((ROOT / "inventories").glob("*.toml")), ids=lambda file: file.name)
-def test_a_check_opens_the_shipped_inventories(file: Path) -> None:
+def test_check_loads_the_shipped_inventories(file: Path) -> None:
     assert load_for_check(file, note=pytest.fail).accepted == load(file, destroyed=True).accepted

@@ -217,7 +217,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
 
 @settings(max_examples=60, database=None)
 @given(inventories())
-def test_what_is_written_is_read_back_equal(inventory: Inventory) -> None:
+def test_written_inventory_loads_back_equal(inventory: Inventory) -> None:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "written.toml"
         path.write_text(write(inventory), encoding="utf-8")
@@ -229,7 +229,7 @@ def test_what_is_written_is_read_back_equal(inventory: Inventory) -> None:
 
 
 @pytest.mark.parametrize("path", sorted((HERE / "good").glob("*.toml")), ids=lambda path: path.stem)
-def test_files_survive_being_written_elsewhere(path: Path, tmp_path: Path) -> None:
+def test_inventory_written_to_another_folder_loads_back_equal(path: Path, tmp_path: Path) -> None:
     copy = tmp_path / "copy.toml"
     copy.write_text(write(load(path)))
     assert load(copy) == load(path)
@@ -248,7 +248,7 @@ def attached(tmp_path: Path, commands: PowerCommands | None = None) -> Inventory
     return load(path)
 
 
-def test_the_running_lab_is_an_existing_cluster_that_its_inventory_describes(tmp_path: Path) -> None:
+def test_attached_lab_inventory_describes_the_lab_as_an_existing_cluster(tmp_path: Path) -> None:
     lab, existing = load(INVENTORIES / "lab.toml"), attached(tmp_path)
     assert (existing.cluster.provider, existing.cluster.identity) == ("existing", IDENTITY)
     assert existing.credentials["kubeconfig"].file == tmp_path / "kubeconfig"
@@ -259,14 +259,14 @@ def test_the_running_lab_is_an_existing_cluster_that_its_inventory_describes(tmp
         assert getattr(existing, name) == getattr(lab, name), name
 
 
-def test_an_attached_lab_can_be_switched_off_by_command(tmp_path: Path) -> None:
+def test_attached_lab_with_power_commands_has_the_power_capability(tmp_path: Path) -> None:
     commands = PowerCommands(("off", "{node}"), ("on", "{node}"), ("status", "{node}"))
     existing = attached(tmp_path, commands)
     assert existing.capabilities.granted() == {"power"}
     assert existing.power == commands
 
 
-def test_two_inventories_are_compared_key_by_key(tmp_path: Path) -> None:
+def test_flattened_inventories_differ_only_in_the_changed_keys(tmp_path: Path) -> None:
     lab, existing = flatten_inventory(load(INVENTORIES / "lab.toml")), flatten_inventory(attached(tmp_path))
     assert lab["nodes.worker0.address"] == "10.0.2.1"
     assert lab["dns.transfer_clients"] == '["10.0.0.0/8", "100.64.0.3/32"]'

@@ -26,7 +26,7 @@ def healthchecks(watchers: Services) -> Heartbeat:
     return Heartbeat("healthchecks", watchers.url, "heartbeat")
 
 
-def test_healthchecks_hears_of_the_beginning_and_the_end_of_the_same_run(watchers: Services) -> None:
+def test_healthchecks_gets_start_and_result_pings_with_the_same_run_id(watchers: Services) -> None:
     beat, key = healthchecks(watchers), Secret("heartbeat", CHECK)
     heartbeat.report_start(beat, key, GREEN.started)
     heartbeat.report_outcome(beat, key, GREEN)
@@ -41,7 +41,7 @@ def test_healthchecks_hears_of_the_beginning_and_the_end_of_the_same_run(watcher
     ]
 
 
-def test_a_green_night_with_a_broken_channel_is_no_success(watchers: Services) -> None:
+def test_green_run_with_a_failed_channel_sends_a_failure_heartbeat(watchers: Services) -> None:
     heartbeat.report_outcome(
         healthchecks(watchers), Secret("heartbeat", "key/nights"), GREEN, ("The issues failed.",)
     )
@@ -56,7 +56,7 @@ def test_a_green_night_with_a_broken_channel_is_no_success(watchers: Services) -
         ("key/nothing", "does not know the check"),
     ],
 )
-def test_a_heartbeat_that_nothing_waits_for_is_an_error_without_its_address(
+def test_unknown_or_ambiguous_check_is_an_error_that_hides_the_key(
     watchers: Services, key: str, why: str
 ) -> None:
     with pytest.raises(NotDelivered, match=why) as refused:
@@ -64,7 +64,7 @@ def test_a_heartbeat_that_nothing_waits_for_is_an_error_without_its_address(
     assert key not in str(refused.value)
 
 
-def test_gatus_hears_of_success_and_of_the_first_reason(watchers: Services) -> None:
+def test_gatus_receives_success_or_the_failure_text(watchers: Services) -> None:
     beat = Heartbeat("gatus", f"{watchers.url}/api/v1/endpoints/core_nights/external", "heartbeat")
     key = Secret("heartbeat", TOKEN)
     heartbeat.report_start(beat, key, GREEN.started)
@@ -82,7 +82,7 @@ def test_notifications_go_to_every_address(watchers: Services) -> None:
 
 
 @pytest.mark.parametrize("address", ["json://127.0.0.1:1/secret-part", "nonsense://secret-part"])
-def test_an_address_that_does_not_accept_it_is_named_by_its_number(
+def test_failing_notification_address_is_reported_by_its_number_only(
     address: str, capfd: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(NotDelivered, match=r"address 1 in notifications") as refused:
@@ -90,14 +90,14 @@ def test_an_address_that_does_not_accept_it_is_named_by_its_number(
     assert "secret-part" not in f"{refused.value}{capfd.readouterr()}"
 
 
-def test_a_service_that_is_down_is_an_error_without_its_address() -> None:
+def test_unreachable_heartbeat_service_is_a_connection_error() -> None:
     with pytest.raises(NotDelivered, match=r"no response \(ConnectionError\)"):
         heartbeat.report_outcome(
             Heartbeat("healthchecks", "http://127.0.0.1:1", "heartbeat"), Secret("heartbeat", CHECK), GREEN
         )
 
 
-def test_the_fallback_gets_what_the_first_address_refuses(watchers: Services) -> None:
+def test_second_address_is_notified_if_the_first_is_invalid(watchers: Services) -> None:
     addresses = f"\ufeff# the pager\r\nnonsense://a\r\njson://127.0.0.1:{watchers.port}/hook\r\n"
     with pytest.raises(NotDelivered, match=r"URL format of address 1 in notifications$"):
         notifications.notify(Secret("notifications", addresses), RED)
@@ -108,11 +108,13 @@ def test_the_fallback_gets_what_the_first_address_refuses(watchers: Services) ->
     ("kind", "deadline", "said"),
     [("healthchecks", 6 * 3600, "grace time to 7 hours"), ("gatus", 20.5 * 3600, "interval to 46h")],
 )
-def test_the_endpoint_is_to_wait_for_the_longest_night(kind: Any, deadline: float, said: str) -> None:
+def test_recommended_heartbeat_settings_allow_for_the_run_deadline(
+    kind: Any, deadline: float, said: str
+) -> None:
     assert said in heartbeat.recommend_settings(Heartbeat(kind, "https://beats.example", "a"), deadline)
 
 
-def test_a_wrong_address_is_not_taken_for_an_unknown_check(watchers: Services) -> None:
+def test_wrong_heartbeat_url_is_not_reported_as_an_unknown_check(watchers: Services) -> None:
     watchers.proxy = [Reply(404, "<!doctype html><title>Not Found</title>")]
     with pytest.raises(NotDelivered, match="not from Healthchecks: check its url"):
         heartbeat.report_outcome(healthchecks(watchers), Secret("heartbeat", CHECK), GREEN)

@@ -23,7 +23,7 @@ def own_process(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     ("check", "status", "result"), [(CHECK, 0, "works"), (CHECK[::-1], 1, "does not know")]
 )
-def test_the_test_of_the_channels_as_json(tmp_path, capsys, check, status, result):
+def test_test_channels_option_reports_its_results_as_json(tmp_path, capsys, check, status, result):
     authority = Authority.made(tmp_path, "own")
     os.environ.update(BEAT=check, REQUESTS_CA_BUNDLE=str(authority.file))
     with services(authority.server("127.0.0.1")) as watchers:
@@ -46,6 +46,6 @@ def test_the_test_of_the_channels_as_json(tmp_path, capsys, check, status, resul
         ("instal", "did you mean install"),  # codespell:ignore
     ],
 )
-def test_a_wrong_command_line_is_one_error(capsys, words, error):
+def test_invalid_command_line_is_a_usage_error(capsys, words, error):
     assert cli.main(["nightly", *words.split()]) == 4
     assert error in capsys.readouterr().err

@@ -61,14 +61,14 @@ def arrived(watchers: Services) -> int:
 
 
 @every_channel
-def test_an_error_that_passes_loses_nothing(watchers: Services, send: Callable[[str], None]) -> None:
+def test_transient_errors_are_retried_until_delivery(watchers: Services, send: Callable[[str], None]) -> None:
     watchers.proxy += [Reply(503), Reply(500), Reply(429)]
     send(watchers.url)
     assert arrived(watchers) == 1
 
 
 @every_channel
-def test_an_error_that_stays_ends_the_attempts(watchers: Services, send: Callable[[str], None]) -> None:
+def test_persistent_error_stops_after_four_attempts(watchers: Services, send: Callable[[str], None]) -> None:
     watchers.proxy += [Reply(502)] * 9
     with pytest.raises(NotDelivered):
         send(watchers.url)
@@ -76,7 +76,7 @@ def test_an_error_that_stays_ends_the_attempts(watchers: Services, send: Callabl
 
 
 @every_channel
-def test_an_answer_that_never_ends_is_given_up(
+def test_endless_response_is_abandoned_at_the_deadline(
     watchers: Services, send: Callable[[str], None], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(delivery, "DEADLINE_SECONDS", 0.2)
@@ -87,7 +87,7 @@ def test_an_answer_that_never_ends_is_given_up(
 
 @every_channel
 @pytest.mark.parametrize("status", [301, 302, 303])
-def test_a_redirect_that_drops_the_message_is_no_delivery(
+def test_redirect_that_drops_the_body_is_a_delivery_failure(
     watchers: Services, send: Callable[[str], None], status: int
 ) -> None:
     watchers.proxy += [Reply(status, "", (("Location", f"/{CHECK}"),))] * 4
@@ -97,7 +97,7 @@ def test_a_redirect_that_drops_the_message_is_no_delivery(
     assert arrived(watchers) == 0
 
 
-def test_a_redirect_that_keeps_the_message_is_followed(watchers: Services) -> None:
+def test_redirect_that_keeps_the_body_is_followed(watchers: Services) -> None:
     watchers.proxy.append(Reply(308, "", (("Location", f"/{CHECK}/fail"),)))
     SENDERS["healthchecks"](f"{watchers.url}/old")
     assert watchers.pings == [("fail", RED.text)]
@@ -105,14 +105,16 @@ def test_a_redirect_that_keeps_the_message_is_followed(watchers: Services) -> No
 
 @pytest.mark.parametrize("channel", ["healthchecks", "gatus", "issues", "bucket"])
 @pytest.mark.parametrize("page", ["<html>Sign in</html>", "[]", '{"ok": true}'])
-def test_the_page_of_another_server_is_no_delivery(watchers: Services, channel: str, page: str) -> None:
+def test_response_from_an_unrelated_server_is_a_delivery_failure(
+    watchers: Services, channel: str, page: str
+) -> None:
     watchers.proxy += [Reply(200, page)] * 2
     with pytest.raises(NotDelivered, match="the response"):
         SENDERS[channel](watchers.url)
 
 
 @every_channel
-def test_an_authority_of_the_system_is_trusted_and_no_other(
+def test_only_a_ca_in_the_system_trust_store_is_trusted(
     send: Callable[[str], None], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     own, other = Authority.made(tmp_path, "own"), Authority.made(tmp_path, "other")
@@ -139,14 +141,14 @@ def test_the_proxy_of_the_environment_is_used(
     assert (arrived(watchers), beyond.asked) == (1, [])
 
 
-def test_a_pause_beyond_the_deadline_is_not_waited_for(watchers: Services) -> None:
+def test_retry_after_beyond_the_deadline_fails_at_once(watchers: Services) -> None:
     watchers.proxy.append(Reply(429, "", (("Retry-After", "3600"),)))
     with pytest.raises(NotDelivered, match="429"):
         SENDERS["healthchecks"](watchers.url)
     assert len(watchers.asked) == 1
 
 
-def test_the_hosted_healthchecks_says_in_the_body_what_it_has_not_recorded(watchers: Services) -> None:
+def test_hosted_healthchecks_failures_are_read_from_the_response_body(watchers: Services) -> None:
     beat, watchers.hosted = Heartbeat("healthchecks", watchers.url, "a"), True
     with pytest.raises(NotDelivered, match="does not know the check in mistyped"):
         heartbeat.send_test_ping(beat, Secret("mistyped", CHECK.replace("5", "6")))
@@ -155,14 +157,14 @@ def test_the_hosted_healthchecks_says_in_the_body_what_it_has_not_recorded(watch
     assert watchers.pings == [("success", GREEN.text)]
 
 
-def test_an_issue_whose_answer_was_lost_is_not_opened_twice(watchers: Services) -> None:
+def test_issue_is_not_opened_twice_after_a_lost_response(watchers: Services) -> None:
     watchers.proxy += [None, LOST]
     SENDERS["issues"](watchers.url)
     assert [each.method for each in watchers.asked] == ["GET", "POST", "GET"]
     assert len(watchers.issues) == 1
 
 
-def test_the_token_is_not_replaced_by_a_login_of_netrc(
+def test_netrc_login_does_not_override_the_token(
     watchers: Services, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "netrc").write_text("machine 127.0.0.1 login ada password made-up\n")
@@ -171,7 +173,7 @@ def test_the_token_is_not_replaced_by_a_login_of_netrc(
     assert len(watchers.issues) == 1
 
 
-def test_a_bucket_that_cannot_exist_is_named(watchers: Services) -> None:
+def test_invalid_bucket_name_url_or_region_is_reported(watchers: Services) -> None:
     with pytest.raises(NotDelivered, match="bucket name 'My Reports' or the object key is not valid"):
         to_bucket(watchers.url, "My Reports")
     with pytest.raises(NotDelivered, match=r"bucket\.url has a path"):

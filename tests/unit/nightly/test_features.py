@@ -118,7 +118,7 @@ def test_a_pass_in_an_unreliable_run_is_no_success(config, watchers):
     assert {*read_metric(config, "scenario_success").values()} == {0}
 
 
-def test_series_stay_during_a_run_and_fail_if_it_records_nothing(config, watchers):
+def test_metric_series_persist_during_a_run_and_show_failure_if_it_records_nothing(config, watchers):
     report(config, ALL_PASS)
     assert [*channels.report_start(config, NO_RECORD.started)] == []
     assert [*read_metric(config, "scenario_duration_seconds").values()] == [1.5] * 3
@@ -134,7 +134,7 @@ def test_the_first_run_of_a_schedule_reports_a_failure_if_it_records_nothing(con
     assert read_metric(config, "schedule_failing") == {("journeys", None): 1}
 
 
-def test_a_maintenance_window_silences_the_alert_but_claims_no_success(config, watchers):
+def test_maintenance_window_silences_the_alert_without_reporting_success(config, watchers):
     report(config, ALL_PASS)
     report(config, ALL_PASS | {"login": FAIL}, maintenance="maintenance until Monday", finished=900.0)
     assert watchers.results[-1][0] is False
@@ -166,7 +166,7 @@ def test_the_nightly_run_keeps_the_metrics_of_a_frequent_profile(config):
     assert {tier for tier, _ in read_metric(config, "scenario_success")} == {"smoke", "conformance"}
 
 
-def test_only_its_schedule_reports_to_a_monitor_that_names_one(config, watchers):
+def test_monitor_bound_to_a_schedule_gets_results_only_from_that_schedule(config, watchers):
     config = changed(config, features={"apps": Heartbeat("uptime-kuma", watchers.url, "wiki", "journeys")})
     report(config, ALL_PASS | {"login": FAIL})
     report(_schedules.configure(config, ["apps"], "hourly", 60), ALL_PASS | {"login": FAIL})
@@ -181,7 +181,7 @@ def test_a_failing_monitor_is_named_and_stops_no_other(config, watchers):
     assert (len(watchers.results), watchers.pings[-1][0]) == (1, "fail")
 
 
-def test_a_renamed_feature_is_down(config, watchers):
+def test_monitor_of_an_unknown_feature_is_reported_as_unknown(config, watchers):
     report(changed(config, features={"apps/wiky": Heartbeat("uptime-kuma", watchers.url, "wiki")}), ALL_PASS)
     assert watchers.results[0][1].startswith(
         "apps/wiky is unknown: No scenario, feature or category is called"
@@ -248,7 +248,7 @@ def test_a_push_url_or_a_shared_monitor_in_the_inventory_is_rejected(tmp_path, k
         ("login", {"other": PASS}, "wiki", False),
     ],
 )
-def test_a_mistake_fails_only_the_monitors_of_its_feature(
+def test_broken_feature_file_fails_only_the_monitors_of_that_feature(
     config, watchers, selector, verdicts, broken, is_up
 ):
     config = changed(config, features={selector: config.inventory.nightly.features["apps/wiki"]})

@@ -88,7 +88,9 @@ def write(tmp_path, monkeypatch, capsys):
         ({"repository": {"path": "."}}, IN_CLUSTER, "cannot read the local directory set in repository.path"),
     ],
 )
-def test_nights_that_would_be_of_no_use_are_refused(write, tmp_path, changes, options, error):
+def test_unusable_install_settings_are_rejected_before_anything_is_written(
+    write, tmp_path, changes, options, error
+):
     status, said = write(described(tmp_path, **changes), *options)
     assert (status, error in said) == (4, True), said
     assert not (tmp_path / "out").exists()
@@ -111,7 +113,7 @@ def only_a_channel(folder):
     return file
 
 
-def test_frequent_pods_only_read_and_make_their_own_pins(write, tmp_path):
+def test_frequent_readonly_cronjob_gets_read_permissions_and_no_pins_file(write, tmp_path):
     status, said = write(only_a_channel(tmp_path), *IN_CLUSTER, "--profile=readonly", "--every=5m")
     assert status == 0, said
     manifests = yaml.safe_load_all((tmp_path / "out/clusterspec-nightly.yaml").read_text())
@@ -152,7 +154,9 @@ def test_journeys_get_their_own_units_and_the_credentials_of_the_nightly_run(wri
 
 
 @pytest.mark.parametrize(("provider", "bindings"), [("existing", ["clusterspec-read"]), ("none", [])])
-def test_journeys_get_their_own_cronjob_and_volumes_without_wide_rights(write, tmp_path, provider, bindings):
+def test_journeys_get_their_own_cronjob_and_volumes_with_at_most_read_permissions(
+    write, tmp_path, provider, bindings
+):
     file = with_journeys(tmp_path / "mine", provider)
     status, said = write(file, *IN_CLUSTER[:2], "--scenario=apps", "--every=5m", "--name=wiki")
     assert (status, "clusterspec/clusterspec-credentials-wiki" in said) == (0, True), said
@@ -167,12 +171,12 @@ def test_journeys_get_their_own_cronjob_and_volumes_without_wide_rights(write, t
     assert ("kubeconfig" in mounted["cluster"]) == (provider == "existing")
 
 
-def test_the_endpoint_waits_for_one_interval(write, tmp_path):
+def test_recommended_heartbeat_period_matches_the_run_interval(write, tmp_path):
     said = write(described(tmp_path), "--profile=readonly", "--every=15m")[1]
     assert "period to 15 minutes and the grace time to 30 minutes" in said
 
 
-def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(write, tmp_path):
+def test_pods_get_a_loadable_inventory_and_the_user_suite_without_secrets(write, tmp_path):
     file = described(tmp_path / "mine")
     own = {
         "conftest.py": 'pytest_plugins = ["clusterspec.plugin"]\n',
@@ -213,7 +217,7 @@ def test_the_pods_get_an_inventory_that_loads_the_users_suite_and_no_secret(writ
     assert inventory.credentials[str(inventory.cluster.kubeconfig)].environment == "KUBECONFIG"
 
 
-def test_nights_stay_with_the_context_of_their_installation(write, tmp_path):
+def test_installed_runs_keep_the_context_that_was_current_at_installation(write, tmp_path):
     file = described(tmp_path)
     file.write_text(file.read_text().replace(f'identity = "{IDENTITY}"', ""))
     kubeconfig = {

@@ -69,7 +69,7 @@ WELL = ProcessResult(0)
         ),
     ],
 )
-def test_the_outcome_of_a_run(
+def test_nightly_outcome_follows_from_the_exit_status_and_the_recorded_run(
     tmp_path: Path, ended: ProcessResult, made: Run, outcome: Outcome, reason: str
 ) -> None:
     shelf = NewRunTracker.now(tmp_path)
@@ -80,7 +80,7 @@ def test_the_outcome_of_a_run(
 
 
 @pytest.mark.parametrize(("code", "reason"), [(4, "refused to start"), (5, "no scenario was collected")])
-def test_without_a_record_the_night_is_unknown(tmp_path: Path, code: int, reason: str) -> None:
+def test_nightly_outcome_is_unknown_without_a_run_record(tmp_path: Path, code: int, reason: str) -> None:
     save(tmp_path, run(*GREEN, pins=PINS))
     found = evaluate_session(ProcessResult(code), NewRunTracker.now(tmp_path), "")
     assert found.outcome is Outcome.UNKNOWN
@@ -102,7 +102,7 @@ def test_complete_documents_are_copied(tmp_path: Path) -> None:
     assert {file.name for file in pages.iterdir()} == set(publish.DOCUMENTS)
 
 
-def test_what_is_missing_truncated_or_not_copied_is_named(tmp_path: Path) -> None:
+def test_missing_truncated_or_unpublished_report_is_reported(tmp_path: Path) -> None:
     name = published(tmp_path)
     folder = tmp_path / "runs" / name
     (folder / "index.html").write_bytes((folder / "index.html").read_bytes()[:999])
@@ -118,7 +118,7 @@ def fault(slug: str, turns: str, kind: Recording | None = None) -> Fault:
     return Fault(slug, cast("Any", kind or Recording()), "it breaks", "nothing-known", (turns,))
 
 
-def test_each_day_has_the_next_fault_that_can_be_planted() -> None:
+def test_injectable_faults_rotate_daily_and_their_detection_is_checked() -> None:
     target = cast("Target", None)
     named = [scenario(name, id=name, node=f"steps/{name}.py") for name in ("a", "b", "c")]
     green = evaluate_run(run(*named, scenario("d", id="d", tags=("disruptive",))))
@@ -164,7 +164,9 @@ def test_a_harmless_fault_only_adds_an_object() -> None:
         ([scenario("a", Verdict.UNKNOWN), GREEN[1]], Outcome.UNKNOWN, "nothing is known about “a”"),
     ],
 )
-def test_the_difference_decides_about_an_upgrade(after: list[Any], outcome: Outcome, reason: str) -> None:
+def test_upgrade_verdict_follows_from_the_difference_between_runs(
+    after: list[Any], outcome: Outcome, reason: str
+) -> None:
     then = run(*GREEN, scenario("broken before", Verdict.FAIL), id=BEFORE)
     now = run(*after, scenario("broken before", Verdict.FAIL), id=NOW)
     found, said = gate.evaluate_upgrade(then, now)

@@ -25,7 +25,7 @@ def with_window(folder: Path, keys: str) -> Inventory:
 
 
 @pytest.mark.parametrize("end", ["2027-01-09T19:00:00Z", '"2027-01-09 14:00-05:00"'])
-def test_a_night_is_in_a_window_that_it_touches(tmp_path: Path, end: str) -> None:
+def test_run_that_overlaps_a_maintenance_window_is_in_the_window(tmp_path: Path, end: str) -> None:
     inventory = with_window(tmp_path, f"start = {START}\nend = {end}")
     (window,) = inventory.nightly.maintenance
     nights = [(-9, -1), (-9, 0), (60, 120), (7199, 9000), (7200, 9000)]
@@ -53,6 +53,6 @@ def test_a_night_is_in_a_window_that_it_touches(tmp_path: Path, end: str) -> Non
         ("end = 1799600000", "with its offset from UTC"),
     ],
 )
-def test_a_window_without_a_clear_end_is_refused(tmp_path: Path, end: str, error: str) -> None:
+def test_maintenance_window_with_an_invalid_end_is_rejected(tmp_path: Path, end: str, error: str) -> None:
     with pytest.raises(InventoryErrors, match=error):
         with_window(tmp_path, f"start = {START}\n{end}")

@@ -42,7 +42,7 @@ def chats(watchers: Services, monkeypatch: pytest.MonkeyPatch) -> Services:
 
 
 @pytest.mark.parametrize("chat", CHATS)
-def test_a_chat_accepts_the_worst_night(chats: Services, chat: str) -> None:
+def test_oversized_message_is_truncated_and_escaped_for_each_chat_service(chats: Services, chat: str) -> None:
     notifications.notify(Secret("notifications", CHATS[chat]), WORST)
     said = chats.chats[chat]
     assert len(chats.asked) == 1
@@ -67,7 +67,7 @@ def test_both_heartbeats_get_the_first_reasons_and_the_problems(watchers: Servic
 
 @settings(derandomize=True, deadline=None, max_examples=60)
 @given(st.text("a é✗\n`@<#1>", max_size=400), st.integers(10, 300))
-def test_any_text_is_fitted_and_stays_one_block_of_code(said: str, limit: int) -> None:
+def test_any_text_is_truncated_to_the_limit_and_fenced_as_one_code_block(said: str, limit: int) -> None:
     fitted = messages.truncate_message(said, limit)
     assert len(fitted.encode()) <= limit
     assert fitted == said or len(said.encode()) > limit

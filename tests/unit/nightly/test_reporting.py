@@ -57,7 +57,7 @@ def figures(order: NightlyConfig) -> dict[str, float]:
     }
 
 
-def test_a_green_night_ends_the_run_that_it_has_started(
+def test_green_run_sends_start_and_success_for_the_same_run_id(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(NightlyConfig, "preflight", lambda _order: ())
@@ -69,14 +69,14 @@ def test_a_green_night_ends_the_run_that_it_has_started(
     assert (len(set(watchers.runs)), watchers.running) == (1, None)
 
 
-def test_only_a_change_is_notified_of(order: NightlyConfig, watchers: Services) -> None:
+def test_notification_is_sent_only_when_the_outcome_changes(order: NightlyConfig, watchers: Services) -> None:
     for night in (GREEN, GREEN, RED, RED, GREEN):
         assert [*channels.report_start(order, night.started), *channels.report_outcome(order, night)] == []
     assert [each["title"] for each in watchers.hooks] == [GREEN.title, RED.title, GREEN.title]
     assert [event for event, _ in watchers.pings[1::2]] == ["success", "success", "fail", "fail", "success"]
 
 
-def test_the_figures_are_times(order: NightlyConfig) -> None:
+def test_metrics_record_timestamps_and_phase_durations(order: NightlyConfig) -> None:
     later = dataclasses.replace(RED, finished=900.0, phases={"run": 75.0})
     assert [*channels.report_outcome(order, GREEN), *channels.report_outcome(order, later)] == []
     found = figures(order)
@@ -88,7 +88,7 @@ def test_the_figures_are_times(order: NightlyConfig) -> None:
     assert found["clusterspec_night_phase_seconds/run"] > found["clusterspec_night_phase_budget_seconds/run"]
 
 
-def test_the_first_night_is_not_late_while_it_runs(order: NightlyConfig) -> None:
+def test_metrics_do_not_show_the_first_run_as_late_while_it_runs(order: NightlyConfig) -> None:
     assert [*channels.report_start(order)] == []
     found = figures(order)
     started = found["clusterspec_night_started_timestamp_seconds"]
@@ -96,7 +96,7 @@ def test_the_first_night_is_not_late_while_it_runs(order: NightlyConfig) -> None
     assert found["clusterspec_night_ended_timestamp_seconds/green"] == started
 
 
-def test_a_channel_that_fails_is_reported_by_the_others_and_tried_again(
+def test_failed_channel_is_reported_through_the_others_and_retried(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     assert [*channels.report_outcome(order, GREEN)] == []
@@ -122,14 +122,14 @@ def test_a_missing_credential_stops_no_other_channel(
     assert watchers.pings[-1][0] == "fail"
 
 
-def test_a_broken_memory_is_an_empty_one(order: NightlyConfig) -> None:
+def test_damaged_state_file_is_read_as_empty(order: NightlyConfig) -> None:
     assert [*channels.report_outcome(order, GREEN)] == []
     assert memory.read(order.memory).ended[Outcome.GREEN.word] == GREEN.finished
     order.memory.write_text('{"finished": 7')
     assert memory.read(order.memory) == memory.NightlyState()
 
 
-def test_a_test_message_changes_nothing(order: NightlyConfig, watchers: Services) -> None:
+def test_test_messages_open_no_issue_and_record_no_result(order: NightlyConfig, watchers: Services) -> None:
     assert channels.send_test_messages(order) == dict.fromkeys(
         ("notifications", "issues", "heartbeat"), "works"
     )
@@ -142,7 +142,7 @@ def changed(order: NightlyConfig, **settings: Any) -> NightlyConfig:
     return dataclasses.replace(order, inventory=dataclasses.replace(order.inventory, nightly=nightly))
 
 
-def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_none(
+def test_failing_channel_has_a_zero_metric_and_a_removed_channel_has_none(
     order: NightlyConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("ISSUES", "wrong")
@@ -154,7 +154,7 @@ def test_a_channel_that_never_worked_has_a_figure_and_one_that_was_removed_has_n
     assert "clusterspec_night_delivered_timestamp_seconds/issues" not in figures(order)
 
 
-def test_each_address_hears_each_change_once_whatever_the_others_do(
+def test_each_address_gets_each_change_once_even_if_another_address_fails(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with services() as pager:
@@ -169,7 +169,7 @@ def test_each_address_hears_each_change_once_whatever_the_others_do(
     assert "127.0.0.1" not in order.memory.read_text()
 
 
-def test_a_defect_in_one_channel_stops_no_other(
+def test_exception_in_one_channel_does_not_stop_the_others(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(notifications, "try_notify", lambda *_: {}[TOKEN])
@@ -177,7 +177,7 @@ def test_a_defect_in_one_channel_stops_no_other(
     assert (len(watchers.issues), watchers.pings[-1][0]) == (1, "fail")
 
 
-def test_the_figures_of_a_former_profile_are_removed(order: NightlyConfig, tmp_path: Path) -> None:
+def test_metrics_of_a_former_profile_are_removed(order: NightlyConfig, tmp_path: Path) -> None:
     def after(profile: str) -> set[str]:
         assert [*channels.report_outcome(dataclasses.replace(order, tier=profile), GREEN)] == []
         for file in tmp_path.glob("*.prom"):
@@ -191,7 +191,7 @@ def test_the_figures_of_a_former_profile_are_removed(order: NightlyConfig, tmp_p
     assert after("conformance") == {"conformance"}
 
 
-def test_a_night_that_runs_says_when_it_is_due(order: NightlyConfig) -> None:
+def test_due_time_metric_is_set_only_while_a_run_is_in_progress(order: NightlyConfig) -> None:
     assert [*channels.report_start(order, GREEN.started)] == []
     found = figures(order)
     waited = (
@@ -204,7 +204,7 @@ def test_a_night_that_runs_says_when_it_is_due(order: NightlyConfig) -> None:
 
 
 @pytest.mark.parametrize(("before", "during", "beat"), [(GREEN, RED, "success"), (RED, GREEN, "fail")])
-def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
+def test_run_in_a_maintenance_window_is_recorded_but_only_the_next_run_notifies(
     order: NightlyConfig, watchers: Services, before: NightlyRun, during: NightlyRun, beat: str
 ) -> None:
     def heard() -> tuple[list[str], list[str]]:
@@ -225,7 +225,7 @@ def test_a_night_in_a_window_is_recorded_and_only_the_one_after_it_announced(
     assert heard() == ([before.title, during.title], ["open" if during is RED else "closed"])
 
 
-def test_the_memory_without_a_version_opens_whole(order: NightlyConfig, watchers: Services) -> None:
+def test_unversioned_state_file_is_migrated_without_loss(order: NightlyConfig, watchers: Services) -> None:
     stored = (Path(__file__).with_name("memory-1.json")).read_text()
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text(stored)
@@ -243,7 +243,7 @@ def test_the_memory_without_a_version_opens_whole(order: NightlyConfig, watchers
     assert (written["schema"], written["gate"]) == (2, json.loads(stored)["gate"])
 
 
-def test_a_newer_memory_is_reported_and_left_as_it_is(order: NightlyConfig, watchers: Services) -> None:
+def test_newer_state_file_is_reported_and_not_modified(order: NightlyConfig, watchers: Services) -> None:
     order.memory.parent.mkdir(parents=True)
     order.memory.write_text('{"schema": 3}')
     (problem,) = channels.report_outcome(order, GREEN)
@@ -251,7 +251,7 @@ def test_a_newer_memory_is_reported_and_left_as_it_is(order: NightlyConfig, watc
     assert (order.memory.read_text(), watchers.pings[-1][0]) == ('{"schema": 3}', "fail")
 
 
-def test_the_first_heartbeat_starts_the_clocks_only_if_every_channel_works(
+def test_first_heartbeat_is_sent_only_if_every_channel_works(
     order: NightlyConfig, watchers: Services, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     order.out.mkdir()
@@ -264,7 +264,9 @@ def test_the_first_heartbeat_starts_the_clocks_only_if_every_channel_works(
     assert figures(order)["clusterspec_night_finished_timestamp_seconds"] > 0
 
 
-def test_without_a_heartbeat_the_other_channels_decide(order: NightlyConfig, watchers: Services) -> None:
+def test_install_tests_the_other_channels_if_there_is_no_heartbeat(
+    order: NightlyConfig, watchers: Services
+) -> None:
     order.out.mkdir()
     settings = dataclasses.replace(order.inventory.nightly, heartbeat=None)
     order = dataclasses.replace(order, inventory=dataclasses.replace(order.inventory, nightly=settings))
@@ -272,7 +274,7 @@ def test_without_a_heartbeat_the_other_channels_decide(order: NightlyConfig, wat
     assert (found["notifications"], set(found.values()), len(watchers.hooks)) == ("works", {"works"}, 1)
 
 
-def test_to_install_again_ends_no_alarm(order: NightlyConfig, watchers: Services) -> None:
+def test_reinstalling_does_not_clear_a_failing_heartbeat(order: NightlyConfig, watchers: Services) -> None:
     assert [*channels.report_outcome(order, RED)] == []
     before = figures(order)
     assert channels.send_first_heartbeat(order)["heartbeat"] == "works"
@@ -284,7 +286,7 @@ def red_by(*names: str, verdict: Verdict = Verdict.FAIL) -> NightlyRun:
     return dataclasses.replace(RED, findings=found, verdicts={"workloads": verdict})
 
 
-def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
+def test_new_or_resolved_finding_is_notified_while_runs_stay_red(
     order: NightlyConfig, watchers: Services
 ) -> None:
     unseen = red_by(verdict=Verdict.UNKNOWN)
@@ -309,7 +311,7 @@ def test_a_new_or_mended_finding_is_notified_of_while_the_nights_stay_red(
     ]
 
 
-def test_the_call_to_pin_is_sent_once_although_the_nights_stay_green(
+def test_reminder_to_pin_new_scenarios_is_sent_once_while_runs_stay_green(
     order: NightlyConfig, watchers: Services
 ) -> None:
     outdated = dataclasses.replace(GREEN, run_id="a", to_pin="2 new scenarios to pin")

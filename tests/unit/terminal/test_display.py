@@ -52,7 +52,7 @@ def frame(display, stream):
     )
 
 
-def test_a_log_has_a_line_for_the_stage_and_one_a_minute_and_the_file_has_all(tmp_path):
+def test_log_output_has_one_progress_line_a_minute_and_the_details_file_has_all(tmp_path):
     stream = io.StringIO()
     display, clock = started(stream, details=tmp_path / "details")
     for clock.now in range(1, 131):
@@ -89,7 +89,7 @@ def test_an_estimate_is_hidden_within_a_minute_after_the_work_stalls():
     assert not any(left for now, left in shown.items() if now >= 240)
 
 
-def test_a_build_of_some_units_is_nearly_over_when_they_are_ready():
+def test_partial_build_estimate_is_short_once_its_units_are_ready():
     stage = units.create_build_stage(2, 100.0, ["etcd", "gitea"])
     stage.ready("etcd")
     stage.ready("gitea")
@@ -115,7 +115,7 @@ def test_progress_names_the_program_that_starts(unit, label):
     assert (stream.getvalue().split()[1], display.status().rows) == (f"02/{label}", ())
 
 
-def test_a_failed_substitute_is_also_named_as_in_the_error():
+def test_failed_substitute_shows_both_its_program_and_unit_name():
     line = units.format_outcome(PhaseEvent("b", "02", "authentik", 0.0, 1.5, Outcome.FAILED))
     assert line.split()[:4] == ["02/keycloak", "(unit", "authentik)", "failed"]
 
@@ -135,7 +135,7 @@ def test_a_terminal_shows_the_stage_a_bar_and_the_waits_until_they_end():
 
 
 @pytest.mark.parametrize("width", [12, 30, 60])
-def test_a_narrow_terminal_wraps_nothing(monkeypatch, width):
+def test_lines_fit_a_narrow_terminal_without_wrapping(monkeypatch, width):
     monkeypatch.setenv("COLUMNS", str(width))
     stream = Terminal()
     display, _ = started(stream)
@@ -147,7 +147,7 @@ def test_a_narrow_terminal_wraps_nothing(monkeypatch, width):
 
 
 @pytest.mark.parametrize("stream", [io.StringIO, Terminal])
-def test_text_stays_text_and_is_redacted_before_it_is_cut(stream, tmp_path):
+def test_control_characters_are_escaped_and_secrets_are_redacted_before_truncation(stream, tmp_path):
     stream, secret = stream(), "s3cret" * 60
     display, clock = started(stream, details=tmp_path / "d", redact=lambda text: text.replace(secret, "gone"))
     display.say(f"{HOSTILE} {secret}")
@@ -170,14 +170,14 @@ def test_no_color_leaves_out_every_style(monkeypatch):
 
 
 @pytest.mark.parametrize(("name", "value"), [("TERM", "dumb"), ("CI", "true")])
-def test_a_terminal_that_cannot_be_redrawn_is_a_log(monkeypatch, name, value):
+def test_dumb_terminal_or_ci_gets_plain_log_output(monkeypatch, name, value):
     monkeypatch.setenv(name, value)
     stream = Terminal()
     started(stream)[0].tick()
     assert stream.getvalue() == "boiling\n"
 
 
-def test_a_reader_that_is_gone_stops_nothing(tmp_path):
+def test_broken_pipe_does_not_stop_the_details_log(tmp_path):
     class Closed(io.StringIO):
         def write(self, _text):
             raise BrokenPipeError
@@ -215,7 +215,7 @@ def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_pat
     assert building not in display.outlook.ahead
 
 
-def test_artifacts_of_many_threads_have_a_line_each_and_are_measured(tmp_path):
+def test_parallel_artifact_builds_get_one_line_each_and_their_durations_are_saved(tmp_path):
     stream = io.StringIO()
     watch = build_display.Watch(started(stream)[0], lambda: build_display.Artifacts({}), tmp_path)
 

@@ -56,7 +56,7 @@ def scenarios(outlook, phase, begin, factor, clock):
 
 
 @pytest.mark.parametrize("factor", [0.6, 1.0, 1.6])
-def test_a_run_is_foreseen_within_30_percent_from_the_first_minute_on(factor):
+def test_time_estimate_is_within_30_percent_after_the_first_minute(factor):
     clock = Clock()
     units = UnitsStage("building", 200.0, {str(each): 200 * (each / 40) ** 1.5 for each in range(1, 41)}, 40)
     tasks = [Task(str(each), "conformance", frozenset(), 2.0 + 90 / each) for each in range(1, 61)]
@@ -87,7 +87,7 @@ def test_the_time_left_while_compiling_includes_the_run(factor):
     assert max(errors(outlook, clock, events, until=600 * factor)) < 0.3
 
 
-def test_artifacts_side_by_side_share_the_time_and_cached_ones_take_none():
+def test_parallel_artifacts_share_elapsed_time_and_cached_ones_take_none():
     clock = Clock()
     stage = Artifacts(dict.fromkeys("abc", Artifact(100.0)), clock)
     for name in "ab":
@@ -98,7 +98,7 @@ def test_artifacts_side_by_side_share_the_time_and_cached_ones_take_none():
     assert stage.record_tick(Tick("a", 1, 3, State.BUILT, 60.0)) == Artifact(30.0)
 
 
-def test_a_unit_that_hangs_makes_the_rest_longer_not_shorter():
+def test_hanging_unit_increases_the_remaining_time():
     clock, units = Clock(), UnitsStage("building", 100.0, {"a": 10.0, "b": 100.0}, 2)
     outlook = TimeEstimator(clock=clock)
     outlook.begin(units)
@@ -106,7 +106,7 @@ def test_a_unit_that_hangs_makes_the_rest_longer_not_shorter():
     assert outlook.left() > 100
 
 
-def test_a_machine_is_slower_by_its_probe_and_by_fewer_processors():
+def test_slowness_factor_depends_on_the_speed_probe_and_cpu_count():
     assert MachineSpeed(2, 0.02).slowness(MachineSpeed(2, 0.01)) == 2
     assert MachineSpeed(8, 0.01).slowness(MachineSpeed(2, 0.01)) == 0.5
 
@@ -115,5 +115,5 @@ def test_a_machine_is_slower_by_its_probe_and_by_fewer_processors():
     ("seconds", "words"),
     [(59, "less than a minute"), (70, "about 1 min"), (89, "about 1 min 30 s"), (1000, "about 17 min")],
 )
-def test_the_words_for_the_time_left(seconds, words):
+def test_remaining_time_is_formatted_as_rounded_words(seconds, words):
     assert format_time_left(seconds) == f"{words} left"

@@ -26,5 +26,5 @@ def test_an_empty_observation_is_omitted(observed):
 
 
 @pytest.mark.parametrize(("observed", "said"), [(0, "0"), (False, "false"), ([None], "none")])
-def test_a_build_shows_a_false_observation(observed, said):
+def test_falsy_observation_is_shown_in_build_progress(observed, said):
     assert units.describe_wait("all is ready", observed, 60).endswith(f"; now: {said}")

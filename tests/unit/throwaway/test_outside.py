@@ -85,7 +85,7 @@ def build_application(server, api=ARGO):
         ),
     ],
 )
-def test_a_writer_is_recognized_and_a_similar_object_is_not(writer, harmless, word):
+def test_object_that_writes_outside_the_cluster_is_distinguished_from_a_similar_one(writer, harmless, word):
     assert word in outside.explain_writer(writer)
     assert outside.explain_writer(harmless) == ""
 

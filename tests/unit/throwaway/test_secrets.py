@@ -165,7 +165,7 @@ def test_a_ksops_generator_becomes_resources_and_a_secret_generator(replace):
         ("Keys begin with AGE-SECRET-KEY-1.\n", ""),
     ],
 )
-def test_access_files_are_told_from_similar_files(text, what):
+def test_credential_files_are_distinguished_from_similar_files(text, what):
     assert working_tree.describe_access(text) == what
 
 
@@ -234,5 +234,5 @@ def test_an_acme_issuer_signs_with_the_test_ca(placeholders):
         ("SecretStore", {"provider": {"kubernetes": {"server": {"url": "https://hub.example:6443"}}}}, True),
     ],
 )
-def test_only_what_needs_the_outside_is_replaced(kind, spec, is_replaced):
+def test_only_issuers_and_stores_that_need_external_services_are_replaced(kind, spec, is_replaced):
     assert bool(secret_stores.describe_replacement(manifest(kind, "a", spec=spec))) == is_replaced

@@ -34,7 +34,7 @@ def load_table(tmp_path):
         ('secrets."a/b".port = 80', "secrets"),
     ],
 )
-def test_a_mistake_names_its_key(load_table, text, key):
+def test_invalid_throwaway_setting_is_reported_by_its_key(load_table, text, key):
     with pytest.raises(InventoryErrors, match=rf"throwaway\.{key}"):
         load_table(text)
 

@@ -94,7 +94,7 @@ def test_a_kustomization_that_is_being_retried_keeps_its_error():
     assert [state.message for state in result.observation.pending] == ['namespaces "reports" not found']
 
 
-def test_a_missing_object_of_a_waiting_kustomization_is_not_to_be_created_by_hand():
+def test_object_of_a_waiting_kustomization_gets_advice_to_change_depends_on():
     waiting = kustomization("login", "False", "DependencyNotReady", "dependency 'forge' is not ready")
     pending = states.observe(Cluster(lambda _: {"kustomizations": [waiting]})).pending
     missing = Finding(Ref("Service", "default", "login"), "NotFound", "it does not exist", "Create it.")
@@ -182,7 +182,7 @@ def test_a_slow_start_is_not_taken_for_a_deadlock(starting):
         ),
     ],
 )
-def test_repetition_is_no_progress(stuck):
+def test_repeating_log_lines_restarts_or_events_do_not_count_as_progress(stuck):
     result, seconds, _ = wait(stuck)
     assert (str(result.observation.pending[0].ref), seconds <= 60) == ("Deployment shop/web", True)
 
