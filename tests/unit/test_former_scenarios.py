@@ -16,7 +16,7 @@ def _made(monkeypatch):
 
 
 @pytest.mark.usefixtures("_made")
-def test_pins_follow_their_scenarios():
+def test_pins_are_renamed_with_their_scenarios():
     pins = {
         "old[a]": 1,
         "gone": 2,
@@ -38,11 +38,11 @@ def test_pins_follow_their_scenarios():
     ("word", "selected"),
     [("service", True), ("service[Radarr, *]", True), ("service[Sonarr, *]", False), ("gone", False)],
 )
-def test_a_word_selects_the_successor(word, selected):
+def test_former_scenario_id_selects_its_successor(word, selected):
     assert suites.matches_selector(word, Name("planned/services", "films", "Radarr")) is selected
 
 
-def test_the_table_leads_from_ids_that_are_gone_to_present_ones():
+def test_rename_table_maps_removed_ids_to_existing_ones():
     for old, new in scenarios.table().items():
         assert not any(name.matches(old) for name in SCENARIOS), old
         assert not new or any(name.matches(new) for name in SCENARIOS), new

@@ -34,6 +34,6 @@ REJECTIONS = {
         ("ValidatingWebhookConfiguration another", set()),
     ],
 )
-def test_a_change_explains_only_the_rejections_that_it_can_reach(changed, expected):
+def test_admission_rejection_is_attributed_only_to_changes_that_can_cause_it(changed, expected):
     change = Difference(Ref.read(changed), "changed")
     assert {name for name, cause in REJECTIONS.items() if may_cause_rejection(change, cause)} == expected

@@ -68,13 +68,13 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
         ),
     ],
 )
-def test_the_gate_is_red_for_a_new_finding_and_only_for_that(before, after, outcome, words):
+def test_upgrade_gate_is_red_only_for_a_new_finding(before, after, outcome, words):
     found, said = gate.evaluate_upgrade(before, after)
     assert (found, words in said) == (outcome, True), said
     assert compared(earlier(before), earlier(after))[0] is outcome
 
 
-def test_the_gate_is_red_if_a_scenario_that_passed_fails_by_an_old_finding():
+def test_upgrade_gate_is_red_if_an_old_finding_breaks_a_passing_scenario():
     old = scenario("workloads", Verdict.FAIL, diagnosis=(WIKI,))
     then, now = run(old, scenario("login")), run(old, scenario("login", Verdict.FAIL, diagnosis=(WIKI,)))
     assert gate.evaluate_upgrade(then, now) == (
@@ -83,13 +83,13 @@ def test_the_gate_is_red_if_a_scenario_that_passed_fails_by_an_old_finding():
     )
 
 
-def test_what_a_step_only_blames_is_no_cause_that_could_be_compared():
+def test_upgrade_gate_does_not_compare_objects_that_a_step_only_blames():
     blamed = replace(WIKI, blamed=True)
     assert gate.evaluate_upgrade(crashing(), crashing(blamed))[0] is Outcome.GREEN
     assert gate.evaluate_upgrade(crashing(blamed), crashing(SHOP))[0] is Outcome.UNKNOWN
 
 
-def test_pins_that_were_outdated_before_do_not_hold_an_upgrade():
+def test_already_outdated_pins_do_not_block_an_upgrade():
     pinned = pins(scenario("nodes"), scenario("removed"))
     assert (
         gate.evaluate_upgrade(run(scenario("nodes"), pins=pinned), run(scenario("nodes"), pins=pinned))[0]
@@ -97,7 +97,7 @@ def test_pins_that_were_outdated_before_do_not_hold_an_upgrade():
     )
 
 
-def test_the_two_commands_of_the_gate_share_a_saved_run(tmp_path, monkeypatch, capsys):
+def test_upgrade_gate_compares_the_after_run_with_the_saved_before_run(tmp_path, monkeypatch, capsys):
     runs = iter((crashing(WIKI), crashing(WIKI, SHOP, day=2)))
 
     def specification(*_):
@@ -141,7 +141,7 @@ def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(t
     assert "shop/web: CrashLoopBackOff: 1 run," in story
 
 
-def test_an_index_of_version_2_is_made_anew_with_the_findings(tmp_path):
+def test_version_2_history_index_is_rebuilt_with_findings(tmp_path):
     Recorder(tmp_path).whole_run(crashing(WIKI))
     index = sqlite3.connect(tmp_path / history.FILE)
     index.executescript("alter table runs drop column findings; pragma user_version = 2")

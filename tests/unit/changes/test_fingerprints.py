@@ -56,7 +56,7 @@ def test_the_keys_of_a_configmap_and_helm_values_are_compared():
     ]
 
 
-def test_what_moves_by_itself_is_no_change():
+def test_autoscaling_status_and_test_namespaces_are_not_changes():
     target = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web"}
     before = shop() | by_name([made("HorizontalPodAutoscaler shop/web", spec={"scaleTargetRef": target})])
     after = at_commit(before, "b" * 40)
@@ -67,7 +67,7 @@ def test_what_moves_by_itself_is_no_change():
     assert said(before, after) == []
 
 
-def test_an_object_is_added_or_removed_only_where_both_could_see_it():
+def test_object_is_added_or_removed_only_if_both_fingerprints_list_its_kind_completely():
     after = shop() | by_name([workload("Deployment shop/new")])
     del after["ConfigMap shop/web"]
     assert said(shop(), after) == ["ConfigMap shop/web: deleted", "Deployment shop/new: created"]
@@ -79,13 +79,13 @@ def test_an_object_is_added_or_removed_only_where_both_could_see_it():
     )
 
 
-def test_a_change_without_a_time_lies_between_the_runs():
+def test_change_without_a_timestamp_is_dated_between_the_two_runs():
     after = shop()
     container(after[str(WEB)])["args"] = []
     assert differences(shop(), after)[0].when == "between 2030-01-02 00:00:00 UTC and 2030-01-03 00:00:00 UTC"
 
 
-def test_a_secret_is_known_by_its_keys_and_the_time_of_its_write():
+def test_secret_change_is_detected_by_write_time_and_not_by_value():
     after = shop()
     after["Secret shop/web"]["data"]["password"] = "b3RoZXI="
     assert fingerprint(after) == fingerprint(shop())
@@ -130,7 +130,7 @@ def stored(cluster, folder, key=KEY):
 
 
 @pytest.mark.parametrize("secret", ["swordfish", "4711", "Zk3pQ9vX2mLr8TnB"])
-def test_no_value_is_stored_and_no_guess_can_be_tried_without_the_key(secret, tmp_path):
+def test_fingerprint_stores_secret_values_only_as_keyed_hashes(secret, tmp_path):
     content = stored(with_secret(secret), tmp_path)
     assert secret not in content
     assert KEY.secret.decode() not in content
@@ -154,7 +154,7 @@ def test_a_token_as_the_key_of_a_map_is_not_stored(tmp_path):
 
 
 @pytest.mark.parametrize("key", [HmacKey(), HmacKey(b"another")])
-def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
+def test_hidden_change_is_detected_by_version_without_a_common_hmac_key(key):
     after = shop()
     write(after["ConfigMap shop/web"])["data"]["app.ini"] = ""
     container(write(after[str(WEB)]))["env"][0]["value"] = "postgres://db:5432/other"
@@ -165,19 +165,19 @@ def test_without_a_common_key_the_version_tells_of_a_hidden_change(key):
     ]
 
 
-def test_a_snapshot_has_a_fingerprint_that_differs_only_by_real_changes():
+def test_fingerprint_of_a_snapshot_differs_only_by_real_changes():
     after = shop()
     container(write(after[str(WEB)]))["image"] = "registry.example/app:2.0"
     of_snapshot = changes.build_from_snapshot(health.snapshot_from_objects(after.values()))
     assert [found.object for found in changes.list_differences(fingerprint(shop()), of_snapshot)] == [WEB]
 
 
-def test_it_is_read_as_it_was_saved(tmp_path):
+def test_saved_fingerprint_loads_unchanged(tmp_path):
     changes.save(fingerprint(shop()), tmp_path / changes.FILE)
     assert changes.load_run_fingerprint(tmp_path) == fingerprint(shop())
 
 
-def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
+def test_object_named_like_a_credential_is_not_saved(tmp_path):
     cluster = shop() | by_name([made("ConfigMap shop/correct-horse-battery")])
     changes.save(
         fingerprint(cluster), tmp_path / changes.FILE, Redactor([("a password", "correct-horse-battery")])
@@ -200,14 +200,14 @@ def test_an_object_whose_name_is_a_credential_of_the_run_is_left_out(tmp_path):
         (b"text", "Not a gzipped file"),
     ],
 )
-def test_another_file_is_refused_with_the_reason(content, why, tmp_path):
+def test_invalid_fingerprint_file_is_rejected_with_the_reason(content, why, tmp_path):
     (tmp_path / changes.FILE).write_bytes(content)
     with pytest.raises(changes.Unreadable, match=why):
         changes.load(tmp_path / changes.FILE)
     assert changes.load_run_fingerprint(tmp_path) is None
 
 
-def test_argo_cd_has_applied_what_it_has_synced_and_not_what_it_has_compared():
+def test_argo_cd_revision_is_the_synced_one_and_not_the_compared_one():
     status = {
         "sync": {"status": "OutOfSync", "revision": "c" * 40},
         "operationState": {"syncResult": {"revision": "b" * 40}},
@@ -225,7 +225,7 @@ def test_argo_cd_has_applied_what_it_has_synced_and_not_what_it_has_compared():
     assert found.objects[WEB].applier == application
 
 
-def test_the_path_of_a_host_has_what_serves_it_and_nothing_beside_it():
+def test_host_depends_only_on_the_objects_that_serve_it():
     found = changes.find_dependencies(fingerprint(shop()), Ref("Host", "", "shop.example.org"))
     assert {str(ref): distance for ref, distance in found.items()} == {
         "Host shop.example.org": 0,
@@ -240,7 +240,7 @@ def test_the_path_of_a_host_has_what_serves_it_and_nothing_beside_it():
     }
 
 
-def test_a_custom_resource_has_its_controller_on_its_path_and_a_controller_its_stores():
+def test_custom_resource_depends_on_its_controller_and_a_controller_on_its_stores():
     found, controller = fingerprint(shop()), Ref("Deployment", "secrets", "external-secrets")
     store, consumer = Ref("ClusterSecretStore", "", "vault"), Ref("ExternalSecret", "shop", "web")
     assert {store, controller} <= changes.find_dependencies(found, consumer).keys()
@@ -253,7 +253,7 @@ def test_a_custom_resource_has_its_controller_on_its_path_and_a_controller_its_s
     )
 
 
-def test_policies_named_settings_and_selected_rules_are_on_a_path():
+def test_dependencies_include_selected_policies_named_configmaps_and_selected_rules():
     items = [
         workload("Deployment a/proxy", args=["--configmap=$(POD_NAMESPACE)/settings"]),
         made("ConfigMap a/settings"),
@@ -272,7 +272,7 @@ def test_policies_named_settings_and_selected_rules_are_on_a_path():
     ]
 
 
-def test_what_has_left_a_path_has_changed_on_it():
+def test_removed_dependency_is_listed_as_a_change():
     after = shop()
     del after["Ingress shop/web"]
     container(after["Deployment shop/blog"])["image"] = "other"
@@ -283,13 +283,13 @@ def test_what_has_left_a_path_has_changed_on_it():
 
 
 @pytest.mark.parametrize("writer", ["Reloader", None])
-def test_a_new_revision_is_not_blamed_for_what_another_client_has_written(writer):
+def test_revision_is_not_blamed_for_a_write_by_another_client(writer):
     after = shop("b" * 40)
     container(write(after[str(WEB)], writer) if writer else after[str(WEB)])["args"] = []
     assert differences(shop(), after)[0].range is None
 
 
-def test_a_value_that_an_earlier_release_has_kept_is_no_change():
+def test_field_that_only_an_earlier_release_recorded_is_not_a_change():
     now, path = fingerprint(shop()), "spec.template.spec.containers[main].env[DATABASE].value"
     state = replace(now.objects[WEB], fields={**now.objects[WEB].fields, path: "db"})
     assert changes.list_differences(replace(now, objects={**now.objects, WEB: state}), now) == ()

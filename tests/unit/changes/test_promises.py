@@ -69,12 +69,12 @@ SCENARIOS = [
         ("GitRepository flux-system/main", []),
     ],
 )
-def test_a_change_touches_the_scenarios_that_it_serves_and_no_others(changed, touched):
+def test_change_selects_only_the_scenarios_that_depend_on_the_object(changed, touched):
     found = ScenarioDependencies(fingerprint(CLUSTER), SETTINGS).touched(SCENARIOS, [Ref.parse(changed)])
     assert [record.id for record in found] == touched
 
 
-def test_a_removed_route_touches_the_scenarios_of_its_host():
+def test_removed_ingress_selects_the_scenarios_of_its_host():
     after = {name: item for name, item in CLUSTER.items() if name != "Ingress shop/web"}
     found = ScenarioDependencies(fingerprint(after), SETTINGS, fingerprint(CLUSTER)).touched(
         SCENARIOS, [Ref.parse("Ingress shop/web")]
@@ -82,7 +82,7 @@ def test_a_removed_route_touches_the_scenarios_of_its_host():
     assert [record.id for record in found] == ["cart", "everything"]
 
 
-def test_what_stands_behind_a_name_is_not_on_the_path_of_its_resolution():
+def test_dns_failure_is_traced_to_the_hostname_without_its_backends():
     failed = step("Then every name resolves", Verdict.FAIL, error="shop.example.org: NXDOMAIN")
     (start,) = ScenarioDependencies(fingerprint(CLUSTER), SETTINGS).starts(written("names", steps=(failed,)))
     assert (str(start.ref), start.alone) == ("Host shop.example.org", True)
@@ -94,7 +94,7 @@ def select_ids(scenarios, changed, cluster=CLUSTER):
 
 
 @pytest.mark.parametrize("link", ["subjects", "contacted"])
-def test_a_journey_is_linked_by_a_host_that_its_text_lacks(link):
+def test_journey_is_selected_by_a_recorded_host_that_its_text_does_not_mention(link):
     journey = written("journey", is_custom=True, **{link: ("Host shop.example.org",)})
     assert select_ids([journey], "Deployment shop/db") == ["journey"]
     assert select_ids([journey], "Deployment shop/blog") == []

@@ -83,7 +83,7 @@ def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     assert (problem.cause.object, problem.cause.suspect, problem.cause.commit) == (str(WEB), True, "")
 
 
-def test_what_a_step_only_blames_gets_any_change_on_the_path(night):
+def test_blamed_object_is_annotated_with_a_change_to_any_dependency(night):
     starts = [replace(start, is_subject=False) for start in SHOP]
     night(shop(), PASSES, starts=starts)
     blamed = failing_by(Cause("Application shop", "LoginFails", blamed=True))
@@ -91,7 +91,7 @@ def test_what_a_step_only_blames_gets_any_change_on_the_path(night):
     assert problem.cause.change.startswith(f"{WEB}: containers[main].args[--policy]=sync removed")
 
 
-def test_a_change_beside_the_path_is_no_suspect(night):
+def test_change_to_an_unrelated_object_is_not_a_suspect(night):
     night(shop(), PASSES)
     assert (
         night(edited(shop(), "Deployment shop/blog", "b", image="blog:2"), FAILS).problems[0].cause.object
@@ -105,7 +105,7 @@ def test_a_run_without_a_fingerprint_or_of_a_former_cluster_is_not_compared(nigh
     assert night(edited(shop(), str(WEB), "b", args=[]), FAILS).problems[0].cause.object == ""
 
 
-def test_what_came_after_the_failure_is_neither_its_suspect_nor_its_revision(night):
+def test_change_made_after_the_first_failure_is_not_a_suspect(night):
     night(shop(), PASSES)
     broken = edited(shop(), "Deployment shop/db", "b", image="db:2")
     night(broken, FAILS)
@@ -115,7 +115,7 @@ def test_what_came_after_the_failure_is_neither_its_suspect_nor_its_revision(nig
     assert "web" not in cause.message
 
 
-def test_checks_between_two_nights_narrow_the_range(night):
+def test_checks_between_nightly_runs_narrow_the_commit_range(night):
     night(shop(), PASSES)
     night(shop("b" * 40), PASSES, target="check")
     broken = edited(shop(), str(WEB), "c", day=3, args=[])
@@ -129,7 +129,7 @@ def test_an_edit_from_before_the_last_pass_is_not_named(night):
     assert night(changed, failing_by(CRASH)).problems[0].cause.change == ""
 
 
-def test_a_further_finding_of_a_red_scenario_is_new_and_has_its_own_change(night):
+def test_additional_finding_in_a_failing_scenario_is_new_and_has_its_own_change(night):
     night(shop(), failing_by(BLOG_CRASH), starts=[])
     found = night(edited(shop(), str(WEB), "b", image="app:2"), failing_by(BLOG_CRASH, CRASH), starts=[])
     assert [(entry.is_new, bool(entry.cause.change)) for entry in found.problems] == [
@@ -138,13 +138,13 @@ def test_a_further_finding_of_a_red_scenario_is_new_and_has_its_own_change(night
     ]
 
 
-def test_a_cause_elsewhere_gets_the_change_of_what_the_scenario_is_about(night):
+def test_cause_in_another_object_is_annotated_with_the_change_to_the_scenario_subject(night):
     night(shop(), PASSES)
     found = night(edited(shop(), str(WEB), "b", args=["--log-level=debug"]), failing_by(BLOG_CRASH))
     assert "args[--log-level]=debug added" in found.problems[0].cause.change
 
 
-def test_a_release_and_what_it_renders_are_one_suspect(night):
+def test_helm_release_and_its_rendered_objects_are_one_suspect(night):
     before = shop() | by_name([made("HelmRelease shop/web", spec={"values": {"policy": "sync"}})])
     own = {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"}
     before[str(WEB)]["metadata"]["labels"] = own
@@ -160,7 +160,7 @@ def test_a_release_and_what_it_renders_are_one_suspect(night):
     )
 
 
-def test_a_generated_configmap_is_the_suspect_with_its_key_and_not_its_new_name(night):
+def test_generated_configmap_is_reported_by_its_changed_key_and_not_as_a_new_object(night):
     def generated(suffix, level):
         cluster = shop() | by_name([made(f"ConfigMap shop/app-{suffix}", data={"LEVEL": level, "a": "b"})])
         container(cluster[str(WEB)])["envFrom"] = [{"configMapRef": {"name": f"app-{suffix}"}}]
@@ -174,7 +174,7 @@ def test_a_generated_configmap_is_the_suspect_with_its_key_and_not_its_new_name(
     )
 
 
-def test_a_fingerprint_outlives_the_evidence_of_its_run(night):
+def test_fingerprint_is_kept_when_run_evidence_is_pruned(night):
     for _ in range(3):
         night(shop(), PASSES)
     archive.prune_runs(night.out, evidence=1)
@@ -184,7 +184,7 @@ def test_a_fingerprint_outlives_the_evidence_of_its_run(night):
     }
 
 
-def test_a_cause_gets_only_the_changes_that_can_bring_it_about(night):
+def test_cause_lists_only_the_changes_that_can_produce_it(night):
     night(shop(), PASSES)
     after = edited(
         edited(shop(), "Deployment shop/db", "b", args=["--fast"]), str(WEB), "b", image="app:2", args=[]
@@ -193,14 +193,14 @@ def test_a_cause_gets_only_the_changes_that_can_bring_it_about(night):
     assert ("image" in change, "args" in change, "shop/db" in change) == (True, False, False)
 
 
-def test_a_new_label_is_not_named_beside_a_cause(night):
+def test_new_label_is_not_reported_as_the_change_behind_a_cause(night):
     night(shop(), PASSES)
     after = shop("b" * 40)
     write(after[str(WEB)])["metadata"]["labels"]["team"] = "sales"
     assert night(after, failing_by(CRASH)).problems[0].cause.change == ""
 
 
-def test_a_revision_that_cannot_be_applied_is_the_one_of_the_first_red_run(night):
+def test_failed_revision_is_taken_from_the_first_failing_run(night):
     def failing_at(commit):
         cluster = shop()
         cluster[str(APPS)]["status"]["lastAttemptedRevision"] = f"main@sha1:{commit * 40}"

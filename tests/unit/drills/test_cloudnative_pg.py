@@ -85,7 +85,7 @@ def backup(site, name, day, **status):
     )
 
 
-def test_the_copy_has_nothing_by_which_it_could_write_elsewhere(shop):
+def test_restored_cluster_has_no_settings_that_write_to_other_systems(shop):
     spec_of(shop, "Cluster").update(
         plugins=[{"name": "barman-cloud.cloudnative-pg.io", "isWALArchiver": True}],
         replica={"enabled": True, "source": "other"},
@@ -104,7 +104,7 @@ def test_the_copy_has_nothing_by_which_it_could_write_elsewhere(shop):
     }
 
 
-def test_it_reads_the_path_of_its_source_with_copies_of_only_the_keys_that_it_needs(shop):
+def test_restored_cluster_reads_the_source_path_with_only_the_required_secret_keys(shop):
     paper = Operated(shop)
     store = paper.cluster()["externalClusters"][0]["barmanObjectStore"]
     assert (store["destinationPath"], store["serverName"]) == ("s3://backups/", "db")
@@ -114,7 +114,7 @@ def test_it_reads_the_path_of_its_source_with_copies_of_only_the_keys_that_it_ne
     assert paper.drill.copy.server == RestoredServer("copy-1", "postgres", "postgresql", "shop")
 
 
-def test_it_recovers_the_last_completed_backup_of_the_present_path(shop):
+def test_latest_completed_backup_of_the_current_path_is_recovered(shop):
     backup(shop, "older", 1)
     backup(shop, "wanted", 2)
     backup(shop, "failed", 3, phase="failed")
@@ -124,7 +124,7 @@ def test_it_recovers_the_last_completed_backup_of_the_present_path(shop):
     assert paper.drill.copy.taken == "2020-01-02T03:00:00Z"
 
 
-def test_without_a_backup_object_the_store_decides(shop):
+def test_no_recovery_target_is_set_without_a_backup_object(shop):
     assert Operated(shop).cluster()["bootstrap"] == {"recovery": {"source": "origin", "database": "shop"}}
 
 
@@ -132,7 +132,7 @@ def test_without_a_backup_object_the_store_decides(shop):
     ("url", "reached"),
     [("http://minio:9000", "http://minio.shop.svc:9000"), ("http://nas:9000", "http://nas:9000")],
 )
-def test_the_short_name_of_a_service_gets_its_namespace(shop, url, reached):
+def test_short_service_name_in_the_endpoint_is_qualified_with_its_namespace(shop, url, reached):
     shop.add("Service", "minio", spec={})
     store_of(shop)["endpointURL"] = url
     assert Operated(shop).cluster()["externalClusters"][0]["barmanObjectStore"]["endpointURL"] == reached
@@ -152,7 +152,7 @@ def test_the_short_name_of_a_service_gets_its_namespace(shop, url, reached):
         ),
     ],
 )
-def test_what_a_copy_cannot_read_is_refused_before_anything_is_created(shop, change, says):
+def test_unsupported_backup_is_refused_before_anything_is_created(shop, change, says):
     change(shop)
     paper = Operated(shop)
     with pytest.raises(CannotDrill, match=says):
@@ -167,7 +167,7 @@ def test_what_a_copy_cannot_read_is_refused_before_anything_is_created(shop, cha
         ({"used_kib": 10**7}, Found, "NoRoomForRestore"),
     ],
 )
-def test_no_server_starts_without_isolation_or_room(shop, cluster, error, says):
+def test_cluster_is_not_created_without_isolation_or_disk_space(shop, cluster, error, says):
     paper = Operated(shop, **cluster)
     with pytest.raises(error, match=says):
         paper.cluster()
@@ -181,7 +181,7 @@ def test_no_server_starts_without_isolation_or_room(shop, cluster, error, says):
         (443, {"to": [{"ipBlock": {"cidr": "192.0.2.1/32"}}], "ports": [{"port": 443}]}),
     ],
 )
-def test_beside_other_copies_it_reaches_only_the_api(port, rule):
+def test_isolation_policy_allows_egress_to_the_api_server_only(port, rule):
     endpoints = {
         "addressType": "IPv4",
         "endpoints": [{"addresses": ["192.0.2.1"]}],
@@ -218,12 +218,12 @@ def test_beside_other_copies_it_reaches_only_the_api(port, rule):
     ],
     ids=["job", "init container"],
 )
-def test_a_recovery_that_fails_is_named_by_its_log(shop, pod, entry, reason):
+def test_failed_recovery_is_diagnosed_from_its_log(shop, pod, entry, reason):
     with pytest.raises(Found, match=f"ScheduledBackup shop/nightly.*{reason}"):
         Operated(shop, pod=pod, log=f"not JSON\n{json.dumps(entry)}").cluster()
 
 
-def test_all_that_holds_the_copy_exists_before_it(shop):
+def test_network_policy_and_owner_job_are_created_before_the_restored_cluster(shop):
     tablespace = {"name": "_Old$data", "storage": {"size": "1Gi"}}
     spec_of(shop, "Cluster").update(walStorage={"size": "1Gi"}, tablespaces=[tablespace])
     paper = Operated(shop)
@@ -264,7 +264,7 @@ def behind(name, port):
         ("http://nas:9000", "192.0.2.8:3128", [{"ports": [{"port": 9000}]}, to("192.0.2.8/32", 3128)]),
     ],
 )
-def test_a_recovery_reaches_dns_and_the_store_wherever_that_is(shop, url, proxy, rules):
+def test_storage_policy_allows_egress_to_dns_and_the_object_store(shop, url, proxy, rules):
     shop.add("Node", "one", {"addresses": [{"type": "InternalIP", "address": "192.0.2.1"}]})
     ports = [{"port": 80, "targetPort": 9000, "nodePort": 30900}]
     shop.add("Service", "minio", spec={"type": "NodePort", "selector": {"app": "minio"}, "ports": ports})
@@ -276,7 +276,7 @@ def test_a_recovery_reaches_dns_and_the_store_wherever_that_is(shop, url, proxy,
     assert ({port["port"] for port in dns["ports"]}, others) == ({53}, rules)
 
 
-def test_the_copy_keeps_its_confinement_and_starts_no_worker_that_sends(shop):
+def test_restored_cluster_keeps_security_settings_and_disables_background_workers(shop):
     patch = [
         {"op": "add", "path": "/spec/hostUsers", "value": False},
         {"op": "add", "path": "/spec/hostNetwork", "value": True},
@@ -299,6 +299,6 @@ def test_the_copy_keeps_its_confinement_and_starts_no_worker_that_sends(shop):
     assert made["postgresql"]["parameters"]["timescaledb.max_background_workers"] == "0"
 
 
-def test_a_recovery_that_only_takes_long_is_no_finding(shop):
+def test_recovery_timeout_is_unknown_and_not_a_finding(shop):
     with pytest.raises(CannotObserve, match='the timeout "restored" expired'):
         Operated(shop, pod=("full-recovery", READY)).cluster()

@@ -36,7 +36,7 @@ def restored(site, options="", *mounts):
         ),
     ],
 )
-def test_a_backup_begins_with_its_run(shop, runs, began):
+def test_backup_start_time_is_derived_from_its_job_run(shop, runs, began):
     copy = restored(shop).drill.copy
     job, data = Ref("Job", "shop", "backup-1"), copy.origin.data.ref
     copied = tuple(Copied(data, job, *(f"2030-01-01T{time}:00Z" for time in run)) for run in runs)
@@ -64,7 +64,7 @@ def test_a_backup_begins_with_its_run(shop, runs, began):
         ("--exclude-file /data/.ignore", ["/logs/today", "/notes/A.bak", "/notes/logs"]),
     ],
 )
-def test_what_a_backup_is_told_to_exclude(shop, options, excluded):
+def test_exclude_patterns_are_read_from_backup_options(shop, options, excluded):
     shop.add("ConfigMap", "backup", data={"excluded": "# logs\n\n*.bak\n"})
     settings = (
         {"name": "settings", "configMap": {"name": "backup"}},
@@ -77,7 +77,7 @@ def test_what_a_backup_is_told_to_exclude(shop, options, excluded):
     ] == excluded
 
 
-def test_other_ways_to_exclude(shop):
+def test_size_marker_file_and_table_exclusions_are_read(shop):
     paper = restored(
         shop, "--exclude-larger-than 2M --exclude-if-present .skip; mysqldump --ignore-table=shop.log"
     )
@@ -86,7 +86,7 @@ def test_other_ways_to_exclude(shop):
     )
 
 
-def test_a_loss_is_the_backup_s_and_a_doubt_is_a_warning(shop):
+def test_data_loss_is_a_backup_problem_and_an_uncertain_difference_is_a_warning(shop):
     drill = restored(shop).drill
     assert [found.level for found in Comparison("files", "", 1, doubts=["a"]).findings(drill)] == ["warning"]
     with pytest.raises(CannotObserve, match="unreadable"):
@@ -100,6 +100,6 @@ def test_a_loss_is_the_backup_s_and_a_doubt_is_a_warning(shop):
     )
 
 
-def test_an_original_without_a_shell_is_never_green(shop):
+def test_file_comparison_is_refused_if_the_original_has_no_shell(shop):
     with pytest.raises(CannotDrill, match="cannot be compared with its copy: no container"):
         questions.compare_files(restored(shop).drill, ComparisonScope())

@@ -87,7 +87,7 @@ def reason(raised):
     return [(finding.object, finding.reason) for finding in raised.value.findings]
 
 
-def test_the_restoring_pod_has_the_needed_key_and_not_the_source(shop):
+def test_restore_pod_gets_only_the_required_key_and_not_the_source_pvc(shop):
     paper = Paper(with_restic(shop), restic())
     assert paper.drill.restore("shop/data").taken == "2030-01-01T02:00:00Z"
     assert [list(copy["data"]) for copy in paper.made("Secret")] == [["password"]]
@@ -99,7 +99,7 @@ def test_the_restoring_pod_has_the_needed_key_and_not_the_source(shop):
     assert paper.site.without_secrets("wrong: correct horse") == "wrong: [redacted]"
 
 
-def test_the_copy_has_no_way_out_of_its_pod(shop):
+def test_application_on_restored_data_is_isolated_from_network_and_host(shop):
     paper = Paper(with_restic(shop), restic(connects=lambda: not paper.made("NetworkPolicy")))
     paper.drill.restore("shop/data")
     assert paper.drill.start().is_isolated
@@ -125,7 +125,7 @@ def test_the_copy_has_no_way_out_of_its_pod(shop):
 
 
 @pytest.mark.parametrize(("connects", "words"), [(True, "does not enforce"), (False, "already unreachable")])
-def test_without_a_witness_the_application_needs_consent(shop, connects, words):
+def test_starting_the_application_needs_consent_if_isolation_cannot_be_verified(shop, connects, words):
     scripts = []
     answer = restic(connects=lambda: connects)
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or answer(script))
@@ -138,7 +138,7 @@ def test_without_a_witness_the_application_needs_consent(shop, connects, words):
     assert not allowed.drill.start().is_isolated
 
 
-def test_an_application_that_ends_is_named(shop):
+def test_application_that_exits_on_restored_data_is_reported(shop):
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
     paper.drill.restore("shop/data")
     paper.states["app"] = {"terminated": {"exitCode": 1, "reason": "Error"}}
@@ -147,7 +147,7 @@ def test_an_application_that_ends_is_named(shop):
     assert reason(raised) == [("Deployment shop/web", "NotStartingOnCopy")]
 
 
-def test_a_second_application_finds_the_first_by_its_service(shop):
+def test_second_application_reaches_the_first_by_its_service_name(shop):
     shop.add("Service", "web", spec={"selector": {"app": "web"}})
     shop.workload("front", READY, app={"readinessProbe": {"tcpSocket": {"port": 80}}})
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
@@ -158,7 +158,7 @@ def test_a_second_application_finds_the_first_by_its_service(shop):
     assert (alias["ip"], alias["hostnames"][:2]) == (first.address, ("web", "web.shop"))
 
 
-def test_two_claims_of_an_application_meet_on_one_node(shop):
+def test_two_pvcs_of_one_application_are_restored_on_the_same_node(shop):
     objects.claim(shop, "media")
     media = objects.mounting("media", readOnly=True)
     objects.cron_job(shop, "media-backup", media, command=["restic", "backup", "/data"], env=[PASSWORD])
@@ -171,7 +171,7 @@ def test_two_claims_of_an_application_meet_on_one_node(shop):
     assert all(claim in json.dumps(application["volumes"]) for claim in claims)
 
 
-def test_a_file_is_named_as_the_application_sees_it(shop):
+def test_checked_file_path_is_resolved_through_the_application_mounts(shop):
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic()(script))
     paper.drill.restore("shop/data")
@@ -181,7 +181,7 @@ def test_a_file_is_named_as_the_application_sees_it(shop):
         questions.check_file(paper.drill, "/etc/passwd")
 
 
-def test_room_is_checked_before_the_restore(shop):
+def test_free_space_is_checked_before_the_restore(shop):
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or restic(free_kib=1000)(script))
     with pytest.raises(Found, match="needs 50 MiB, but only 0 MiB") as raised:
@@ -190,7 +190,7 @@ def test_room_is_checked_before_the_restore(shop):
     assert not any(" restore " in script for script in scripts)
 
 
-def test_a_driver_without_room_gets_no_claim(shop):
+def test_no_pvc_is_created_if_the_csi_driver_lacks_capacity(shop):
     shop.add("CSIStorageCapacity", "node-1", storageClassName="fast", capacity="100Mi")
     paper = Paper(with_restic(shop), restic())
     with pytest.raises(Found, match="NoRoomForRestore"):
@@ -209,7 +209,7 @@ def test_a_driver_without_room_gets_no_claim(shop):
         ),
     ],
 )
-def test_a_copy_never_gets_a_volume_that_may_have_data(shop, kind, body, words):
+def test_storage_class_that_may_reuse_existing_data_is_refused(shop, kind, body, words):
     shop.add("StorageClass", "nas", provisioner="nfs", parameters={"pathPattern": "${.PVC.name}"})
     Paper(with_restic(shop), restic(), storage_class="nas").drill.restore("shop/data")
     shop.add(kind, "nas", **body)
@@ -217,7 +217,7 @@ def test_a_copy_never_gets_a_volume_that_may_have_data(shop, kind, body, words):
         Paper(shop, restic(), storage_class="nas").drill.restore("shop/data")
 
 
-def test_a_repository_on_a_claim_is_read_only_if_it_is_a_share(shop):
+def test_repository_on_an_nfs_pvc_is_mounted_read_only(shop):
     objects.claim(shop, "backups", volume={"nfs": {"server": "nas", "path": "/backups"}})
     paper = Paper(with_restic(shop, objects.mounting("backups", "/repo")), restic())
     paper.drill.restore("shop/data")
@@ -235,7 +235,7 @@ def test_a_repository_on_a_block_volume_is_refused(shop):
         Paper(with_restic(shop, objects.mounting("backups", "/repo"))).drill.restore("shop/data")
 
 
-def test_volsync_is_read_by_its_movers_image(shop):
+def test_volsync_backup_is_restored_with_the_mover_image(shop):
     objects.volsync(shop)
     shop.workload("volsync", READY, app={"image": "volsync:1", "args": ["--restic-container-image=mover:2"]})
     paper = Paper(shop, restic(host="volsync"))
@@ -245,7 +245,7 @@ def test_volsync_is_read_by_its_movers_image(shop):
     assert container["envFrom"] == [{"secretRef": {"name": paper.made("Secret")[0]["metadata"]["name"]}}]
 
 
-def test_k8up_is_read_by_its_backend(shop):
+def test_k8up_backup_is_restored_from_its_configured_backend(shop):
     password = {"name": "store", "key": "password"}
     objects.k8up(
         shop, backend={"repoPasswordSecretRef": password, "s3": {"endpoint": "http://s3/", "bucket": "b"}}
@@ -272,7 +272,7 @@ def test_k8up_is_read_by_its_backend(shop):
         ),
     ],
 )
-def test_what_cannot_be_restored_is_refused_and_takes_a_command(shop, tool, words):
+def test_unsupported_backup_tool_is_refused_but_a_restore_command_works(shop, tool, words):
     tool(shop)
     paper = Paper(shop, restic())
     with pytest.raises(CannotDrill, match=f"{words}.*specify a restore command"):
@@ -281,7 +281,7 @@ def test_what_cannot_be_restored_is_refused_and_takes_a_command(shop, tool, word
     assert paper.drill.restore_by("kopia restore", "shop/data", "", "", "kopia:1", secrets=["store"]).files
 
 
-def test_a_command_that_restores_nothing_is_red(shop):
+def test_restore_command_that_restores_no_files_reports_an_empty_backup(shop):
     paper = Paper(with_restic(shop), lambda script: (0, "") if "-size" in script else restic()(script))
     with pytest.raises(Found) as raised:
         paper.drill.restore_by("true", "shop/data", "", "", "", secrets=())
@@ -291,6 +291,6 @@ def test_a_command_that_restores_nothing_is_red(shop):
 @pytest.mark.parametrize(
     ("name", "words"), [("shop/date", "did you mean shop/data"), ("shop/data", "NotBackedUp")]
 )
-def test_data_without_a_backup_is_red(shop, name, words):
+def test_unknown_pvc_or_pvc_without_a_backup_is_reported(shop, name, words):
     with pytest.raises(Found, match=words):
         Paper(shop).drill.restore(name)

@@ -53,7 +53,7 @@ def has_room(work):
 
 
 @pytest.mark.parametrize("backup", [1, 29, 30, 31, 35, 40, 44, 80, 500])
-def test_a_shared_disk_keeps_its_reserve_however_large_the_backup(shop, backup):
+def test_restore_is_refused_if_it_would_use_the_reserve_of_a_shared_disk(shop, backup):
     paper = Paper(with_restic(shop), disk(100, 45, backup=backup))
     assert has_room(lambda: paper.drill.restore("shop/data")) == (backup <= 30)
 
@@ -67,7 +67,7 @@ def test_a_shared_disk_keeps_its_reserve_however_large_the_backup(shop, backup):
         (400, ("/", "zfs"), False),
     ],
 )
-def test_only_a_whole_file_system_of_the_claims_size_is_dedicated(shop, whole, mount, dedicated):
+def test_only_a_whole_filesystem_of_the_pvc_size_counts_as_dedicated(shop, whole, mount, dedicated):
     paper = Paper(with_restic(shop), disk(whole, 85, backup=80, mount=mount))
     assert claims.compute_pvc_size(80 * GIB) == 100 * GIB
     assert has_room(lambda: paper.drill.restore("shop/data")) == dedicated
@@ -85,7 +85,7 @@ def test_only_a_whole_file_system_of_the_claims_size_is_dedicated(shop, whole, m
     ],
     ids=["full", "claim too large", "claim fits", "files too large", "files fit", "dedicated"],
 )
-def test_a_command_is_taken_to_restore_as_much_as_the_source_has_or_could_have(shop, answer, fits):
+def test_space_for_a_restore_command_is_estimated_from_source_usage_or_pvc_size(shop, answer, fits):
     item(shop, "PersistentVolumeClaim", "data")["spec"]["resources"] = {"requests": {"storage": "500Gi"}}
     scripts = []
     paper = Paper(with_restic(shop), lambda script: scripts.append(script) or answer(script))
@@ -94,7 +94,7 @@ def test_a_command_is_taken_to_restore_as_much_as_the_source_has_or_could_have(s
     assert armed_then_run == [">armed", "fetch"] * fits
 
 
-def test_a_volume_that_has_files_is_never_emptied(shop):
+def test_volume_with_existing_files_is_never_emptied(shop):
     scripts = []
     paper = Paper(
         with_restic(shop),
@@ -106,7 +106,7 @@ def test_a_volume_that_has_files_is_never_emptied(shop):
     assert not any("armed" in script for script in scripts)
 
 
-def test_a_restore_in_place_has_no_watch(shop):
+def test_in_place_restore_has_no_disk_space_watcher(shop):
     paper = Paper(with_restic(shop), restic())
     paper.create_in = lambda _namespace, document: paper.create(document)
     paper.get = lambda what, path, **_: Paper.get(
@@ -117,7 +117,7 @@ def test_a_restore_in_place_has_no_watch(shop):
     assert "watch" not in json.dumps(paper.made("Pod"))
 
 
-def test_a_stopped_restore_is_not_blamed_on_the_backup(shop):
+def test_restore_stopped_for_lack_of_space_is_not_blamed_on_the_backup(shop):
     paper = Paper(with_restic(shop), lambda script: (137, "") if "fetch" in script else disk(100, 90)(script))
     paper.site.log = lambda _place: (
         "no room on /clusterspec/watched/claim: 16000 KiB free, 15360 KiB reserved\n"
@@ -131,7 +131,7 @@ def test_a_stopped_restore_is_not_blamed_on_the_backup(shop):
     ("message", "found"),
     [("no room on /: 9 KiB free, 10 KiB reserved\n", "NoRoomForRestore"), ("", "NotStartingOnCopy")],
 )
-def test_an_eviction_by_the_watch_is_not_blamed_on_the_application(shop, message, found):
+def test_eviction_by_the_disk_space_watcher_is_not_blamed_on_the_application(shop, message, found):
     paper = Paper(with_restic(shop), restic(), without_isolation=("*",))
     paper.drill.restore("shop/data")
     paper.site.log = lambda _place: ""
@@ -155,7 +155,7 @@ def test_an_eviction_by_the_watch_is_not_blamed_on_the_application(shop, message
         ("nfs.csi.k8s.io", {"server": "nas"}, False),
     ],
 )
-def test_a_class_that_keeps_deleted_files_is_refused(shop, provisioner, parameters, keeps):
+def test_storage_class_that_retains_deleted_files_is_refused(shop, provisioner, parameters, keeps):
     shop.add("StorageClass", "nas", provisioner=provisioner, parameters=parameters)
     paper = Paper(with_restic(shop), restic(), storage_class="nas")
     if keeps:
@@ -188,7 +188,7 @@ def test_every_object_opts_out_of_backups(shop):
 @pytest.mark.parametrize(
     ("version", "place"), [("v1.28.9+k3s1", "containers"), ("v1.29.0", "initContainers")]
 )
-def test_the_watch_is_a_sidecar_where_there_are_such(shop, version, place):
+def test_disk_space_watcher_is_a_native_sidecar_from_kubernetes_1_29(shop, version, place):
     shop.add("Node", "one", {"nodeInfo": {"kubeletVersion": version}})
     spec = started(with_restic(shop)).made("Pod")[-1]["spec"]
     (watch,) = (member for member in spec[place] if member["name"] == "clusterspec-reader")
@@ -216,7 +216,7 @@ PROFILE = "container.apparmor.security.beta.kubernetes.io/"
 
 
 @pytest.mark.parametrize(("kind", "name", "number"), [("Deployment", "web", -1), ("CronJob", "backup", -2)])
-def test_a_pod_is_as_confined_as_its_original(shop, kind, name, number):
+def test_restore_test_pods_keep_the_security_settings_and_limits_of_the_original(shop, kind, name, number):
     original = pod_of(with_restic(shop), kind, name)
     first = original["spec"]["containers"][0]
     original["spec"] |= {**OF_A_POD, "securityContext": OF_ITS_CONTEXT, "hostPID": True}
@@ -234,7 +234,7 @@ def test_a_pod_is_as_confined_as_its_original(shop, kind, name, number):
     assert of_kubernetes == {PROFILE + made["name"]: "localhost/web"}
 
 
-def test_a_backup_that_forbids_root_is_restored_by_the_user_of_its_image(shop):
+def test_non_root_backup_is_restored_as_the_user_of_its_image(shop):
     pod_of(with_restic(shop), "CronJob", "backup")["spec"]["securityContext"] = {"runAsNonRoot": True}
     paper = Paper(shop, lambda script: (0, "101\n") if "id -u" in script else restic()(script))
     assert paper.drill.restore("shop/data").files.owner == 101
@@ -243,7 +243,7 @@ def test_a_backup_that_forbids_root_is_restored_by_the_user_of_its_image(shop):
     assert "runAsUser" not in spec["containers"][0]["securityContext"]
 
 
-def test_a_claim_that_the_original_only_reads_is_read_only(shop):
+def test_pvc_that_the_original_mounts_read_only_stays_read_only(shop):
     pod_of(shop, "Deployment", "web")["spec"]["volumes"][0]["persistentVolumeClaim"]["readOnly"] = True
     assert started(with_restic(shop)).made("Pod")[-1]["spec"]["containers"][0]["volumeMounts"][0]["readOnly"]
 
@@ -276,7 +276,7 @@ def behind_a_policy(site, *still_open):
         ("192.0.2.2", "another node"),
     ],
 )
-def test_one_witness_that_answers_is_enough_to_need_consent(shop, address, witness):
+def test_consent_is_required_if_any_isolation_probe_target_is_reachable(shop, address, witness):
     with pytest.raises(CannotDrill, match=f"a pod reaches {witness}, so .*without_isolation"):
         behind_a_policy(shop, address).drill.start()
 
@@ -289,7 +289,7 @@ def test_one_witness_that_answers_is_enough_to_need_consent(shop, address, witne
         ({"podSelector": {"matchLabels": {"app": "relay"}}, "egress": [{}]}, False),
     ],
 )
-def test_a_foreign_policy_needs_consent_if_it_allows_the_copy_something(shop, spec, adds):
+def test_consent_is_required_if_another_network_policy_allows_traffic(shop, spec, adds):
     shop.add("NetworkPolicy", "generated", spec=spec)
     paper = behind_a_policy(shop)
     if adds:

@@ -78,7 +78,7 @@ def uploads():
     return Recording("drill-velero")
 
 
-def test_velero_gets_one_request_for_the_drills_own_pod_which_is_deleted(uploads):
+def test_velero_restore_creates_one_request_for_the_test_pod_and_deletes_it(uploads):
     paper = NodeAgent(uploads, phase="Completed")
     restored = paper.restore()
     ((namespace, request),), (pod,) = paper.elsewhere, paper.made("Pod")
@@ -154,7 +154,7 @@ def by_snapshot(recording):
         (by_snapshot, CannotDrill, "snapshotMoveData"),
     ],
 )
-def test_what_velero_could_not_bring_back_is_never_green_and_creates_nothing(uploads, change, error, says):
+def test_unrestorable_velero_backup_raises_before_anything_is_created(uploads, change, error, says):
     change(uploads)
     paper = NodeAgent(uploads, phase="Completed")
     with pytest.raises(error, match=says):
@@ -162,7 +162,7 @@ def test_what_velero_could_not_bring_back_is_never_green_and_creates_nothing(upl
     assert paper.created == []
 
 
-def test_a_moved_snapshot_is_restored_from_its_upload(uploads):
+def test_velero_data_mover_snapshot_is_restored_from_its_data_upload(uploads):
     upload = uploads.one("PodVolumeBackup")
     by_snapshot(uploads)
     spec = {"backupStorageLocation": "drill-velero", "sourceNamespace": "drill-velero", "sourcePVC": "web"}
@@ -181,14 +181,14 @@ def test_a_moved_snapshot_is_restored_from_its_upload(uploads):
         ({"phase": "Failed", "message": "error to expose PVR: error to get pod volume path"}, "expose"),
     ],
 )
-def test_a_node_agent_that_does_not_restore_is_no_fault_of_the_backup(uploads, status, says):
+def test_velero_node_agent_failure_is_unknown_and_not_blamed_on_the_backup(uploads, status, says):
     paper = NodeAgent(uploads, **status)
     with pytest.raises(CannotObserve, match=says):
         paper.restore()
     assert paper.elsewhere[0][1]["metadata"]["name"].startswith("deleted-")
 
 
-def test_an_emptied_bucket_is_named_by_veleros_own_words(uploads):
+def test_velero_error_about_an_empty_bucket_is_reported_as_missing_repository(uploads):
     said = (
         "error to initialize data path: error to boost backup repository connection drill-velero-drill-velero-kopia: "
         "error to connect backup repo: error to connect repo with storage: error to connect to repository: "
@@ -223,7 +223,7 @@ def variables(paper, container):
     }
 
 
-def test_k8ups_global_settings_give_what_its_job_had_and_no_secret_stands_in_the_pod(repositories):
+def test_k8up_global_settings_are_used_without_secret_values_in_the_pod_spec(repositories):
     paper, container = reader(repositories)
     (of_job,) = repositories.one("Job")["spec"]["template"]["spec"]["containers"]
     assert container["image"] == of_job["image"]
@@ -239,7 +239,7 @@ def test_k8ups_global_settings_give_what_its_job_had_and_no_secret_stands_in_the
     assert paper.site.without_secrets("it is correct horse") == "it is [redacted]"
 
 
-def test_the_section_backup_goes_before_the_schedule_and_that_before_the_operator(repositories):
+def test_k8up_backend_in_the_backup_section_takes_precedence(repositories):
     secret(repositories.site, "own", password="mine")
     own = {"repoPasswordSecretRef": {"name": "own", "key": "password"}, "s3": {"endpoint": "http://nas/"}}
     repositories.one("Schedule")["spec"]["backup"]["backend"] = own
@@ -247,7 +247,7 @@ def test_the_section_backup_goes_before_the_schedule_and_that_before_the_operato
     assert (found["RESTIC_REPOSITORY"], found["RESTIC_PASSWORD"]) == ("s3:http://nas/drill-k8up", "mine")
 
 
-def test_a_pod_config_gives_its_user_variables_and_exclusions(repositories):
+def test_k8up_pod_config_supplies_user_variables_and_exclusions(repositories):
     env = [{"name": "AWS_DEFAULT_REGION", "value": "eu"}, {"name": "RESTIC_IEXCLUDE", "value": "a"}]
     pod = {"securityContext": {"runAsUser": 1000}, "containers": [{"name": "any", "env": env}]}
     repositories.site.add("PodConfig", "own", apiVersion="k8up.io/v1", spec={"template": {"spec": pod}})
@@ -261,7 +261,7 @@ def test_a_pod_config_gives_its_user_variables_and_exclusions(repositories):
     assert {"/albums", "*.tmp", "[aA]"} <= {*selection.read_exclusions(paper.site, paper.drill.copy).files}
 
 
-def test_a_claim_that_k8up_skips_is_restored_from_the_dump_of_its_pod(repositories):
+def test_pvc_that_k8up_skips_is_restored_from_the_dump_of_its_pod(repositories):
     paths = {path for one in repositories.items if one["kind"] == "Snapshot" for path in one["spec"]["paths"]}
     (dump,) = paths - {"/data/web"}
     with pytest.raises(Found, match="none of the 1 snapshots"):
@@ -271,14 +271,14 @@ def test_a_claim_that_k8up_skips_is_restored_from_the_dump_of_its_pod(repositori
         reader(repositories, "database", dump)
 
 
-def test_the_restic_of_k8ups_image_names_a_wrong_password_only_in_words(repositories):
+def test_wrong_restic_password_is_recognized_from_the_error_text(repositories):
     paper = Paper(repositories)
     paper.run = lambda argv, **_options: Completed(argv, 1, "", "Fatal: wrong password or no key found")
     with pytest.raises(Found, match="RepositoryPasswordWrong"):
         repositories.drill(paper).restore("drill-k8up/web")
 
 
-def test_dumps_of_one_name_are_refused(repositories):
+def test_k8up_dumps_with_the_same_name_are_refused(repositories):
     twin = copy.deepcopy(repositories.one("Pod", "database"))
     twin["metadata"] |= {"name": "twin", "uid": "twin", "ownerReferences": []}
     twin["spec"]["volumes"] = []
@@ -303,7 +303,7 @@ def recovered(recording, **options):
     return paper
 
 
-def test_the_plugins_copy_reads_a_store_of_its_own_and_can_neither_archive_nor_prune(archive):
+def test_barman_plugin_restore_uses_its_own_object_store_without_archiving_or_retention(archive):
     paper, backup = recovered(archive), archive.one("Backup")["status"]
     (cluster,), (store,) = paper.made("Cluster"), paper.made("ObjectStore")
     assert cluster["spec"].keys().isdisjoint({"plugins", "backup"})
@@ -321,13 +321,13 @@ def test_the_plugins_copy_reads_a_store_of_its_own_and_can_neither_archive_nor_p
     assert paper.drill.copy.began == backup["startedAt"]
 
 
-def test_the_end_of_the_plugins_container_is_no_failure(archive):
+def test_exit_of_the_barman_plugin_container_is_not_a_recovery_failure(archive):
     ended = {"name": "plugin-barman-cloud", "state": {"terminated": {"exitCode": 1}}}
     with pytest.raises(CannotObserve, match="expired"):
         recovered(archive, pod=("full-recovery", {"initContainerStatuses": [ended]}))
 
 
-def test_a_store_that_is_gone_is_named(archive):
+def test_missing_object_store_is_reported(archive):
     without("ObjectStore")(archive)
     with pytest.raises(Found, match="ObjectStore drill-barman/store"):
         recovered(archive)

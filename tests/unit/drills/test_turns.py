@@ -28,11 +28,11 @@ def night(out, number, verdicts):
     return "".join(taken)
 
 
-def test_nights_take_the_drills_in_turn(tmp_path):
+def test_nightly_runs_rotate_through_the_restore_tests(tmp_path):
     assert [night(tmp_path, number, {"b": "unsupported"}) for number in range(1, 6)] == [*"abcab"]
 
 
-def test_a_red_drill_runs_each_night_and_keeps_no_other_waiting(tmp_path):
+def test_failed_restore_test_repeats_nightly_without_delaying_the_others(tmp_path):
     assert [night(tmp_path, number, {"a": "fail"}) for number in range(1, 4)] == ["a", "ab", "ac"]
     assert [night(tmp_path, number, {}) for number in range(4, 6)] == ["ab", "c"]
 
@@ -53,19 +53,19 @@ def passed(age):
     return Drilled("web-restore", "the-cluster", DATA, ago(age), "pass", ago(age), 41.6)
 
 
-def test_the_table_keeps_the_last_pass_beside_a_later_failure(tmp_path):
+def test_backup_table_shows_the_last_pass_and_a_later_failure(tmp_path):
     failed = Drilled("web-restore", "the-cluster", DATA, ago(DAY), "fail")
     row, text = row_after(tmp_path, proof := passed(3.5 * DAY), failed)
     assert row.last_proven_restore == table.Restore(proof.passed, 41.6, "web-restore")
     assert f"3 days ago, in 42 s restore test web-restore failed at {failed.tried}" in text
 
 
-def test_another_cluster_or_an_earlier_claim_proves_nothing(tmp_path):
+def test_restore_test_of_another_cluster_or_an_earlier_pvc_is_ignored(tmp_path):
     assert row_after(tmp_path, replace(passed(DAY), cluster="another"))[0].last_proven_restore is None
     assert row_after(tmp_path, passed(100 * DAY))[0].last_proven_restore is None
 
 
-def test_a_later_release_keeps_its_file_and_a_damaged_one_begins_anew(tmp_path):
+def test_newer_state_file_is_kept_and_a_damaged_one_is_replaced(tmp_path):
     row_after(tmp_path, passed(DAY))
     (file,) = (tmp_path / "backups/drills").rglob("*.json")
     file.write_text(later := json.dumps({"schema": 2}))

@@ -38,7 +38,7 @@ def snapshot(*items):
         (None, "", "", ""),
     ],
 )
-def test_the_parts_of_a_revision(written, reference, digest, commit):
+def test_revision_is_parsed_into_reference_digest_and_commit(written, reference, digest, commit):
     found = Revision.read(written)
     assert (found.reference, found.digest, commit_of(written)) == (reference, digest, commit)
 
@@ -52,13 +52,13 @@ def test_the_parts_of_a_revision(written, reference, digest, commit):
         ("OCIRepository", None, ""),
     ],
 )
-def test_a_verification_expects_a_push_on_the_branch_that_flux_follows(kind, ref, branch):
+def test_source_branch_is_the_branch_that_flux_follows(kind, ref, branch):
     kustomization = made("Kustomization", "apps", spec={"sourceRef": {"kind": kind, "name": "git"}})
     (source,) = delivery.list_sources(snapshot(kustomization, made(kind, "git", spec={"ref": ref})))
     assert source.branch == branch
 
 
-def test_an_inventory_names_a_role_with_a_colon_and_a_kind_of_another_group():
+def test_flux_inventory_ids_with_a_colon_or_another_api_group_are_parsed():
     ids = [
         "_system__metrics_rbac.authorization.k8s.io_ClusterRole",
         "shop_web_serving.knative.dev_Service",
@@ -83,14 +83,14 @@ def test_an_inventory_names_a_role_with_a_colon_and_a_kind_of_another_group():
         ({"updateStrategy": {"type": "OnDelete"}}, 2, 0),
     ],
 )
-def test_old_pods_may_be_meant_to_stay(spec, old, remaining):
+def test_partition_and_on_delete_strategies_leave_no_pods_remaining_in_a_rollout(spec, old, remaining):
     item = {"spec": {"replicas": 3, **spec}, "status": {"replicas": 3, "updatedReplicas": 1}}
     rollout = RolloutStatus("StatefulSet", item)
     assert (rollout.old, rollout.remaining) == (old, remaining)
 
 
 @pytest.mark.parametrize(("template", "is_former"), [("2", False), ("1", True)])
-def test_a_change_beside_its_template_outdates_no_pod_of_a_daemon_set(template, is_former):
+def test_daemon_set_pod_is_outdated_only_by_its_template_generation(template, is_former):
     metadata = {"generation": 3, "annotations": {"deprecated.daemonset.template.generation": "2"}}
     objects = snapshot(
         made("DaemonSet", "agent", metadata),
@@ -114,7 +114,7 @@ def test_a_change_beside_its_template_outdates_no_pod_of_a_daemon_set(template, 
         ),
     ],
 )
-def test_an_entry_of_tls_without_hosts_is_for_the_other_hosts_of_its_ingress(tls, secrets):
+def test_tls_entry_without_hosts_covers_the_remaining_ingress_hosts(tls, secrets):
     rules = [{"host": "a.example.org"}, {"host": "b.example.net"}]
     assert routes.tls_secrets(made("Ingress", "web", spec={"rules": rules, "tls": tls})) == secrets
 
@@ -128,7 +128,7 @@ def test_an_entry_of_tls_without_hosts_is_for_the_other_hosts_of_its_ingress(tls
         ({"kind": "Service"}, []),
     ],
 )
-def test_a_route_without_host_names_has_those_of_the_listeners_that_it_names(parent, hosts):
+def test_route_without_hostnames_inherits_them_from_its_parent_listeners(parent, hosts):
     a, b, c = ({"hostname": f"{name}.example.org", "port": 8443 if name == "b" else 443} for name in "abc")
     spec = {"parentRefs": [{"name": "front", **parent}], "rules": [{"backendRefs": [{"name": "web"}]}]}
     objects = snapshot(

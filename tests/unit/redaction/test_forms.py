@@ -116,7 +116,7 @@ WHOLE = [
 
 
 @pytest.mark.parametrize(("secret", "form"), WHOLE)
-def test_a_form_is_replaced_whole_and_found_by_the_final_scan(secret: str, form: str) -> None:
+def test_encoded_secret_is_fully_replaced_and_found_by_the_final_scan(secret: str, form: str) -> None:
     redactor = Redactor([("s", secret)])
     assert redactor.text(f"é%20 {form} &lt;x, {form}") == f"é%20 {MARK} &lt;x, {MARK}"
     assert redactor.leaks(b"\xff" + form.encode()) == ("s",)
@@ -323,7 +323,7 @@ def test_a_scenario_hides_its_secrets_inside_words_and_changes_nothing_else() ->
     ("limit", "expected"),
     [(2, "ab"), (10, "ab "), (24, f"ab {MARK}"), (26, f"ab {MARK} c"), (30, f"ab {MARK} c ")],
 )
-def test_an_excerpt_ends_before_a_secret_that_the_cut_divides(limit: int, expected: str) -> None:
+def test_excerpt_ends_before_a_secret_that_truncation_would_split(limit: int, expected: str) -> None:
     text = f"ab {PASSWORD} c {PASSWORD} d"
     with _excerpts.use_replacer(lambda value: value.replace(PASSWORD, MARK)):
         assert _excerpts.redact_and_truncate(text, limit) == expected

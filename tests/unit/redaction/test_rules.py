@@ -137,7 +137,7 @@ def test_data_is_withheld_if_a_number_is_a_secret() -> None:
     assert Redactor([("s", "1234567890")]).data({"pin": 1234567890}) == WITHHELD
 
 
-def test_the_escaped_forms_of_a_value() -> None:
+def test_escaped_forms_cover_json_html_and_url_encodings() -> None:
     assert set(encodings.list_escaped_forms("ä/ <&>\"'!")) == {
         "ä/ <&>\"'!",
         "\\u00e4/ <&>\\\"'!",
@@ -187,7 +187,7 @@ def test_base64_forms_omit_the_characters_that_depend_on_neighbours(raw: bytes, 
         (encode('{"sid": "0123456789abcdef", "name": "fedcba9876543210"}'), ["0123456789abcdef"]),
     ],
 )
-def test_the_secrets_inside_a_cookie(cookie: str, expected: list[str]) -> None:
+def test_secrets_embedded_in_a_cookie_are_extracted(cookie: str, expected: list[str]) -> None:
     assert list(encodings.extract_embedded_secrets(cookie)) == expected
 
 
@@ -224,7 +224,7 @@ def test_a_pattern_replaces_only_the_value(text: str, expected: str) -> None:
         encode(CERTIFICATE)[:63],
     ],
 )
-def test_a_hidden_or_public_value_is_not_garbled(text: str) -> None:
+def test_already_hidden_or_public_value_is_unchanged(text: str) -> None:
     assert make_redactor().text(text) == text
 
 
@@ -249,7 +249,7 @@ VALUE = "[redacted: value]"
         ({"a": [{"app.id": "b"}, SECRET, None]}, {"a": [{"app.id": VALUE}, MARK, None]}),
     ],
 )
-def test_the_names_of_fields_identify_secrets(document: dict[str, Any], changes: dict[str, Any]) -> None:
+def test_secret_fields_are_redacted_by_their_names(document: dict[str, Any], changes: dict[str, Any]) -> None:
     assert make_redactor().data(document) == document | changes
     assert json.loads(make_redactor().document(json.dumps(document))) == document | changes
 

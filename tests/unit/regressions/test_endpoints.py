@@ -66,7 +66,7 @@ def test_a_dead_redirect_behind_an_outer_proxy_is_reported_with_its_target(world
         (always(401), [f"{LOST} (warning)"]),
     ],
 )
-def test_an_api_keeps_its_class_of_response(world, response, findings):
+def test_api_that_responds_differently_after_an_upgrade_is_reported_as_lost(world, response, findings):
     run, responses = Runs(world, apis.observe_apis), {"/v2/": always(200, b"{}")}
     serve(world, responses)
     assert run(*site("registry:2")) == []
@@ -122,7 +122,7 @@ def test_a_webhook_is_compared_without_calling_or_storing_its_path(world):
 @pytest.mark.parametrize(
     ("address", "is_lost"), [("wiki.shop.svc", False), ("wiki.shop.svc:90", True), ("typo.shop.svc", True)]
 )
-def test_an_artifact_url_must_lead_to_a_pod(world, address, is_lost):
+def test_artifact_url_that_reaches_no_pod_is_reported_as_lost(world, address, is_lost):
     def source(host):
         status = {"artifact": {"url": f"http://{host}/gitrepository/shop/git/{'a1' * 20}.tar.gz"}}
         return item("source.toolkit.fluxcd.io/v1", "GitRepository", "shop/git", status=status)

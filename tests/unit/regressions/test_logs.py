@@ -62,7 +62,7 @@ def test_only_a_new_lasting_error_near_the_change_is_a_problem(
 
 
 @pytest.mark.parametrize(("failing_pods", "finding"), [("ab", NEW), ("a", f"{NEW} (warning)")])
-def test_an_error_of_only_one_new_replica_may_be_old(world, failing_pods, finding):
+def test_error_in_only_one_of_the_new_replicas_is_a_warning(world, failing_pods, finding):
     run, log = Runs(world, errors.observe_errors), wiki_log(QUEUE, ONGOING)
     assert run(*workload(), logs=wiki_log(), at=EARLIER) == []
     *objects, pod = workload(image="wiki:2")

@@ -70,7 +70,7 @@ class Prometheus:
         (Prometheus(has_rule=False, rule_file="# - alert: QueueFull"), "wiki:1", []),
     ],
 )
-def test_a_signal_is_lost_only_if_its_source_remains(world, after, image, findings):
+def test_missing_metric_is_reported_only_if_its_source_still_exists(world, after, image, findings):
     servers = iter([Prometheus(), after])
     run = Runs(world, lambda context, before: PrometheusSignals(context, next(servers), before).observe())
     prometheus = workload("prometheus")

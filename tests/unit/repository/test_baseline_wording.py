@@ -51,7 +51,7 @@ def test_a_reworded_message_keeps_its_sarif_fingerprint(suffix) -> None:
     assert sarif._fingerprint(violation) == hashlib.sha256(released.encode()).hexdigest()[:32]
 
 
-def test_no_entry_interferes_with_another() -> None:
+def test_every_rewording_maps_back_to_its_released_text() -> None:
     for section, current, released in REWORDINGS:
         rule = "targets-exist" if section == SHARED else section
         assert restore_released_wording(rule, fill_wildcards(current)) == fill_wildcards(released)

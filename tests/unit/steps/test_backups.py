@@ -47,7 +47,7 @@ def cause(monkeypatch):
     return of
 
 
-def test_retention_that_deletes_each_new_snapshot(cause):
+def test_outdated_snapshot_after_a_successful_job_points_to_retention(cause):
     found = cause(snapshot("a", timedelta(days=3)), snapshot("b", timedelta(days=5)))
     assert (found.object, found.rule) == (Ref("CronJob", "kube-system", "etcd-snapshot"), SNAPSHOT_OUTDATED)
     assert found.message == (
@@ -56,12 +56,12 @@ def test_retention_that_deletes_each_new_snapshot(cause):
     assert "which files its retention deletes" in found.remediation
 
 
-def test_a_new_snapshot_that_is_empty(cause):
+def test_empty_newest_snapshot_is_reported(cause):
     found = cause(snapshot("a", timedelta(hours=30)), snapshot("b", timedelta(minutes=12), size=0))
     assert found.message.endswith("succeeded 12 min ago, but its newest snapshot is empty")
 
 
-def test_a_folder_without_a_snapshot(cause):
+def test_folder_without_snapshots_is_reported(cause):
     assert cause().message.endswith("succeeded 12 min ago, but its folder has no snapshot")
 
 

@@ -21,17 +21,17 @@ from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
 LIMITED = Refusal(429, "", retry_after=retry_after({"errcode": "M_LIMIT_EXCEEDED", "retry_after_ms": 332000}))
 
 
-def test_no_feature_has_the_bound_of_a_wait():
+def test_no_feature_hardcodes_a_wait_timeout():
     features = (paths.PACKAGE / "features").rglob("*.feature")
     bound = re.compile(r"^ *(?:Then|And) within \d+ (?:seconds|minutes).*", re.MULTILINE)
     assert [line for file in features for line in bound.findall(file.read_text())] == []
 
 
-def test_a_new_name_may_wait_for_the_ingress_controller_and_then_for_external_dns():
+def test_dns_record_timeout_covers_the_ingress_controller_and_external_dns_intervals():
     assert timeouts.DEFAULT_TIMEOUTS["record_written"].within > 60 + 60
 
 
-def test_a_rate_limit_is_waited_out_and_the_login_repeated():
+def test_rate_limited_login_is_retried_after_waiting():
     holds, answers = [], iter([LIMITED, SignedIn("anna")])
 
     def eventually(*_, timeouts, **__):
@@ -46,7 +46,7 @@ def test_a_rate_limit_is_waited_out_and_the_login_repeated():
 
 
 @pytest.mark.parametrize("left", [0.0, 0.1, 0.5, 0.9, 1.1, 1.5, 1.9])
-def test_two_logins_at_once_are_admitted_whatever_is_left_of_the_limit(left):
+def test_two_consecutive_logins_succeed_whatever_rate_limit_budget_remains(left):
     """Synapse admits one login more every 333 s, and tells only the time until the next one."""
     bucket, holds = [left], []
 
@@ -65,7 +65,7 @@ def test_two_logins_at_once_are_admitted_whatever_is_left_of_the_limit(left):
     assert len(holds) <= 2
 
 
-def test_a_refused_administrator_is_named_as_the_cause():
+def test_admin_error_blames_the_credential_on_401_but_not_on_502():
     here = SimpleNamespace(name="here")
     assert (
         "credential is refused" in build_admin_error("an account", here, SimpleNamespace(status=401)).because
@@ -73,7 +73,7 @@ def test_a_refused_administrator_is_named_as_the_cause():
     assert "credential" not in build_admin_error("an account", here, SimpleNamespace(status=502)).because
 
 
-def test_testssl_need_not_report_the_finding_of_a_private_authority():
+def test_known_testssl_finding_is_optional_and_an_unknown_one_fails():
     def judge(*checks):
         report = Report(tuple(Result(check, "HIGH", "") for check in checks))
         findings_are_known(Scan(None, report), "MEDIUM", [["finding", "because"], ["cert_revocation", ""]])
@@ -95,7 +95,7 @@ def machine(**outputs):
 
 
 @pytest.mark.parametrize(("behind", "inside"), [("10.96.0.10", True), ("1.1.1.1", False)])
-def test_the_resolvers_behind_a_node_s_cache_count(monkeypatch, behind, inside):
+def test_upstream_resolvers_behind_a_node_dns_cache_are_checked(monkeypatch, behind, inside):
     monkeypatch.setattr(dns, "query", lambda *_, **__: None)
     own, stub = (IPv4Network("10.96.0.0/12"),), "nameserver 127.0.0.53\n"
     upstream = talos.dns_servers(machine(json=f'{{"spec": {{"dnsServers": ["{behind}"]}}}}'), "node", None)

@@ -58,7 +58,9 @@ def sends_cookie(journey, client, monkeypatch):
         ([("Authorization", "Bearer literal-token", None), ("Jenkins-Crumb", "crumb", None)], True),
     ],
 )
-def test_only_a_token_withholds_cookies(journey, sends_cookie, headers, has_browser, expected):
+def test_cookies_are_withheld_only_if_a_token_header_is_set(
+    journey, sends_cookie, headers, has_browser, expected
+):
     journey.save("saved", "saved-secret-value", secret_for=["harbor.test"])
     for header in headers:
         set_header(journey, *header)
@@ -85,7 +87,7 @@ def test_basic_authentication_withholds_cookies_until_a_step_asks_for_them(journ
         ("Bearer written", ["Bearer written", "Bearer written", None]),
     ],
 )
-def test_a_page_token_stays_at_the_requested_origin(journey, client, monkeypatch, header, expected):
+def test_page_token_is_sent_only_to_the_requested_origin(journey, client, monkeypatch, header, expected):
     locations, seen = [{}, {"location": "https://other.test/"}, {"location": "/next"}], []
 
     def request(*_, headers, **__):

@@ -77,13 +77,13 @@ def test_dns_records_are_compared_after_a_truncated_response(record_type, compar
         ([Connected(), Unresolvable("db", "no such name")], "unknown"),
     ],
 )
-def test_a_port_is_blocked_only_while_its_control_is_open(outcomes, verdict):
+def test_port_counts_as_blocked_only_if_the_control_connection_succeeds(outcomes, verdict):
     with mock.patch.object(network.tcp, "connect", side_effect=outcomes):
         assert get_verdict(network.check_port, "1", "db", "blocked", None, None, "the VPS", None) == verdict
 
 
 @pytest.mark.parametrize("host", ["-e", "a b", "a:80", "https://a", ""])
-def test_a_host_is_only_a_name_or_an_address(host):
+def test_host_must_be_a_hostname_or_an_ip_address(host):
     with pytest.raises(ValueError, match="is not a hostname"):
         get_verdict(network.check_port, "1", host, "open", None, None, None, None)
 
@@ -105,7 +105,7 @@ def test_every_series_must_meet_the_bound(values, comparison, is_met):
     assert metrics.evaluate_samples(samples, parse_comparison(comparison, str)).is_met is is_met
 
 
-def test_a_value_stays_data_in_a_query():
+def test_placeholder_value_is_escaped_in_a_metrics_query():
     lookup = {"job": "a'} or b", "host": "a.b", "range": "5m"}.get
     assert (
         metrics.expand_query("rate(up{job='{job}',host=~'{host}:.*'}[{range}])", lookup)

@@ -41,12 +41,12 @@ def parse_steps(folder, text):
         ("does not exist", None, ""),
     ],
 )
-def test_comparison(written, passing, failing):
+def test_comparison_accepts_and_rejects_the_expected_values(written, passing, failing):
     comparison = parse_comparison(written, LOOKUP)
     assert (comparison.holds(passing), comparison.holds(failing)) == (True, False)
 
 
-def test_a_value_stays_data_in_every_context():
+def test_placeholder_value_is_escaped_for_text_argv_url_json_and_jmespath():
     assert placeholders.expand_text("{text} {{id}} ${id}", LOOKUP) == AWKWARD + " {id} ${id}"
     assert placeholders.expand_argv("echo {text}", LOOKUP) == ["echo", AWKWARD]
     assert (
@@ -58,7 +58,7 @@ def test_a_value_stays_data_in_every_context():
     assert jmespath.search(expression, {AWKWARD: 1}) == [AWKWARD, 7, 7, 1]
 
 
-def test_a_shell_gets_a_value_only_as_an_argument():
+def test_placeholder_is_allowed_as_a_shell_argument_but_not_in_the_script():
     assert placeholders.expand_argv("sh -c 'echo $1' sh {text}", LOOKUP)[-1] == AWKWARD
     with pytest.raises(ValueError, match="the shell would interpret"):
         placeholders.expand_argv("/bin/bash -ec 'echo {text}'", LOOKUP)
@@ -74,7 +74,7 @@ def test_a_shell_gets_a_value_only_as_an_argument():
         ("localhost", "http://localhost:3000", "http://a.localhost/"),
     ],
 )
-def test_secret_hosts(host, allowed, refused):
+def test_secret_is_allowed_only_for_urls_of_its_listed_hosts(host, allowed, refused):
     assert (is_allowed(allowed, [host]), is_allowed(refused, [host])) == (True, False)
 
 

@@ -14,13 +14,15 @@ COMPOSED, DECOMPOSED = "Zo\u00eb", "Zoe\u0308"
 
 @pytest.mark.parametrize(("written", "actual"), [(COMPOSED, DECOMPOSED), (DECOMPOSED, COMPOSED)])
 @pytest.mark.parametrize("verb", ["is", "contains", "matches", "is not", "does not contain"])
-def test_both_spellings_of_an_accent_are_equal(verb, written, actual):
+def test_composed_and_decomposed_accents_compare_equal(verb, written, actual):
     assert parse_comparison(f'{verb} "{written}"', str).holds(actual) is ("not" not in verb)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("ending", ["", "\r", "\r\n\r\n", "\n   \n"])
-def test_an_account_is_read_as_the_user_would_type_it(tmp_path, encoding, ending):
+def test_account_name_is_normalized_and_trailing_line_breaks_are_stripped_from_the_password(
+    tmp_path, encoding, ending
+):
     (file := tmp_path / "password").write_bytes(f"sésame ouvre {ending}".encode(encoding))
     request = SimpleNamespace(
         node=SimpleNamespace(stash=pytest.Stash()), getfixturevalue=lambda _: lambda _: file

@@ -55,18 +55,18 @@ def test_a_filter_is_compared_by_its_elements(field, passing, failing):
     assert [parse_comparison(written, str).holds(value) for written in (passing, failing)] == [True, False]
 
 
-def test_a_list_is_no_path_segment():
+def test_list_value_is_rejected_in_a_url_path():
     with pytest.raises(ValueError, match="is a list"):
         placeholders.expand_url("/notes/{id}", lambda _name: [7])
 
 
-def test_the_script_of_su_takes_no_value():
+def test_placeholder_is_rejected_in_a_su_script():
     with pytest.raises(ValueError, match="the shell would interpret"):
         placeholders.expand_argv("su git -c 'gitea {name}'", str)
 
 
 @pytest.mark.parametrize(("comparison", "save_as"), [("exists", None), (None, "checksum")])
-def test_an_empty_command_output_is_no_value(journey, comparison, save_as):
+def test_empty_command_output_fails_exists_and_cannot_be_saved(journey, comparison, save_as):
     with pytest.raises(AssertionError, match="the command output"):
         check_command_output(journey, [(POD, "")], comparison, save_as)
 
@@ -77,7 +77,7 @@ def test_a_token_from_a_command_is_redacted(journey, name, shown):
     assert journey.hide_secrets(journey.get_value(name)) == shown
 
 
-def test_the_first_of_several_tokens_is_a_secret():
+def test_indexed_token_field_is_recognized_as_a_secret_name():
     assert is_secret_name("items[].token | [0]")
     assert not is_secret_name("items[].name | [0]")
 
@@ -114,7 +114,7 @@ def test_only_another_user_proves_that_a_page_exists(journey):
     assert sessions.was_opened_by_another_user("https://git.test/notes")
 
 
-def test_prose_that_begins_with_afterwards_is_no_step():
+def test_prose_that_begins_with_afterwards_is_not_a_step():
     assert not is_defined("afterwards, nobody finds the runbooks.")
     assert is_defined(f"afterwards, {GET}")
 
@@ -133,12 +133,14 @@ def test_prose_that_begins_with_afterwards_is_no_step():
         ([BASIC], ['"bob" uses basic authentication'], ['"alice" sends GET to "/a"'], False),
     ],
 )
-def test_a_canary_check_does_not_rely_on_skipped_steps(tmp_path, before, creating, checking, is_mistake):
+def test_canary_check_that_relies_on_skipped_setup_steps_is_detected(
+    tmp_path, before, creating, checking, is_mistake
+):
     text = "\n".join(f"And {step}" for step in (*before, CREATE_STEP, *creating, CHECK_STEP, *checking))
     assert relies_on_skipped_setup(parse_steps(tmp_path, text)) is is_mistake
 
 
-def test_a_cleanup_that_is_sent_elsewhere_fails(journey):
+def test_cleanup_request_fails_on_a_308_redirect_but_not_on_303(journey):
     def send_delete(status):
         client = SimpleNamespace(send=lambda request: Exchange(request, Response(status), request.url))
         omitted = dict.fromkeys(("user", "anonymous", "place", "follows", "body_format"))
@@ -157,7 +159,7 @@ def test_a_cleanup_that_is_sent_elsewhere_fails(journey):
         (200, ("field", "[?name=='lost']", "exists"), r"is \[\]"),
     ],
 )
-def test_a_response_without_evidence_fails(journey, status, arguments, message):
+def test_unexpected_server_error_or_empty_filter_result_fails_the_check(journey, status, arguments, message):
     exchange = Exchange(MagicMock(url="https://git.test"), Response(status, body=b'[{"name": "a"}]'), "")
     with pytest.raises(AssertionError, match=message):
         check_response(journey, SimpleNamespace(last=exchange), None, *arguments, None)

@@ -17,7 +17,7 @@ from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_se
         ({"w0": (True, False), "w1": ["kubelet"]}, "w0: yes, no; w1: kubelet"),
     ],
 )
-def test_a_value_is_plain_text(value: object, text: str) -> None:
+def test_values_are_formatted_as_plain_text(value: object, text: str) -> None:
     assert format_value(value) == text
 
 

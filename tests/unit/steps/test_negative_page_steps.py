@@ -79,7 +79,7 @@ def explain(sessions, session, expected, screen):
         ),
     ],
 )
-def test_an_absence_needs_a_complete_page(window, screen, signed_in, problem):
+def test_text_absence_check_requires_a_fully_loaded_page(window, screen, signed_in, problem):
     sessions, session = make_sessions(make_window(**window), signed_in=signed_in)
     browser_pages.check_text_absent(JOURNEY, sessions, "bob", "Can't", "3 seconds")
     sessions.get_session.assert_called_once_with("bob")
@@ -134,7 +134,7 @@ def test_an_absence_needs_a_complete_page(window, screen, signed_in, problem):
         ({"status": 419}, NOTES, True, f"{CSRF_EXPLANATION}; {READS}"),
     ],
 )
-def test_a_denial_must_be_explicit(window, screen, signed_in, problem):
+def test_access_denied_check_requires_an_explicit_denial(window, screen, signed_in, problem):
     sessions, session = make_sessions(make_window(**window), signed_in=signed_in)
     browser_access.check_access_denied(JOURNEY, sessions, "bob", None, URL, "3 seconds")
     sessions.select_user.assert_called_once_with("bob")
@@ -143,7 +143,7 @@ def test_a_denial_must_be_explicit(window, screen, signed_in, problem):
     assert explain(sessions, session, "access is denied", screen) == problem
 
 
-def test_a_page_that_another_user_has_opened_may_be_hidden():
+def test_404_counts_as_a_denial_if_another_user_opened_the_page():
     sessions, session = make_sessions(make_window(status=404))
     sessions.was_opened_by_another_user = {URL}.__contains__
     browser_access.check_access_denied(JOURNEY, sessions, None, "a visitor", None, "3 seconds")
@@ -170,14 +170,14 @@ def test_a_redirect_away_from_a_page_that_another_user_sees_is_a_denial(url, is_
         ({"text": "Members only", "status": 500}, False),
     ],
 )
-def test_a_named_message_replaces_the_signs_of_a_denial(window, is_denial):
+def test_custom_denial_message_replaces_the_default_denial_signs(window, is_denial):
     sessions, session = make_sessions(make_window(**window))
     browser_access.check_access_denied(JOURNEY, sessions, "bob", None, URL, "3 seconds", "Members only")
     assert (explain(sessions, session, "access is denied", NOTES) == "") is is_denial
 
 
 @pytest.mark.parametrize("status", [200, 403])
-def test_a_csrf_page_is_no_denial(status):
+def test_csrf_error_page_is_not_a_denial(status):
     screen = Screen(URL, lines=("Access denied", "CSRF", "check failed"))
     assert page_checks.explain_no_denial(make_window(status=status), screen, signed_in=True, page_exists=True)
 
@@ -218,7 +218,7 @@ def test_a_signed_out_user_is_offered_a_login(window, screen, problem):
         (Screen(URL, controls=(NAME, PASSWORD), has_sign_out=True), False),
     ],
 )
-def test_a_form_alone_is_no_login_page(screen, is_login):
+def test_login_page_is_distinguished_from_other_forms(screen, is_login):
     assert page_checks.is_login_page(screen) is is_login
 
 

@@ -44,7 +44,7 @@ def published(*without: str, tls: bool = True) -> tuple[Ingress, ...]:
     return tuple(Ingress("n", host, (host,), tls={host: "s"} if tls else {}) for host in hosts)
 
 
-def test_a_website_without_its_ingress_or_tls_is_missed() -> None:
+def test_website_without_an_ingress_or_tls_is_reported_as_unpublished() -> None:
     git = "git.test-cluster.agentydragon.com"
     assert Websites.of(published(), LAB).find_unpublished() == {}
     lost = Websites.of(published(git), LAB)
@@ -69,18 +69,18 @@ def test_a_website_without_its_ingress_or_tls_is_missed() -> None:
     ],
     ids=str,
 )
-def test_an_error_page_is_no_website(answer: Response | NetworkFailure, own: bool) -> None:  # noqa: FBT001
+def test_error_response_does_not_count_as_the_website(answer: Response | NetworkFailure, own: bool) -> None:  # noqa: FBT001
     assert ResponseClassifier({}, DEFAULT).is_own_response("shop.example", answer) is own
 
 
-def test_a_friendly_default_page_is_no_website() -> None:
+def test_default_page_with_status_200_does_not_count_as_the_website() -> None:
     page = Response(200, {}, b"nothing here")
     assert not ResponseClassifier({}, page).is_own_response(
         "shop.example", Response(200, {}, b"nothing here", 1.0, "1.2.3.4:443")
     )
 
 
-def test_the_inventory_can_say_what_an_answer_contains() -> None:
+def test_response_is_recognized_by_the_text_configured_in_the_inventory() -> None:
     answers = ResponseClassifier({"loki.example": "loki"}, DEFAULT)
     assert answers.is_own_response("loki.example", Response(404, {}, b"loki: not found"))
     assert answers.is_own_response(
@@ -91,7 +91,7 @@ def test_the_inventory_can_say_what_an_answer_contains() -> None:
 
 
 @pytest.mark.parametrize("failure", [TimedOut(), Refused(), Unreachable("no route")], ids=str)
-def test_a_dead_port_is_no_refused_host(failure: NetworkFailure) -> None:
+def test_unreachable_port_is_distinguished_from_a_rejected_hostname(failure: NetworkFailure) -> None:
     assert list_covered_hosts(failure, ("a.example",)) is None
     assert (
         list_covered_hosts(TlsFailed("unrecognized name"), ("a.example",))
@@ -110,14 +110,14 @@ def test_a_dead_port_is_no_refused_host(failure: NetworkFailure) -> None:
         ("/", False),
     ],
 )
-def test_a_redirect_leads_to_the_same_host(location: str, good: bool) -> None:  # noqa: FBT001
+def test_https_redirect_must_lead_to_the_same_host(location: str, good: bool) -> None:  # noqa: FBT001
     assert is_https_redirect("git.example", Response(308, {"location": location})) is good
 
 
 @pytest.mark.parametrize(
     ("code", "failure"), [(0, None), (143, TimedOut()), (1, Unreachable("wget: can't connect"))]
 )
-def test_one_failed_call_of_many_counts(code: int, failure: NetworkFailure | None) -> None:
+def test_one_failed_call_among_successful_ones_is_reported(code: int, failure: NetworkFailure | None) -> None:
     said = '{"namespace":"n","pod":"p","node":"w"}\n' * 3
     done = Completed((), code, said, "wget: can't connect\n" if code == 1 else "Terminated\n")
     assert parse_responses(done) == Balanced(frozenset({Greeting("n", "p", "w")}), failure)
@@ -160,7 +160,7 @@ def test_all_nodes_call_a_service_at_the_same_time() -> None:
     assert calls.answers(1) == dict.fromkeys("abc", Balanced(frozenset({Greeting("n", "a", "a")})))
 
 
-def test_ranges_are_compared_and_not_their_notation() -> None:
+def test_address_ranges_compare_equal_regardless_of_notation() -> None:
     def ranges(*written: str) -> object:
         return AddressPool("p", written).ranges
 
@@ -170,7 +170,7 @@ def test_ranges_are_compared_and_not_their_notation() -> None:
     assert ranges("fd00::/120", "10.0.3.4/32") == ranges("10.0.3.4/32", "fd00::/120")
 
 
-def test_only_the_nodes_own_interface_is_looked_at() -> None:
+def test_only_addresses_of_the_node_interface_are_listed() -> None:
     found = (
         Interface("lo", ("127.0.0.1", "169.254.116.108")),
         Interface("eth0", ("10.0.1.1", "10.0.3.1")),
@@ -179,7 +179,7 @@ def test_only_the_nodes_own_interface_is_looked_at() -> None:
     assert list_addresses(found, "eth0", but="10.0.3.1") == ("10.0.1.1",)
 
 
-def test_kubernetes_runtime_is_looked_for_and_not_that_of_talos() -> None:
+def test_talos_check_looks_at_the_cri_service_and_not_system_containerd() -> None:
     services = talos.parse(answers("talos")["services"].text, datetime.now(UTC))
     assert {one.name for one in services if one.state is ServiceState.RUNNING} >= {"containerd"}
     # There cri is unhealthy, and the kubelet has failed.
@@ -189,11 +189,11 @@ def test_kubernetes_runtime_is_looked_for_and_not_that_of_talos() -> None:
 @pytest.mark.parametrize(
     ("offset", "uncertainty", "open_"), [(0.1, 0.2, False), (0.5, 0.8, True), (1.5, 0.8, True), (5, 2, False)]
 )
-def test_an_uncertain_clock_is_asked_again(offset: float, uncertainty: float, open_: bool) -> None:  # noqa: FBT001
+def test_uncertain_clock_offset_is_inconclusive(offset: float, uncertainty: float, open_: bool) -> None:  # noqa: FBT001
     assert is_inconclusive(ClockOffset(-offset, uncertainty), 1) is open_
 
 
-def test_what_is_named_after_a_cni_is_not_its_own() -> None:
+def test_cni_name_pattern_excludes_objects_that_only_mention_a_cni() -> None:
     own = (
         "cilium",
         "cilium-operator",
@@ -219,7 +219,7 @@ SHOP = Paths({"/": False, "/members": True, "/members/hooks/push": False})
         ("/members/hooks/push/1", False),
     ],
 )
-def test_the_longest_planned_path_decides(path: str, login: bool) -> None:  # noqa: FBT001
+def test_longest_configured_path_decides_whether_login_is_required(path: str, login: bool) -> None:  # noqa: FBT001
     assert SHOP.need_login(path) is login
 
 
@@ -248,7 +248,7 @@ def _unprotected(planned: Paths, **served: int) -> list[str]:
     return [one.path for one in find_unprotected({"a.example": planned}, {"a.example": visits})]
 
 
-def test_a_path_without_its_login_is_found() -> None:
+def test_path_that_lacks_its_required_login_is_detected() -> None:
     assert _unprotected(SHOP, members__hooks__push=200) == []
     assert _unprotected(SHOP, members=200, members__no_such_path=404) == ["/members"]
     assert _unprotected(SHOP, members__hooks__no_such_path=404) == ["/members/hooks/no-such-path"]
@@ -256,7 +256,7 @@ def test_a_path_without_its_login_is_found() -> None:
     assert _unprotected(SHOP, members=502) == []
 
 
-def test_an_error_of_a_server_is_no_answer_of_a_website() -> None:
+def test_server_error_or_timeout_does_not_count_as_a_website_response() -> None:
     found = [Visit("a", "/", 401, "a rejection"), Visit("a", "/", 404), Visit("a", "/", 503), TimedOut()]
     assert [*map(is_answer, found)] == [True, True, False, False]
 
@@ -278,7 +278,7 @@ def at(host, *paths):
     return Ingress("n", host, (host,), rootless=(host,), paths=tuple(host + path for path in paths))
 
 
-def test_a_host_without_root_is_requested_where_it_has_a_path() -> None:
+def test_host_without_a_root_route_is_requested_at_a_routed_path() -> None:
     found = (at(MATRIX, "/_matrix", "/_synapse"), at("api.example", "/v1(/|$)(.*)"), at(GIT, "/api"))
     websites = Websites.of(found, LAB)
     assert [websites.path(host) for host in (MATRIX, "api.example", GIT)] == ["/_matrix", "/v1", "/"]
@@ -293,7 +293,7 @@ def test_a_host_without_root_is_requested_where_it_has_a_path() -> None:
     assert Websites.of((*found, rooted), LAB).path(MATRIX) == "/"
 
 
-def test_the_inventory_s_path_must_have_a_page() -> None:
+def test_404_at_the_configured_path_does_not_count_as_the_website() -> None:
     services = {"matrix": Service("matrix", MATRIX, path="/_matrix/client/versions")}
     websites = Websites.of((at(MATRIX, "/_matrix"),), replace(LAB, services=services))
     assert websites.path(MATRIX) == "/_matrix/client/versions"

@@ -25,7 +25,7 @@ REJECTED = Completed((), 1, "", "wget: can't connect to remote host: Connection 
         ("both", GREETED, DROPPED, ["AllowedClientBlocked"]),
     ],
 )
-def test_the_server_s_node_is_named(whom, client, stranger, reasons):
+def test_network_policy_violation_names_the_node_of_the_server(whom, client, stranger, reasons):
     def place(done):
         return SimpleNamespace(run=lambda *_, **__: done)
 

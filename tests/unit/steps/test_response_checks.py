@@ -102,7 +102,9 @@ def check(response, *steps, title="", lacks_login=False):
         (b"\xff ok", PLAIN, "ok", True, False),
     ],
 )
-def test_a_body_is_read_as_its_reader_gets_it(body, content_type, text, is_shown, is_absent):
+def test_body_is_decoded_by_content_type_before_text_is_matched(
+    body, content_type, text, is_shown, is_absent
+):
     response = respond(body, content_type)
     assert (check(response, f'body -> contains "{text}"') == "pass") is is_shown
     assert (check(response, f'body -> does not contain "{text}"') == "pass") is is_absent
@@ -134,7 +136,7 @@ def test_a_body_is_read_as_its_reader_gets_it(body, content_type, text, is_shown
         ("(okay", "(ok", False),
     ],
 )
-def test_answers_with_finds_displayed_words(body, text, is_found):
+def test_answers_with_step_matches_the_displayed_text(body, text, is_found):
     assert any_website._has_content(Page(URL, respond(body)), text) is is_found
 
 
@@ -149,7 +151,7 @@ def test_answers_with_finds_displayed_words(body, text, is_found):
         ("exception", "Exception", False),
     ],
 )
-def test_page_has_finds_a_part_of_a_word(body, text, is_found):
+def test_page_has_method_matches_a_case_sensitive_substring(body, text, is_found):
     assert Page(URL, respond(body)).has(text) is is_found
 
 
@@ -226,7 +228,7 @@ def test_an_expected_status_makes_an_error_page_checkable():
 
 
 @pytest.mark.parametrize("status", [401, 403])
-def test_a_user_without_a_credential_proves_no_denial(status):
+def test_denial_check_fails_if_the_user_sent_no_credential(status):
     advice = "; the user sent no credential, so sign in first or write `an anonymous user`"
     assert check(respond("", status=status), f"status -> is {status}", lacks_login=True) == advice
     assert check(respond("", status=status), f"status -> is {status}") == "pass"
@@ -241,7 +243,7 @@ def test_a_user_without_a_credential_proves_no_denial(status):
         ('body -> does not contain "für"', ", and the body is “für \ufffd”"),
     ],
 )
-def test_the_part_that_was_read_can_decide(step, expected):
+def test_truncated_response_is_checked_if_the_part_that_was_read_suffices(step, expected):
     assert check(truncate("für ü".encode()[:-1]), step) == expected
 
 
@@ -258,7 +260,7 @@ def test_the_part_that_was_read_can_decide(step, expected):
         "text matching:end -> does not exist",
     ],
 )
-def test_a_check_of_the_missing_part_is_unknown(step):
+def test_check_that_needs_the_truncated_part_is_unknown(step):
     with pytest.raises(CannotObserve, match=LIMIT):
         check(truncate(b"start"), step)
 

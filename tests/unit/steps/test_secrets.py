@@ -29,7 +29,7 @@ OTHER = Member("vault-1", State.STANDBY, "1.17.2")
         (replace(LEADER, state=State.STANDBY, since=None), TimedOut(), False),
     ],
 )
-def test_a_sealed_server_may_unseal_itself(
+def test_sealed_leader_check_allows_automatic_unsealing(
     now: Member | NetworkFailure,
     other: Member | NetworkFailure,
     good: bool,  # noqa: FBT001

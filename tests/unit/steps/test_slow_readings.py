@@ -46,7 +46,7 @@ def read_slowly(monkeypatch: pytest.MonkeyPatch) -> second_run.Platform:
     )
 
 
-def test_a_slow_first_reading_is_no_restart(read_slowly: second_run.Platform) -> None:
+def test_slow_first_reading_is_not_taken_for_a_restart(read_slowly: second_run.Platform) -> None:
     second_run.no_service_was_restarted(read_slowly, answering(kubelet(0)), record)
 
 
@@ -55,24 +55,26 @@ def test_a_restart_is_seen_after_a_slow_first_reading(read_slowly: second_run.Pl
         second_run.no_service_was_restarted(read_slowly, answering(kubelet(10)), record)
 
 
-def test_a_late_refusal_is_asked_for_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_token_check_retries_after_a_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(probe, "read_secret", answering(LATE, VaultRefused(403)))
     vault.token_is_required(SERVERS, SECRETS, record, 403)
 
 
 @pytest.mark.parametrize("first", [(LATE, LATE), (None,), (VaultRefused(503),)], ids=str)
-def test_only_one_late_answer_is_forgiven(monkeypatch: pytest.MonkeyPatch, first: tuple[object, ...]) -> None:
+def test_token_check_retries_only_one_timeout_and_no_other_failure(
+    monkeypatch: pytest.MonkeyPatch, first: tuple[object, ...]
+) -> None:
     monkeypatch.setattr(probe, "read_secret", answering(*first, VaultRefused(403)))
     with pytest.raises(AssertionError):
         vault.token_is_required(SERVERS, SECRETS, record, 403)
 
 
-def test_late_auth_methods_are_asked_for_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_auth_method_listing_is_retried_after_a_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(probe, "list_auth_methods", answering(LATE, Logins({"oidc/": "oidc"})))
     vault.auth_method_is_enabled(SERVERS, SERVERS, pytest.fail, record, "oidc")
 
 
-def test_a_late_server_may_be_the_active_one(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_active_server_is_found_after_a_first_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     active = Member("vault-0", State.ACTIVE)
     monkeypatch.setattr(probe, "read_server_state", answering(LATE, active))
     assert active_servers(SERVERS) == (active,)

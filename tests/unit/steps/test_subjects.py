@@ -55,18 +55,18 @@ def test_a_wait_blames_the_object_of_its_last_observation(monkeypatch):
 
 
 @pytest.mark.parametrize(("namespace", "kind"), [("", "ClusterIssuer"), ("shop", "Issuer")])
-def test_an_issuer_has_its_own_kind(monkeypatch, namespace, kind):
+def test_unready_issuer_is_blamed_as_issuer_or_cluster_issuer(monkeypatch, namespace, kind):
     issuer = Issuer("acme", ready=False, reason="", directory="", solvers=(), namespace=namespace)
     monkeypatch.setattr(issuance.cert_manager, "list_issuers", lambda _api: (issuer,))
     assert blame(issuance.issuers_are_ready, None, record) == (kind, namespace, "acme", "IssuerNotReady")
 
 
-def test_an_object_beside_git_is_named_without_its_api_group():
+def test_object_that_is_not_in_git_is_blamed_without_its_api_group():
     flux = SimpleNamespace(beside_git=lambda: Holdings(9, (Held("Deployment.apps shop/wiki"),)))
     assert blame(ownership.nothing_is_unowned, flux, record) == ("Deployment", "shop", "wiki", "NotInGit")
 
 
-def test_a_literal_blames_the_object_that_holds_it(monkeypatch):
+def test_plain_text_secret_is_blamed_on_the_object_that_holds_it(monkeypatch):
     found = literals.Search(1, 1, (literals.Literal("ConfigMap shop/wiki: data.url", "password of shop/db"),))
     monkeypatch.setattr(literals, "find_secret_values", lambda _api: found)
     assert blame(no_literals.no_secret_value_elsewhere, None, record) == (

@@ -187,7 +187,7 @@ def test_a_negative_comparison_fails_on_another_spelling(text, spelling):
         ("is", "2", "\u00b2", False),
     ],
 )
-def test_readings_keep_the_meaning_of_a_comparison(verb, operand, actual, holds):
+def test_comparison_considers_decoded_forms_of_the_text(verb, operand, actual, holds):
     assert Comparison(verb, operand, is_quoted=True).holds(actual) is holds
 
 
@@ -226,7 +226,7 @@ def test_a_long_run_of_combining_marks_is_split_for_normalization():
         ('does not match "^a"', ["ba", [], ["b"]], ["ab", ["b", "a"], None]),
     ],
 )
-def test_a_comparison_separates_its_values(written, passing, failing):
+def test_comparison_holds_only_for_the_matching_values(written, passing, failing):
     comparison = parse_comparison(written, str)
     assert [value for value in (*passing, *failing) if comparison.holds(value)] == passing
     assert not any(map(comparison.holds, failing))

@@ -63,7 +63,9 @@ def serve(request):
         ([302, 200], [302, 200], NOW, None, ""),
     ],
 )
-def test_the_pod_s_own_answer_tells_who_fails(monkeypatch, serve, outer, inner, errors, cause, words):
+def test_direct_request_to_the_pod_determines_the_failing_component(
+    monkeypatch, serve, outer, inner, errors, cause, words
+):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VIP,))
     place = Place("home", {VIP: serve(outer), "192.0.2.9": serve(inner)})
     logs = [health.Log(health.Ref("Pod", "blog", "blog"), "main", "", errors=errors)]
@@ -78,7 +80,7 @@ def test_the_pod_s_own_answer_tells_who_fails(monkeypatch, serve, outer, inner, 
     assert all(words in each.message and each.affects == (HOST,) for each in found)
 
 
-def test_a_name_is_not_published_because_no_controller_serves_its_ingress():
+def test_unpublished_hostname_is_traced_to_an_unserved_ingress_class():
     items = [*application("blog"), *application("wiki")]
     items[0]["spec"]["ingressClassName"], items[0]["status"] = "gone", {}
     items.append({"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "gone"}})

@@ -96,7 +96,9 @@ def test_the_first_hop_that_fails_is_the_cause(monkeypatch, port, answers, end):
         ((VPS,), (VPS,), (f"Name {HOST}", "NameNotResolved")),
     ],
 )
-def test_a_name_is_followed_to_the_server_that_lacks_it(monkeypatch, port, secondary, primary, end):
+def test_unresolved_hostname_is_traced_to_the_name_server_that_lacks_it(
+    monkeypatch, port, secondary, primary, end
+):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: ())
     monkeypatch.setattr(
         hops.lookup, "resolve_at_server", lambda _, __, at: {VPS: secondary, PRIMARY: primary}[at]

@@ -143,7 +143,7 @@ def short(found):
     return [(each.object, each.reason, each.suspect) for each in found]
 
 
-def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
+def test_three_outages_give_three_causes_and_an_unrelated_problem_is_listed_separately(tmp_path):
     failed = failure("; ".join(f"{name}.example.org: HTTP 503" for name in ("wiki", "shop", "blog")))
     found = causes(failed, at_pod=Refused())
     assert short(found) == [
@@ -173,19 +173,19 @@ def test_three_outages_are_three_causes_and_the_decoy_is_apart(tmp_path):
     assert html.render(run, judged, tmp_path, Redactor()).count('class="hop is-broken"') == 3
 
 
-def test_an_error_that_no_object_explains_has_no_cause():
+def test_error_that_no_object_explains_leaves_the_host_as_a_suspect():
     assert short(causes(failure("blog.example.org: HTTP 503"))) == [
         ("Host blog.example.org", "ErrorAnswer", True)
     ]
 
 
-def test_what_is_behind_a_host_that_answers_is_only_a_suspect():
+def test_broken_object_behind_a_responding_host_is_only_a_suspect():
     assert short(causes(failure("wiki.example.org: another text"), WORKS)) == [
         ("Secret wiki/wiki", "KeyNotFound", True)
     ]
 
 
-def test_a_broken_hop_hides_what_the_request_never_reached():
+def test_objects_behind_a_broken_hop_are_not_reported_as_causes():
     end = Finding.of(TUNNEL_BROKEN, Ref.read("Tunnel vps"), "")
     found = causes(
         failure("wiki.example.org: reset"),
@@ -194,7 +194,7 @@ def test_a_broken_hop_hides_what_the_request_never_reached():
     assert stored(found) == stored([replace(end, affects=("wiki.example.org",))])
 
 
-def test_a_host_that_was_only_mentioned_is_not_followed():
+def test_host_that_is_only_mentioned_is_not_traced():
     assert causes(failure("wiki.example.org", "no Ingress filters its clients", fact="a list")) == ()
 
 
@@ -202,7 +202,7 @@ def test_a_host_that_was_only_mentioned_is_not_followed():
     ("name", "cause"),
     [("wiki/wiki", ("Secret wiki/wiki", "KeyNotFound")), ("wiki/typo", ("Deployment wiki/typo", "NotFound"))],
 )
-def test_an_object_in_a_sentence_is_a_start(name, cause):
+def test_tracing_starts_from_an_object_named_in_the_step(name, cause):
     failed = failure(
         text=f'the Deployment "{name}" is available', fact="x", expected=f"the Deployment {name} has pods"
     )
@@ -232,18 +232,18 @@ def test_the_reason_of_a_refused_login_is_not_hidden_below_the_heading_of_the_pa
 
 
 @pytest.mark.parametrize(("name", "gives_up"), [("wiki", True), ("shop", True), ("blog", False)])
-def test_a_wait_gives_up_only_for_what_has_failed_for_good(name, *, gives_up):
+def test_wait_ends_early_only_for_a_permanent_failure(name, *, gives_up):
     failed = failure(expected=f"https://{name}.example.org/ answers")
     assert bool(walk.find_permanent_failure(failed, SNAPSHOT, (), 180.0)) is gives_up
 
 
-def test_a_former_slug_names_what_the_walk_finds():
+def test_traced_cause_is_also_reported_under_its_former_slug():
     down = Cause("Node one", "NotReady", path=(Hop("Deployment kube-system/coredns", "affected", "0 ready"),))
     found = assign_causes(replace(failure().scenario, diagnosis=(down,)), RootCauseMatcher({}))
     assert found.causes == ("coredns-down", "NotReady")
 
 
-def test_a_saved_run_keeps_a_cause_that_is_no_longer_recognised_by_hand():
+def test_saved_run_keeps_a_cause_whose_matcher_was_removed():
     old = replace(failure().scenario, causes=("coredns-down",))
     assert assign_causes(old, RootCauseMatcher(map_causes_to_scenarios())) == old
 
@@ -256,7 +256,7 @@ def beside_an_ingress_without_tls(name, *traced):
     return [(each.object, each.name, each.affects) for each in found]
 
 
-def test_a_host_outside_the_zone_is_the_mistake_of_its_ingress_whatever_else_that_lacks():
+def test_host_outside_the_zone_is_blamed_on_its_ingress_despite_other_ingress_issues():
     end = cause_to_finding(Cause("Name blog.example.org", "HostOutsideZone"))
     trace = Trace((Link(end.object, "broken"),), end, "dns", inside=False)
     traced = causes(failure("blog.example.org: no address"), trace)
@@ -269,7 +269,7 @@ def test_a_host_outside_the_zone_is_the_mistake_of_its_ingress_whatever_else_tha
     ("name", "reason", "explained"),
     [("blog", "ErrorAnswer", True), ("shop", "ErrorAnswer", False), ("blog", "NameNotPublished", False)],
 )
-def test_a_known_issue_of_one_ingress_explains_only_the_answer_of_its_host(name, reason, explained):
+def test_known_ingress_issue_explains_only_http_errors_of_its_own_host(name, reason, explained):
     hosts = ("blog.example.org",)
     found = beside_an_ingress_without_tls(name, Cause("Host blog.example.org", reason, affects=hosts))
     assert found == [
@@ -279,7 +279,7 @@ def test_a_known_issue_of_one_ingress_explains_only_the_answer_of_its_host(name,
 
 
 @pytest.mark.parametrize(("reason", "suspects"), [("NameNotPublished", 0), ("NameServerSilent", 1)])
-def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspects):
+def test_name_server_service_is_a_suspect_only_if_the_server_does_not_respond(reason, suspects):
     items = application("dns")
     items[1]["spec"] |= {"type": "LoadBalancer", "ports": [{"port": 53, "protocol": "UDP"}]}
     end = cause_to_finding(Cause("Name dns.example.org", reason))
@@ -291,7 +291,7 @@ def test_a_name_server_s_service_is_a_suspect_only_if_it_is_silent(reason, suspe
 
 
 @pytest.mark.parametrize("words", ["Invalid scopes: email groups", "oauth2: unauthorized_client"])
-def test_what_the_provider_holds_against_a_client_is_put_down_to_that(words):
+def test_oidc_client_error_is_attributed_to_the_client(words):
     (found,) = causes(
         failure(text="she is signed in", fact=outcomes.Refused("Gitea", words), chapter="identity")
     )
@@ -306,7 +306,7 @@ def test_a_broken_object_is_found_behind_many_healthy_ones():
     assert short(found) == [("Secret app29/app29", "KeyNotFound", False)]
 
 
-def test_what_only_lacks_the_witness_has_not_failed_a_wait():
+def test_failing_elements_exclude_those_that_only_lack_a_required_companion():
     assert assertion_values.find_failing_elements(
         ("good", "root", "bad"), lambda seen: "root" in seen and "bad" not in seen
     ) == ["bad"]
@@ -321,7 +321,7 @@ def test_an_expired_certificate_explains_no_failure_of_another_host(monkeypatch,
     assert len(assign_causes(failure(observed).scenario, RootCauseMatcher({})).diagnosis) == count
 
 
-def test_the_hosts_of_scenarios_are_not_said_to_be_down_for_users():
+def test_temporary_test_hosts_are_summarized_as_new_websites_in_an_outage():
     hosts = tuple(
         f"{name}.example.org" for name in ("wiki", "new-clusterspec-a00e58-1", "new-clusterspec-a00e58-2")
     )

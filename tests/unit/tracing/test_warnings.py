@@ -31,7 +31,7 @@ def test_a_warning_on_the_path_of_a_failure_is_its_cause():
 
 
 @pytest.mark.parametrize(("level", "counts"), [("warning", False), ("problem", True)])
-def test_a_warning_ends_no_wait_and_is_not_also_broken(level, *, counts):
+def test_warning_neither_ends_a_wait_nor_counts_as_an_unrelated_problem(level, *, counts):
     snapshot = logging_errors(level)
     assert bool(walk.find_permanent_failure(NAMES_IT, snapshot, (), 180.0)) is counts
     assert bool(walk.list_unrelated_problems(snapshot, ())) is counts
@@ -46,6 +46,6 @@ def test_a_warning_that_a_step_only_recorded_is_no_cause():
     assert [cause.object for cause in handed] == ["Node a"]
 
 
-def test_a_traced_suspect_gets_a_step_that_only_looks():
+def test_suspect_gets_a_read_only_command_as_remediation():
     (found,) = causes(failure("wiki.example.org: another text"), WORKS)
     assert (found.suspect, found.remediation) == (True, "Run `kubectl -n wiki describe secret/wiki`.")

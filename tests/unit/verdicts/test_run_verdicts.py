@@ -188,7 +188,7 @@ def test_the_verdict_of_a_run_follows_from_its_scenarios(letters, fields, verdic
     ],
     ids=str,
 )
-def test_a_run_with_passing_scenarios_can_be_red(fields, reasons):
+def test_run_problems_such_as_an_interruption_are_reported_despite_passing_scenarios(fields, reasons):
     assert evaluate_run(run(scenario("x"), **fields)).run_reasons == reasons
 
 
@@ -262,7 +262,7 @@ PLANNED_A, PLANNED_B = (scenario(name, tags=("planned",), id=name) for name in "
         ),
     ],
 )
-def test_the_notes_of_a_run(scenarios, fields, notes):
+def test_run_notes_include_passing_planned_scenarios_and_accepted_findings(scenarios, fields, notes):
     assert list(evaluate_run(run(*scenarios, **{"kind": "check", **fields})).attention) == notes
 
 

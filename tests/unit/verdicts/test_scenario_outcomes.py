@@ -116,7 +116,7 @@ def test_pytests_report_matches_the_verdict(planned, when, error, fields, expect
     assert vars(record(make_item(planned=planned), when, error, **fields)) == {"when": when, **expected}
 
 
-def test_the_outcome_lasts_from_one_setup_to_the_next():
+def test_outcome_persists_through_teardown_and_resets_at_the_next_setup():
     item = make_item()
     record(item, "call", FAILED)
     assert record(item, "teardown", STUCK).verdict == "fail"

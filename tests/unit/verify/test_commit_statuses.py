@@ -27,7 +27,7 @@ FORGEJO = {
         ("https://git.example.org:3000/ops/cluster/", GITHUB, "https://git.example.org:3000/api/v1", ""),
     ],
 )
-def test_the_api_of_a_repository(address, environment, api, link):
+def test_forge_api_url_is_derived_from_the_repository_url_or_workflow(address, environment, api, link):
     forge = Forge.from_url(address, environment)
     assert (forge.api, forge.repository, forge.link, forge.token.reveal()) == (
         api,

@@ -100,7 +100,7 @@ JOURNEY = make_scenario(is_custom=True, contacted=(HOST,))
         pytest.param(make_page_check("fails"), "ready", id="broken page"),
     ],
 )
-def test_evidence_for_a_new_image(scenario, level):
+def test_coverage_level_of_a_new_image_depends_on_the_scenario_and_the_rollout(scenario, level):
     site = make_site()
     container(write(site.item("Deployment")))["image"] = "example.org/app:2"
     assert measure_levels(site, scenario) == {"Deployment": level}
@@ -156,7 +156,7 @@ def test_a_helm_release_has_the_weakest_evidence_of_its_changed_objects():
         ({"chapter": "platform", "tags": ("needs:drills.gitea",)}, 30, True),
     ],
 )
-def test_a_slow_run_removes_no_scenario(fields, shipped_seconds, is_slow):
+def test_scenario_is_slow_by_its_shipped_duration_and_not_by_one_slow_run(fields, shipped_seconds, is_slow):
     config = SimpleNamespace(stash=pytest.Stash(), workerinput={"clusterspec_durations": {"journey": 93}})
     assert change_selection._is_slow(config, make_scenario(**fields), shipped_seconds, 40) is is_slow
 

@@ -8,7 +8,7 @@ from clusterspec.findings.ref import Ref
 
 
 @pytest.mark.parametrize("message", ["exit code 1", "unknown flag: --fast"])
-def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(message):
+def test_new_object_and_unquoted_edit_both_stay_relevant_to_a_failure(message):
     option = FieldChange("spec.template.spec.containers[app].args[--fast]", "added")
     both = [
         Difference(Ref("Deployment", "shop", "web"), "changed", (option,)),
@@ -17,7 +17,7 @@ def test_a_new_object_does_not_displace_an_edit_that_the_failure_does_not_quote(
     assert filter_relevant(both, "CrashLoopBackOff", message) == both
 
 
-def test_the_label_of_a_redaction_does_not_blame_its_variable():
+def test_variable_name_in_a_redaction_marker_is_not_treated_as_quoted():
     containers = "spec.template.spec.containers[app]"
     fields = (
         FieldChange(f"{containers}.image", "changed", "a:1", "a:2"),

@@ -94,7 +94,7 @@ AGES = {
 
 
 @pytest.mark.parametrize(("scenario", "before", "changed", "cause", "age"), AGES.values(), ids=AGES)
-def test_the_age_of_a_finding(scenario, before, changed, cause, age):
+def test_finding_is_classified_as_new_or_older(scenario, before, changed, cause, age):
     assert compare_with(result(scenario, *before), now=fingerprint(changed)).age(scenario, cause) == age
 
 
@@ -116,7 +116,7 @@ def test_a_change_at_an_unknown_time_may_have_caused_an_old_problem():
         ({"committed": at(CHANGED_AT)}, OLD_CRASH, "new"),
     ],
 )
-def test_without_changed_objects_only_a_commits_time_excuses_a_problem(options, cause, age):
+def test_without_changed_objects_a_problem_is_older_only_if_it_predates_the_commit(options, cause, age):
     assert compare_with(**options).age(CHECK, cause) == age
 
 

@@ -79,7 +79,7 @@ def test_a_record_stays_open_until_it_is_exercised_reverted_or_accepted(now, opt
     assert [record.object for record in records] == [SETTINGS] * is_open
 
 
-def test_a_label_opens_no_record_and_a_repetition_adds_no_edit():
+def test_label_change_opens_no_record_and_a_repeated_run_adds_no_edit():
     assert update((), "1", fingerprint(), fingerprint([WEB], field="metadata.labels.team")) == ()
     assert update(open_record(), "1", fingerprint(), fingerprint([SETTINGS])) == open_record()
 
@@ -144,7 +144,7 @@ def test_a_problem_is_new_if_it_began_when_an_earlier_change_took_effect(name, i
     ("scenario", "name", "age"),
     [(JOURNEY, SETTINGS, "new"), (JOURNEY, DB, "older"), (CHECK, SETTINGS, "older")],
 )
-def test_a_scenario_finds_the_problem_of_an_open_change_that_began_before_this_one(scenario, name, age):
+def test_journey_failure_is_new_if_it_belongs_to_an_earlier_open_change(scenario, name, age):
     comparison = compare_with(now=fingerprint([name, ELSEWHERE]))
     comparison.before = fingerprint([name])
     comparison.series = Series(open_record(name), "2", comparison.before, comparison.now)
@@ -260,7 +260,7 @@ def test_the_headline_counts_open_problems_separately(count, carried, headline):
     assert make_verification(problems=(entry(CRASH),) * count, carried=carried).headline == headline
 
 
-def test_the_json_lists_the_effects():
+def test_json_lists_five_effects_and_counts_the_rest():
     verification = make_verification(problems=(entry(replace(CRASH, effects=tuple("abcdefg"))),))
     assert verification.document()["problems"][0]["effects"] == [*"abcde", "2 more"]
 

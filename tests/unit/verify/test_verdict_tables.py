@@ -288,7 +288,7 @@ def test_a_problem_is_resolved_only_if_its_object_was_checked_and_has_settled(be
         (compare_with(now=fingerprint([WEB, DB])), f"{COMPARED} (2 objects changed)"),
     ],
 )
-def test_the_baseline_is_described(comparison, description):
+def test_baseline_description_states_what_was_compared(comparison, description):
     assert compare(comparison).passes == description
 
 
@@ -297,7 +297,7 @@ UNTESTED = "1 of 1 changed object was not exercised"
 
 
 @pytest.mark.parametrize(("colour", "level"), [("green", None), ("green", "ready"), ("red", "exercised")])
-def test_required_coverage_changes_no_other_verdict(colour, level):
+def test_coverage_requirement_leaves_red_or_sufficiently_covered_verdicts_unchanged(colour, level):
     verification = make_verification(colour=colour, coverage=ONLY_READY)
     assert verification.require_coverage(level) is verification
 

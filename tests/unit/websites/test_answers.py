@@ -29,7 +29,7 @@ IPV6 = "2001:db8::1"
 ANSWER, CERTIFICATES = "hosts-answer", "hosts-have-certificates"
 
 
-def test_healthy_website_is_asked_a_few_times_by_get_and_no_other_host_is(world):
+def test_healthy_website_gets_five_get_requests_and_no_other_host_is_contacted(world):
     world.proxy(wiki)
     world.pod(wiki)
     wildcard = route("all", hosts=["*.example.org"])
@@ -38,7 +38,7 @@ def test_healthy_website_is_asked_a_few_times_by_get_and_no_other_host_is(world)
     assert len(world.requests) == 5
 
 
-def test_only_the_chosen_published_hosts_are_asked(world):
+def test_only_selected_published_hosts_are_requested(world):
     objects = snapshot(*SITE, route("shop", hosts=["shop.example.org"]))
     found = checks.list_website_findings(
         objects, ["shop.example.org", "foreign.example.org"], world.visitor()
@@ -48,7 +48,7 @@ def test_only_the_chosen_published_hosts_are_asked(world):
     ]
 
 
-def test_nothing_is_green_of_a_host_without_a_name(world):
+def test_unresolvable_host_is_reported_and_its_other_checks_are_undecided(world):
     world.workstation.names.clear()
     assert said(world.outcome("hosts-resolve", *SITE)) == [f"Name {WIKI}: NameNotResolved"]
     for promise in (ANSWER, CERTIFICATES, "proxy-passes-encoded-paths", "proxy-passes-uploads"):
@@ -58,7 +58,7 @@ def test_nothing_is_green_of_a_host_without_a_name(world):
 
 
 @pytest.mark.parametrize(("code", "is_decided"), [(socket.EAI_NONAME, True), (socket.EAI_AGAIN, False)])
-def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
+def test_temporary_resolver_failure_leaves_the_check_undecided(monkeypatch, code, is_decided):
     def resolve(*_words, **_how):
         raise socket.gaierror(code, "no")
 
@@ -68,14 +68,14 @@ def test_silent_resolver_decides_nothing(monkeypatch, code, is_decided):
     assert (bool(outcome.findings), bool(outcome.obstacle)) == (is_decided, not is_decided)
 
 
-def test_internal_name_is_no_problem_for_a_workstation_elsewhere(world):
+def test_unresolvable_internal_host_is_undecided_from_an_outside_workstation(world):
     world.workstation.names.clear()
     internal = (gateway("internal"), route(parent="internal"), *backend())
     assert not world.outcome("hosts-resolve", *internal, at_home=False).is_decided
     assert said(world.outcome("hosts-resolve", *internal)) == [f"Name {WIKI}: NameNotResolved"]
 
 
-def test_private_address_is_no_problem_for_a_workstation_elsewhere(world):
+def test_unreachable_private_address_is_undecided_from_an_outside_workstation(world):
     world.workstation.names[WIKI] = ["192.168.1.9"]
     assert not world.outcome(ANSWER, *SITE, at_home=False).is_decided
     assert said(world.outcome(ANSWER, *SITE)) == ["Address 192.168.1.9: NoConnection"]
@@ -93,7 +93,7 @@ def test_one_dead_address_is_a_problem_unless_there_is_no_route_to_it(world):
     assert [gap.why for gap in outcome.gaps] == ["the workstation has no route to the host's IPv6 address"]
 
 
-def test_address_of_another_server_is_named(world):
+def test_address_that_serves_a_default_page_is_reported(world):
     world.proxy(wiki)
     world.proxy(NO_ROUTE, IPV6)
     world.pod(wiki)
@@ -101,7 +101,7 @@ def test_address_of_another_server_is_named(world):
     assert said(world.outcome(ANSWER, *SITE)) == [f"Address {IPV6}: DefaultPage"]
 
 
-def test_record_that_leads_past_the_load_balancer_gets_its_address(world):
+def test_dns_record_that_bypasses_the_load_balancer_gets_the_right_address_as_advice(world):
     world.proxy(wiki)
     world.workstation.names[WIKI] = ["192.0.2.7"]
     (cause,) = world.outcome(ANSWER, *SITE).findings
@@ -133,14 +133,14 @@ LOOP = always(302, Location="/")
         (always(301, Location=f"http://{WIKI}:8080/"), wiki, ["HTTPRoute shop/wiki: ErrorAnswer"]),
     ],
 )
-def test_who_answers(world, proxy, pod, expected):
+def test_proxy_default_page_is_distinguished_from_the_application_response(world, proxy, pod, expected):
     world.proxy(proxy)
     if pod:
         world.pod(pod)
     assert said(world.outcome(ANSWER, *SITE)) == expected
 
 
-def test_redirect_that_sets_a_cookie_is_no_loop(world):
+def test_redirect_that_sets_a_cookie_is_not_a_loop(world):
     world.proxy(
         lambda request: (
             wiki(request) if request.headers["Cookie"] else (302, {"Location": "/", "Set-Cookie": "a=b"}, b"")
@@ -197,7 +197,7 @@ def test_a_pod_that_answers_clears_the_absent_service_that_a_setting_names(world
     assert (found.object, "listens on all addresses" in found.remediation) == (cause, bool(pod))
 
 
-def test_login_server_without_pods_is_named(world):
+def test_auth_server_without_pods_is_reported_as_the_cause(world):
     world.proxy(always(500))
     login = middleware("door", forwardAuth={"address": "http://door.shop.svc/"})
     objects = (
@@ -225,14 +225,14 @@ def test_route_that_no_listener_accepts_is_named(world, edge, reference, why):
     assert outcome.findings[0].message.endswith(why)
 
 
-def test_broken_second_backend_takes_no_host_down(world):
+def test_broken_second_backend_does_not_mark_the_host_as_down(world):
     world.proxy(lambda request: (503, {}, b"") if request.path == "/api" else wiki(request))
     objects = (gateway(), route("wiki", rule(), rule("/api", "api")), *backend(), *backend("api", replicas=0))
     (cause,) = world.outcome(ANSWER, *objects).findings
     assert (cause.object, cause.affects) == ("Deployment shop/api", ())
 
 
-def test_host_without_tls_is_asked_by_http(world):
+def test_host_without_tls_is_requested_over_http(world):
     world.proxy(NO_ROUTE, names=["default"])
     world.proxy(wiki, port=80)
     assert [kept.seen.partition(" ")[0] for kept in world.outcome(ANSWER, ingress(), *backend()).kept] == [
@@ -246,7 +246,7 @@ def test_host_without_tls_is_asked_by_http(world):
     ]
 
 
-def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_workstation(world):
+def test_public_host_is_requested_from_the_internet_and_a_private_one_from_the_workstation(world):
     world.proxy(wiki)
     internet = Place("the internet", {WIKI: ["192.0.2.7"]})
     assert said(world.outcome(ANSWER, *SITE, internet=internet)) == ["Address 192.0.2.7: NoConnection"]
@@ -266,14 +266,14 @@ def test_public_host_is_asked_from_the_internet_and_a_private_one_from_the_works
         ({"days": 3}, [f"Host {WIKI}: ServedCertificateEnding"]),
     ],
 )
-def test_certificate(world, certificate, expected):
+def test_invalid_or_expiring_served_certificate_is_reported(world, certificate, expected):
     world.proxy(wiki, **certificate)
     assert said(world.outcome(CERTIFICATES, *SITE)) == expected
     assert said(world.outcome(ANSWER, *SITE)) == []
 
 
 @pytest.mark.parametrize(("hours", "expected"), [(5, []), (-5, [f"Host {WIKI}: ServedCertificateEnding"])])
-def test_short_lived_certificate_lasts_while_its_renewal_is_ahead(world, hours, expected):
+def test_short_lived_certificate_is_reported_only_after_its_renewal_time(world, hours, expected):
     world.proxy(wiki, days=3)
     status = {
         "notAfter": tls.handshake(world.workstation, PUBLIC, 443, WIKI).not_after.isoformat(),
@@ -283,7 +283,7 @@ def test_short_lived_certificate_lasts_while_its_renewal_is_ahead(world, hours, 
     assert said(world.outcome(CERTIFICATES, *SITE, certificate)) == expected
 
 
-def test_old_certificate_at_one_address_is_named_by_it(world):
+def test_expired_certificate_at_one_address_is_reported_for_that_address(world):
     world.proxy(wiki)
     world.proxy(wiki, IPV6, days=-1)
     world.workstation.names[WIKI] = [PUBLIC, IPV6]
@@ -297,7 +297,7 @@ def test_old_certificate_at_one_address_is_named_by_it(world):
         ({"acme": {"server": "https://staging.example"}}, f"Host {WIKI}: ServedCertificateInvalid"),
     ],
 )
-def test_unknown_authority_is_a_problem_unless_the_cluster_means_a_private_one(
+def test_unknown_ca_is_a_problem_unless_a_private_host_uses_a_private_issuer(
     world, tmp_path, issuer, expected
 ):
     own = Authority.made(tmp_path, "own")
@@ -330,7 +330,7 @@ def test_absent_middleware_is_named(world):
     assert said(world.outcome(ANSWER, *objects)) == ["Middleware shop/dor: NotFound"]
 
 
-def test_absent_login_server_is_confirmed_by_a_pod_that_answers(world):
+def test_missing_auth_service_is_a_confirmed_cause_if_the_pod_responds(world):
     world.proxy(always(500))
     world.pod(wiki)
     login = middleware("door", forwardAuth={"address": "http://gone.shop.svc.cluster.local/"})

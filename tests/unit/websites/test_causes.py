@@ -36,7 +36,7 @@ def test_a_secret_with_two_writers_is_the_only_cause_of_a_wrong_certificate(worl
     assert "cmctl renew" in causes[0].remediation
 
 
-def test_the_advice_for_a_missing_record_names_its_writer(world):
+def test_advice_for_a_missing_dns_record_names_external_dns(world):
     world.workstation.names.clear()
     (finding,) = world.outcome(
         promises.HOSTS_RESOLVE, ingress(), *backend(), *backend("external-dns")

@@ -49,7 +49,7 @@ def without_upgrade(request):
         (refusing("%23"), None, ["Gateway network/edge: EncodedPathRefused"]),
     ],
 )
-def test_encoded_characters(world, proxy, pod, expected):
+def test_proxy_that_rejects_encoded_paths_is_reported(world, proxy, pod, expected):
     world.proxy(proxy)
     if pod:
         world.pod(pod)
@@ -58,7 +58,7 @@ def test_encoded_characters(world, proxy, pod, expected):
 
 
 @pytest.mark.parametrize("may_write", [False, True])
-def test_uploads(world, may_write):
+def test_rejected_upload_is_attributed_to_the_object_that_sets_the_limit(world, may_write):
     def of(*items):
         return said(world.outcome("proxy-passes-uploads", *items, may_write=may_write))
 
@@ -87,7 +87,7 @@ def test_uploads(world, may_write):
         (NO_ROUTE, wiki, [], False),
     ],
 )
-def test_websockets(world, proxy, pod, expected, is_decided):
+def test_proxy_that_drops_websocket_upgrades_is_reported(world, proxy, pod, expected, is_decided):
     world.proxy(proxy)
     world.pod(pod)
     outcome = world.outcome("proxy-passes-websockets", *SITE)
@@ -117,14 +117,14 @@ def test_websockets(world, proxy, pod, expected, is_decided):
         (NO_ROUTE, [], False),
     ],
 )
-def test_protected_paths(world, proxy, expected, is_decided):
+def test_protected_path_that_asks_for_no_login_is_reported(world, proxy, expected, is_decided):
     world.proxy(proxy)
     rules = (rule(path, filters=through("door")) for path in ("/", "/api"))
     outcome = world.outcome(PROTECTED, gateway(), route("wiki", *rules), LOGIN, *backend())
     assert (said(outcome), outcome.is_decided) == (expected, is_decided)
 
 
-def test_rule_that_leads_around_a_login(world):
+def test_route_rule_that_bypasses_the_login_is_reported(world):
     def of(*routes, **how):
         return said(world.outcome(PROTECTED, gateway(), *routes, LOGIN, *backend(), *backend("other"), **how))
 
@@ -140,7 +140,7 @@ def test_rule_that_leads_around_a_login(world):
     assert of(route("wiki", rule(), rule("/api", filters=through("door")))) == []
 
 
-def test_listener_without_the_policy_leads_around_it(world):
+def test_listener_without_the_auth_policy_is_reported_as_a_login_bypass(world):
     edge = gateway("edge", listener(), listener("http", "HTTP", 80))
     objects = (
         edge,
@@ -164,7 +164,7 @@ def test_listener_without_the_policy_leads_around_it(world):
         (NO_ROUTE, always(503), [], False),
     ],
 )
-def test_internal_host_is_asked_at_the_address_of_a_public_one(world, public, inside, expected, is_decided):
+def test_internal_host_served_at_a_public_address_is_reported(world, public, inside, expected, is_decided):
     world.workstation.names = {WIKI: ["10.0.0.8"], "shop.example.org": [PUBLIC]}
     world.proxy(public)
     world.proxy(inside, "10.0.0.8")
@@ -178,7 +178,7 @@ def test_internal_host_is_asked_at_the_address_of_a_public_one(world, public, in
     assert (said(outcome), outcome.is_decided) == (expected, is_decided)
 
 
-def test_list_of_addresses_is_tried_only_from_the_internet(world):
+def test_ip_allowlist_is_tested_only_from_the_internet(world):
     world.proxy(wiki)
     objects = (
         ingress(annotations={"nginx.ingress.kubernetes.io/whitelist-source-range": "10.0.0.0/8"}),
@@ -195,7 +195,7 @@ def test_list_of_addresses_is_tried_only_from_the_internet(world):
     assert (said(outcome), outcome.is_decided) == ([], True)
 
 
-def test_host_with_a_private_name_on_a_public_gateway_too(world):
+def test_privately_resolved_host_on_a_public_gateway_is_reported_as_exposed(world):
     world.workstation.names = {WIKI: ["10.0.0.8"], "shop.example.org": [PUBLIC]}
     world.proxy(wiki)
     world.proxy(wiki, "10.0.0.8")
@@ -222,7 +222,7 @@ def test_only_a_list_of_private_addresses_makes_a_host_internal(ranges, is_inter
     assert is_internal_only(published_hosts(objects)[WIKI]) == is_internal
 
 
-def test_ingress_route_shares_the_proxy_of_a_host_at_its_address(world):
+def test_ingress_route_at_the_same_address_shares_one_proxy_finding(world):
     world.proxy(refusing("%23"))
     world.workstation.names["shop.example.org"] = [PUBLIC]
     rules = [{"match": "Host(`shop.example.org`)", "services": [{"name": "wiki", "port": 80}]}]

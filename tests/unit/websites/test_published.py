@@ -46,7 +46,7 @@ def traefik_route(match, **more):
         (traefik_route(f"Host(`{WIKI}`)"), "http"),
     ],
 )
-def test_each_kind_publishes_the_same_host(publisher, protocol):
+def test_every_route_kind_publishes_the_same_host(publisher, protocol):
     traefik = item(
         "v1",
         "Service",
@@ -64,7 +64,7 @@ def test_each_kind_publishes_the_same_host(publisher, protocol):
     assert [(path.value, path.protocol) for path in host.paths] == [("/", protocol)]
 
 
-def test_listed_objects_need_no_snapshot():
+def test_hosts_are_found_in_an_object_list_without_a_snapshot():
     assert published.find_hosts_in_objects([gateway(), route()])[WIKI].gateways == (
         Ref("Gateway", "network", "edge"),
     )
@@ -101,14 +101,14 @@ def test_route_that_no_listener_accepts_still_publishes_its_host(items):
     assert hosts(*items)[WIKI].listeners == ()
 
 
-def test_meshes_challenges_and_scenarios_publish_nothing():
+def test_mesh_routes_acme_solvers_and_test_ingresses_publish_no_host():
     mesh = route()
     mesh["spec"]["parentRefs"] = [{"kind": "Service", "name": "wiki", "group": ""}]
     solver = ingress("solver", labels={"acme.cert-manager.io/http01-solver": "true"})
     assert hosts(mesh, solver, ingress(labels={"app.kubernetes.io/managed-by": "clusterspec"})) == {}
 
 
-def test_port_of_a_listener_is_that_of_its_load_balancer():
+def test_listener_port_is_mapped_to_its_load_balancer_port():
     service = item(
         "v1",
         "Service",
@@ -120,7 +120,7 @@ def test_port_of_a_listener_is_that_of_its_load_balancer():
     assert hosts(gateway("edge", listener(port=8443)), route())[WIKI].listeners[0].port == 8443
 
 
-def test_redirect_of_plain_http_is_not_what_a_visitor_gets():
+def test_https_route_takes_precedence_over_the_http_redirect():
     edge = gateway("edge", listener(), listener("http", "HTTP", 80))
     redirect = route("a", rule(service="", filters=[{"type": "RequestRedirect"}]), sectionName="http")
     host = hosts(edge, redirect, route(sectionName="https"))[WIKI]
@@ -131,11 +131,11 @@ def test_redirect_of_plain_http_is_not_what_a_visitor_gets():
     ("pattern", "sample"),
     [("/maps(/|$)(.*)", "/maps"), ("/(.*)", "/"), ("/v[12]/x", ""), ("/api/.+", "/api/a")],
 )
-def test_sample_of_a_pattern_matches_it(pattern, sample):
+def test_sample_path_is_derived_from_a_path_pattern(pattern, sample):
     assert hosts(ingress(paths=[pattern]))[WIKI].paths[0].sample == sample
 
 
-def test_wildcard_stands_for_other_names():
+def test_wildcard_host_matches_subdomains_without_their_own_route():
     found = hosts(ingress(), ingress("all", "*.example.org"))
     assert [find_host(found, name).name for name in (WIKI, "x.example.org")] == [WIKI, "*.example.org"]
     assert find_host(found, "example.org") is None
@@ -155,13 +155,13 @@ def test_wildcard_stands_for_other_names():
         ("(Host(`a.org`) &&", []),
     ],
 )
-def test_rules_of_traefik(text, expected):
+def test_traefik_rule_is_parsed_into_hosts_and_paths(text, expected):
     assert [
         (way.host, way.path, way.conditional) for way in traefik_rules.parse_alternatives(text)
     ] == expected
 
 
-def test_middleware_protects_by_what_it_does_and_not_by_its_name():
+def test_auth_middleware_is_recognized_by_its_settings_and_not_its_name():
     login = middleware("door", forwardAuth={"address": "http://proxy.shop.svc:4180/"})
     chain = middleware("all", chain={"middlewares": [{"name": "door"}, {"name": "all"}]})
     headers = middleware("auth-headers", headers={"frameDeny": True})
@@ -173,12 +173,12 @@ def test_middleware_protects_by_what_it_does_and_not_by_its_name():
     assert protected(traefik_route(f"Host(`{WIKI}`)", middlewares=[{"name": "door"}]), login) == ["/"]
 
 
-def test_annotation_protects_its_own_ingress():
+def test_auth_annotation_protects_only_its_own_ingress():
     login = {"nginx.ingress.kubernetes.io/auth-url": "https://id.example.org/check"}
     assert protected(ingress(annotations=login), ingress("api", paths=["/api"])) == ["/"]
 
 
-def test_most_specific_policy_decides():
+def test_most_specific_security_policy_decides_which_paths_are_protected():
     def of(*policies):
         wiki = route("wiki", rule(), rule("/admin", name="admin"), labels={"login": "yes"})
         return protected(gateway(), wiki, *policies)

@@ -33,7 +33,7 @@ ANNOTATED = ingress(annotations={"nginx.ingress.kubernetes.io/auth-url": "https:
 BACKUP = item("volsync.backube/v1alpha1", "ReplicationSource", "shop/wiki")
 
 
-def test_route_has_what_an_ingress_has():
+def test_http_route_provides_the_same_host_facts_as_an_ingress():
     edge = gateway("edge", listener(tls={"certificateRefs": [{"name": "all"}]}), listener("http", "HTTP", 80))
     redirect = route("redirect", rule(service=""), sectionName="http")
     (found,) = routes.collect_host_routes(
@@ -74,19 +74,19 @@ def held(monkeypatch):
         ),
     ],
 )
-def test_what_is_lost(held, before, after, lost):
+def test_lost_route_path_or_protection_is_reported(held, before, after, lost):
     gateways = (gateway(), gateway("internal"))
     found = find_losses(held(*gateways, *before), held(*gateways, *after))
     assert [f"{finding.object}: {finding.reason}" for finding in found] == lost
 
 
-def test_ingress_of_an_earlier_release_may_move_only_with_its_guard(held):
+def test_recorded_ingress_may_become_a_route_only_if_it_keeps_its_protection(held):
     accepted = {"Ingress shop/wiki": {"routes": f"{WIKI}/", "guards": "auth-url"}}
     assert find_losses(accepted, held(gateway(), route(), OIDC)) == []
     assert [finding.reason for finding in find_losses(accepted, held(gateway(), route()))] == ["Deleted"]
 
 
-def test_routes_that_may_not_be_listed_are_not_called_deleted(held):
+def test_routes_that_cannot_be_listed_are_not_reported_as_deleted(held):
     assert find_losses(held(ingress()), held(ingress(), forbidden=("HTTPRoute",))) == []
     with pytest.raises(CannotObserve, match="every HTTPRoute"):
         find_losses(held(gateway(), route()), held(forbidden=("HTTPRoute",)))
@@ -108,14 +108,14 @@ def selecting(**labels):
         (selecting(login="true"), "its targetSelectors match no HTTPRoute"),
     ],
 )
-def test_policy_without_a_target(attached, message):
+def test_policy_with_a_missing_target_is_reported(attached, message):
     wiki = route("wiki", rule(name="admin"), labels={"login": "yes"})
     found = list(policy_targets.analyze(snapshot(gateway(), wiki, attached)))
     assert [message in finding.message for finding in found] == ([True] if message else [])
 
 
 @pytest.mark.parametrize(("statuses", "is_met"), [(["True"], True), (["True", "False"], False), ([], False)])
-def test_route_has_a_condition_if_it_has_it_for_each_parent(statuses, is_met):
+def test_route_meets_a_condition_only_if_every_parent_reports_it(statuses, is_met):
     parents = [{"conditions": [{"type": "Accepted", "status": status}]} for status in statuses]
     kind = resources.Served("HTTPRoute", "gateway.networking.k8s.io", "", "httproutes", namespaced=True)
     api = SimpleNamespace(get=lambda *_words, **_how: {**route(), "status": {"parents": parents}})

@@ -77,7 +77,7 @@ def answering(path, status, body=b"no", shop=WITH_API, **headers):
         (answering("/login", 500), [f"{ROUTE}: LoginUnavailable"]),
     ],
 )
-def test_a_login_without_an_earlier_run(shop, findings, ask):
+def test_broken_login_is_reported_without_a_baseline_run(shop, findings, ask):
     assert said(ask(shop)) == findings
 
 
@@ -113,7 +113,7 @@ def test_a_login_without_an_earlier_run(shop, findings, ask):
         (WITH_MEMBERS, Shop(("/", "/member"), protected=("/member",)), [f"{ROUTE}: LoginGone"]),
     ],
 )
-def test_what_was_served_before(before, after, findings, ask):
+def test_path_that_is_no_longer_served_since_the_baseline_is_reported(before, after, findings, ask):
     assert said(ask(after, ask(before))) == findings
 
 
@@ -132,7 +132,9 @@ NOTHING = (404, {}, b"no")
         ('fetch("/apiary")', NOTHING, True, []),
     ],
 )
-def test_a_path_without_a_route_is_missed_by_a_script(script, items, service_stays, findings, ask):
+def test_removed_route_is_reported_if_a_script_still_requests_its_path(
+    script, items, service_stays, findings, ask
+):
     answers = (
         ("/", FRONT),
         ("/assets/1.js", (200, {}, script.encode())),
@@ -143,14 +145,14 @@ def test_a_path_without_a_route_is_missed_by_a_script(script, items, service_sta
     assert said(ask(Shop(has_login=False, answers=answers), before, api=service_stays)) == findings
 
 
-def test_a_loss_is_a_problem_once_and_then_a_warning_until_it_is_mended(ask):
+def test_lost_path_is_a_problem_once_and_then_a_warning_until_it_is_fixed(ask):
     lost = answering("/api", 404)
     later = ask(lost, ask(lost, ask(WITH_API)))
     assert said(later) == [f"{ROUTE}: NoLongerServed (warning)"]
     assert said(ask(WITH_API, later)) == []
 
 
-def test_a_host_that_is_down_is_named_once_and_remembered(ask):
+def test_host_outage_is_reported_once_and_keeps_the_baseline(ask):
     down = ask(answering("/", 502), ask(WITH_API))
     assert (len(down[promises.HOSTS_RESPOND].diagnosis), said(down)) == (1, [])
     assert said(ask(answering("/api", 404), down)) == [f"{ROUTE}: NoLongerServed"]
