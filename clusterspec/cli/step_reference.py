@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import importlib
 import inspect
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import get_args
 
 from clusterspec import paths, plugin
+from clusterspec.cli._step_headings import LIBRARY_HEADINGS, OTHER_STEPS
 from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
 from clusterspec.steps.vocabulary.library.declaration import LIBRARY, Area, Declaration, Effect
 
@@ -43,6 +44,10 @@ To save a single element, append `| [0]` to the field.
 
 A negative comparison also fails if the text is there in [another spelling](your-scenarios.md#how-texts-are-compared).
 """
+_OTHER_STEPS_INTRODUCTION = """\
+These [steps](your-scenarios.md#the-shared-steps) need whole URLs, and cannot follow `afterwards`. In a restore test,
+"the copy" is the restored data and any application started on it, and "the original" is the live application.
+"""
 
 
 def group_declarations() -> dict[str, list[Declaration]]:
@@ -58,16 +63,25 @@ def group_declarations() -> dict[str, list[Declaration]]:
     }
 
 
+def _read_docstring_examples() -> dict[str, list[str]]:
+    """Return the examples of each shared step outside the library, by the name of its function."""
+    return {
+        name: examples
+        for module in (any_object, any_website, sentences, restores)
+        for name, member in vars(module).items()
+        if inspect.isfunction(member) and inspect.getmodule(member) is module
+        if (examples := _find_examples(member))
+    }
+
+
+def _find_examples(function: Callable[..., object]) -> list[str]:
+    lines = map(str.strip, (function.__doc__ or "").splitlines())
+    return [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
+
+
 def list_docstring_examples() -> list[str]:
     """Return the examples of the shared steps outside the library, which their docstrings contain."""
-    lines = (
-        line.strip()
-        for module in (any_object, any_website, sentences, restores)
-        for member in vars(module).values()
-        if inspect.isfunction(member) and inspect.getmodule(member) is module
-        for line in (member.__doc__ or "").splitlines()
-    )
-    return [line.removesuffix(".") for line in lines if line.startswith(("Given ", "When ", "Then "))]
+    return [example for examples in _read_docstring_examples().values() for example in examples]
 
 
 def format_examples(examples: Iterable[str]) -> str:
@@ -75,20 +89,24 @@ def format_examples(examples: Iterable[str]) -> str:
     return "\n".join(example.replace("\n", "\n  ") for example in examples)
 
 
+def _format_step(heading: str, text: str, examples: Iterable[str]) -> str:
+    return f"### {heading}\n\n{text.rstrip()}\n\n```gherkin\n{format_examples(examples)}\n```\n"
+
+
+def _format_library_step(declaration: Declaration) -> str:
+    name = next(step.__name__ for parser, step in LIBRARY.items() if parser.declaration is declaration)
+    heading = LIBRARY_HEADINGS.get(name, name.replace("_", " ").strip().capitalize())
+    note = _EFFECT_NOTES[declaration.effect] if isinstance(declaration.effect, Effect) else ""
+    return _format_step(heading, f"{declaration.summary}\n{note}", declaration.examples)
+
+
 def render_page() -> str:
     """Return the text of docs/steps.md."""
     parts = [_INTRODUCTION]
     for area, declarations in group_declarations().items():
-        parts.append(f"## {area}\n")
-        for declaration in declarations:
-            note = _EFFECT_NOTES[declaration.effect] if isinstance(declaration.effect, Effect) else ""
-            parts += (
-                f"{declaration.summary}\n{note}",
-                f"```gherkin\n{format_examples(declaration.examples)}\n```\n",
-            )
+        parts += (f"## {area}\n", *map(_format_library_step, declarations))
+    parts += (f"## {OTHER_STEPS_TITLE}\n", _OTHER_STEPS_INTRODUCTION)
     parts += (
-        f"## {OTHER_STEPS_TITLE}\n",
-        "These [steps](your-scenarios.md#the-shared-steps) need whole URLs, and cannot follow `afterwards`.\n",
-        f"```gherkin\n{format_examples(list_docstring_examples())}\n```\n",
+        _format_step(*OTHER_STEPS[name], examples) for name, examples in _read_docstring_examples().items()
     )
     return "\n".join(parts)

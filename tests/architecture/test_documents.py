@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+from clusterspec.cli._step_headings import LIBRARY_HEADINGS, OTHER_STEPS
 from tests.architecture import diagrams
 from tests.architecture.code import PACKAGES, ROOT, features, tracked
 
@@ -114,3 +115,9 @@ def test_anchors_that_released_versions_print_still_exist() -> None:
     }
     for page, expected in released.items():
         assert expected <= anchors((ROOT / "docs" / page).read_text(encoding="utf-8"))
+
+
+def test_each_declared_step_heading_is_in_the_reference_once() -> None:
+    found = Counter(re.findall(r"(?m)^### (.*)", (ROOT / "docs/steps.md").read_text(encoding="utf-8")))
+    declared = [*LIBRARY_HEADINGS.values(), *(heading for heading, _ in OTHER_STEPS.values())]
+    assert [heading for heading in declared if found[heading] != 1] == []
