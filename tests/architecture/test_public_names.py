@@ -1,4 +1,4 @@
-"""A name that no release had is either internal, or documented in docs/programs.md."""
+"""A name that no release had is either internal, or documented in docs/compatibility.md."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.architecture.former import record
 
 ADVICE = (
     "Begin each of these names, or the name of its module, with an underscore, or leave it out of `__all__`. "
-    "If users need it, give its full name in docs/programs.md."
+    "If users need it, give its full name in docs/compatibility.md."
 )
 
 
@@ -66,7 +66,7 @@ def list_undocumented(trees, released, manual):
 
 
 def test_every_new_public_name_is_documented():
-    manual = (ROOT / "docs/programs.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/compatibility.md").read_text(encoding="utf-8")
     undocumented = list_undocumented(record.modules(ROOT), read_released(), manual)
     assert not undocumented, "\n".join([ADVICE, *undocumented])
 
