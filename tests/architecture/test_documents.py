@@ -67,8 +67,8 @@ def pages() -> list[Path]:
 
 
 def anchors(text: str) -> set[str]:
-    """Those that GitHub gives the headings of a page: a second one of the same words ends with -1."""
-    seen, found = Counter[str](), set[str]()
+    """Return a page's explicit anchors, and those that GitHub gives its headings: a repeated one ends with -1."""
+    seen, found = Counter[str](), set[str](re.findall(r'<a id="([^"]+)">', text))
     for heading in re.findall(r"^#+ (.*)", CODE.sub("", text), re.MULTILINE):
         anchor = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
         found.add(f"{anchor}-{seen[anchor]}" if seen[anchor] else anchor)
@@ -104,13 +104,17 @@ def linked_files(page: Path) -> set[Path]:
 def test_the_readme_leads_to_an_index_of_every_page() -> None:
     index = ROOT / "docs/README.md"
     assert index in linked_files(ROOT / "README.md")
-    assert set(index.parent.glob("*.md")) - linked_files(index) == {index}
+    moved = {index.with_name("layers.md"), index.with_name("programs.md")}
+    assert set(index.parent.glob("*.md")) - linked_files(index) == {index, *moved}
 
 
 def test_anchors_that_released_versions_print_still_exist() -> None:
     released = {
+        "../README.md": {"which-command"},
+        "formats.md": {"finding-the-cluster"},
         "lab.md": {"the-host", "variants"},
-        "layers.md": {"out-of-reach"},
+        "layers.md": {"missing-components", "out-of-reach"},
+        "programs.md": {"former-names", "internal-names"},
         "risks.md": {"what-if-a-zone-is-lost"},
     }
     for page, expected in released.items():

@@ -9,10 +9,10 @@ from clusterspec.reports.whole_roadmap import count_holding
 ROOT = Path(__file__).parents[3]
 
 
-def test_readme_and_figures_have_the_current_counts():
+def test_the_figures_have_the_current_roadmap_counts():
     stages = roadmap.merge_cumulatively()
     rows = list(stages.values())[-1].rows
-    named, other, imitation, unidentified = count_holding(rows).values()
+    *_, unidentified = count_holding(rows).values()
     canned = [row for row in rows if row.provenance and row.provenance.basis is EvidenceKind.CANNED]
     assert unidentified == 0
     assert not any(row.holds for row in canned)
@@ -20,7 +20,4 @@ def test_readme_and_figures_have_the_current_counts():
     figures = (ROOT / "docs/figures.md").read_text(encoding="utf-8")
     assert roadmap.format_table(stages) in figures
     assert f"Another {len(canned)} lines pass only against canned responses" in figures
-    assert (
-        f"Of the {len(rows)} lines of [the roadmap](docs/roadmap.md), {named} hold against the named product, "
-        f"{other} against another real product and {imitation} against this project's own imitations."
-    ) in " ".join((ROOT / "README.md").read_text(encoding="utf-8").split())
+    assert f"The roadmap has {len(rows)} lines." in figures

@@ -50,6 +50,7 @@ def test_help_lists_each_command_once_grouped_by_prerequisites():
 
 def test_the_commands_and_the_scenario_of_the_readme_exist():
     commands = re.findall(r"\? \| \[`([^`]+)`", README)
+    commands += re.findall(r"\? \| \[`([^`]+)`", (paths.ROOT / "docs/commands.md").read_text("utf-8"))
     assert len(commands) > 10
     assert {command.split()[0] for command in commands} <= parser().subcommands.keys()
     scenarios = re.findall(r"```gherkin\n(.*?)```", README, re.DOTALL)
