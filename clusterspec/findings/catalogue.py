@@ -2,11 +2,6 @@
 
 The source files are scanned as text, and a module is imported only when one of its rules is requested. No central
 list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
-
-A rule describes one type of problem, and its "reason" is its CamelCase name, such as "NotFound". A snapshot is
-an in-memory copy of the cluster's objects. A known issue is a specific failure pattern with a kebab-case ID
-(its "slug"), such as "vault-sealed". A repository check examines the files in the Git repository instead of the
-cluster.
 """
 
 from __future__ import annotations

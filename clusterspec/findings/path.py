@@ -1,8 +1,4 @@
-"""The dependency path from a user's request to the object of a finding.
-
-When a request to a website fails, the report shows the chain of components that the request depends on, such as
-Ingress, Service and Deployment. The chain leads to the object that has the problem (the finding).
-"""
+"""The dependency path from a user's request to the object of a finding."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """The `Rule` type. Each rule is declared next to the code that applies it, where `catalogue` finds it.
 
-A rule describes one type of problem, and a finding is one occurrence of that problem on one object. A "product"
-is software in the cluster, such as Kubernetes itself or Flux.
+A rule describes one type of problem, and a finding is one occurrence of that problem on one object.
 """
 
 from __future__ import annotations

@@ -1,10 +1,4 @@
-"""Rules (types of problem) that are shared by the checks of cluster objects and the probes of live services.
-
-In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
-`check` selects the scenario that reports the findings. `needs` lists the kinds that the rule reads, and `grace`
-is the number of seconds for which the state is tolerated. `permanent` marks a problem that needs manual
-intervention, `repeats` one that Kubernetes keeps retrying, and `symptom` one that gives no specific cause.
-"""
+"""Rules (types of problem) that are shared by the checks of cluster objects and the probes of live services."""
 
 from __future__ import annotations
 

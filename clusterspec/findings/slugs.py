@@ -1,7 +1,4 @@
-"""Maps the ID of each known issue to the name of the rule under which the issue is reported.
-
-A known issue is a specific failure pattern that the `diagnosis` package recognises. Its kebab-case ID, such as
-"vault-sealed", is called a slug. A rule is a type of problem with a CamelCase name, such as "VaultNotUnsealed".
+"""Maps the slug of each known issue to the name of the rule under which the issue is reported.
 
 Saved runs, JSON output and users' files contain the slug, while reports print the rule name. The tables hold
 rule names instead of `Rule` objects, because many rules are declared in the `steps` package, which neither

@@ -1,8 +1,7 @@
 """Run all analyzers on a snapshot and keep one finding per object and reason.
 
-A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
-An analyzer is a function that yields findings. Analyzers are discovered automatically, by name, in the modules
-of the subpackages:
+An analyzer is a function that yields findings. Analyzers are discovered automatically, by name, in the modules of the
+subpackages:
 
 * `analyze(snapshot)` yields current failures.
 * `analyze_further(snapshot, known)` runs afterwards, and receives the findings of the first pass. It yields

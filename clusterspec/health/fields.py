@@ -1,8 +1,4 @@
-"""Accessors for the Kubernetes object fields that several analyzers read.
-
-`mapping_or_empty` and `get_mapping` return the mapping at a path of keys; `filter_mappings` and `get_list` return a
-list of mappings. All four return an empty value for a missing field.
-"""
+"""Accessors for the Kubernetes object fields that several analyzers read."""
 
 from __future__ import annotations
 
@@ -106,7 +102,7 @@ def get_owner(snapshot: Snapshot, ref: Ref) -> Ref | None:
 
 
 class PodIndex:
-    """Index of pods by workload and label. Obtain it with `snapshot.derived(Pods)`.
+    """Index of pods by workload and label. Obtain it with `snapshot.derived(PodIndex)`.
 
     Attributes:
         workload: each pod's workload; a pod without a controller in the snapshot maps to itself.

@@ -61,7 +61,7 @@ class UnreadLog:
     Attributes:
         pod: The pod that contains the container.
         container: The container's name.
-        why: The cause, as one of the fixed phrases in `log_sources.Why`.
+        why: The cause, as one of the fixed phrases in `logs.sources.Why`.
         detail: The API server's error message, if any.
 
     """
@@ -73,7 +73,7 @@ class UnreadLog:
 
 
 class Snapshot(Objects):
-    """A cluster's scrubbed objects. Create one with `take`, `load` or `of_objects`, which do the redaction.
+    """A cluster's scrubbed objects. Create one with the functions of `health.snapshots`, which redact it.
 
     Attributes:
         logs: the log tails of failing containers, and a few lines of others.

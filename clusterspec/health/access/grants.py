@@ -1,9 +1,4 @@
-"""Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods.
-
-A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
-In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
-`check` selects the scenario that reports the findings.
-"""
+"""Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods."""
 
 from __future__ import annotations
 
@@ -149,7 +144,6 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
                     ),
                     remediation="" if is_distribution_default else None,
                     level="problem" if harmful_rules and not is_distribution_default else "warning",
-                    # The binding breaks nothing yet (`latent`), and causes no other finding (`aside`).
                     latent=True,
                     aside=True,
                 )

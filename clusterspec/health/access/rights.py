@@ -1,7 +1,6 @@
 """Compare a request that the API server denied with the cluster's current RBAC rules.
 
-A "forbidden" error in a pod's log may be outdated, because the permission may have been granted since. The RBAC
-objects are read from a snapshot, an in-memory copy of the cluster's objects.
+A "forbidden" error in a pod's log may be outdated, because the permission may have been granted since.
 """
 
 from __future__ import annotations

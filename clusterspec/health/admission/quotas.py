@@ -1,8 +1,6 @@
 """Find ResourceQuotas that may be the reason why an object is missing.
 
-Kubernetes keeps no record of a create request that a quota rejected, so a quota can only be named as a possible
-cause (a "suspect"). A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported
-problem with one object.
+Kubernetes keeps no record of a create request that a quota rejected, so a quota can only be named as a possible cause.
 """
 
 from __future__ import annotations

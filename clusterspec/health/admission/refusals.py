@@ -1,10 +1,4 @@
-"""Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks.
-
-A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
-A finding's `because` lists the objects that may be its root cause, and `needed_by` lists the objects that it
-harms. In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not,
-and `check` selects the scenario that reports the findings.
-"""
+"""Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks."""
 
 from __future__ import annotations
 
@@ -89,7 +83,6 @@ def check_pod_admission(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     if rejection is None:
         return
     failure, evidence, since = rejection
-    # `Pods.top` returns the top-level owner, such as the Deployment of a ReplicaSet.
     message, workload = to_single_line(failure.get("message")), snapshot.derived(PodIndex).top(ref)
     rule, rejecting_objects = _classify_rejection(message, ref.namespace)
     referenced_objects = (

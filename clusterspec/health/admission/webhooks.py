@@ -1,9 +1,4 @@
-"""Find admission webhooks that block pod creation, including the creation of their own pods.
-
-A snapshot is an in-memory copy of the cluster's objects, and a finding is one reported problem with one object.
-In each `Rule`, `failing` is an example that is reported, `harmless` is a similar example that is not, and
-`check` selects the scenario that reports the findings.
-"""
+"""Find admission webhooks that block pod creation, including the creation of their own pods."""
 
 from __future__ import annotations
 
@@ -67,7 +62,6 @@ def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
                         Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
                         remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
                         "namespaceSelector.",
-                        # The webhook breaks nothing yet (`latent`), and causes no other finding (`aside`).
                         latent=True,
                         aside=True,
                     )

@@ -1,11 +1,6 @@
 """Detects CronJobs that back up a mounted PVC or dump a database.
 
 The API does not show what a script does, so a CronJob is only a presumed backup unless it is annotated as one.
-
-A snapshot is an in-memory copy of the cluster's objects. `data` refers to the PVCs, databases or inline volumes
-(such as hostPath or NFS volumes in a pod spec) that are backed up. A `Copied` record is evidence that one Job
-backed up such data; its `doubt` field says why the evidence is uncertain. `Backup.guess` is the message that
-asks the user to confirm a presumed backup, and `Backup.plan` is the CronJob.
 """
 
 from __future__ import annotations

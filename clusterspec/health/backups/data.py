@@ -1,8 +1,7 @@
 """Lists the PVCs, databases and inline volumes in a cluster snapshot, each with its backups.
 
-A plan is the object that configures a backup, such as a Velero Schedule. A plan alone is not enough: data counts as
-backed up only with unexpired evidence (a `Copied` record) that a run included that exact PVC. Evidence with a `doubt`
-is uncertain, and the doubt is the explanation shown to the user.
+A plan alone is not enough: data counts as backed up only with unexpired evidence (a `Copied` record) that a run
+included that exact PVC.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Finds the inline volumes that a CronJob or Velero's node agent has backed up.
-
-An inline volume is persistent storage that a pod declares without a PVC, such as a hostPath or an NFS share.
-"""
+"""Finds the inline volumes that a CronJob or Velero's node agent has backed up."""
 
 from __future__ import annotations
 

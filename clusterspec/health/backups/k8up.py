@@ -2,9 +2,7 @@
 
 A Backup also succeeds with "nothing to backup". Only its Jobs' volumes or its Snapshots show what it contains.
 
-A run is one K8up Backup object, and evidence is a `Copied` record that a run included a PVC. The record's `doubt`
-says why it is uncertain, and its `part` describes a partial backup. The `snapshot` parameter holds the cluster's
-API objects and is unrelated to K8up's Snapshot kind.
+The `snapshot` parameter holds the cluster's API objects and is unrelated to K8up's Snapshot kind.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Records which data had a backup, in one state file per cluster, to detect deleted backup plans.
 
-A plan is the object that configures a backup, such as a Velero Schedule. The file maps each PVC or database to its
-plan.
+The file maps each PVC or database to its plan.
 """
 
 from __future__ import annotations

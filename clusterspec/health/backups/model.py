@@ -1,8 +1,4 @@
-"""Tool-independent data classes for backups and their runs.
-
-A plan is the object that configures a backup, such as a Velero Schedule or a CronJob. A run is one execution of a
-plan.
-"""
+"""Tool-independent data classes for backups and their runs."""
 
 from __future__ import annotations
 

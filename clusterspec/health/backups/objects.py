@@ -1,8 +1,4 @@
-"""Reads the resources of backup tools using the field paths in ``tools.toml``.
-
-A plan is the object that configures a backup, such as a Velero Schedule. A run is one execution of a plan. Evidence
-is a `Copied` record that a run included a PVC or database; its `doubt` says why it is uncertain.
-"""
+"""Reads the resources of backup tools using the field paths in ``tools.toml``."""
 
 from __future__ import annotations
 
@@ -205,7 +201,7 @@ def build_backup(
 
 
 class PvcUsers:
-    """The pods and workloads that mount each PVC. Use `snapshot.derived(Users)`.
+    """The pods and workloads that mount each PVC. Use `snapshot.derived(PvcUsers)`.
 
     Attributes:
         pods: the pods that have not terminated.

@@ -1,8 +1,4 @@
-"""Collects the backups of all tools. Simple tools are read here; the others have their own modules.
-
-A plan is the object that configures a backup, such as a VolSync ReplicationSource or a SnapshotPolicy of the Kopiur
-operator. Evidence is a `Copied` record that a run included a PVC; its `doubt` says why it is uncertain.
-"""
+"""Collects the backups of all tools. Simple tools are read here; the others have their own modules."""
 
 from __future__ import annotations
 

@@ -1,12 +1,4 @@
-"""Finds backup problems that the backup objects do not report in their own status.
-
-A plan is the object that configures a backup, such as a Velero Schedule. A dataset is a PVC, database or inline
-volume. Its `doubt` says why its backup status is uncertain, and its `guess` is advice for confirming that a CronJob
-is really a backup.
-
-The general rules are the health checks that apply to all objects. A `latent` finding causes no outage yet, and a
-`young` finding is still within its grace period.
-"""
+"""Finds backup problems that the backup objects do not report in their own status."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume.
-
-A dataset is the PVC, database or inline volume of one row. A plan is the object that configures a backup, such as a
-Velero Schedule.
-"""
+"""The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume."""
 
 from __future__ import annotations
 

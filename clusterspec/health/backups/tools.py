@@ -1,7 +1,7 @@
 """Loads ``tools.toml``, which describes the custom resources of each supported backup tool.
 
-Cluster snapshots are scrubbed: values that could be secret are redacted. This module also preserves the names that
-the backup checks need, by reading them before scrubbing and writing them back afterwards.
+This module also preserves the names that the backup checks need, by reading them before a snapshot is scrubbed and
+writing them back afterwards.
 """
 
 from __future__ import annotations

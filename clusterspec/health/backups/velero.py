@@ -2,9 +2,8 @@
 
 Velero reports a Backup as completed even if it contains only Kubernetes objects. Only an upload (a PodVolumeBackup or
 DataUpload) shows that a volume's files are included. See pkg/podvolume/backupper.go and
-pkg/backup/actions/csi/pvc_action.go in Velero v1.18.3.
-A run is one Velero Backup object. Evidence is a `Copied` record that a run included a volume; its `doubt` says why it
-is uncertain. The `snapshot` parameter holds the cluster's API objects and is not a volume snapshot.
+pkg/backup/actions/csi/pvc_action.go in Velero v1.18.3. The `snapshot` parameter holds the cluster's API objects and is
+not a volume snapshot.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth.
-
-A `Level` is the measured usage of one resource. `without_test_objects` removes clusterspec's own test objects before
-counting.
-"""
+"""Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth."""
 
 from __future__ import annotations
 
@@ -25,8 +21,8 @@ from clusterspec.probes.capacity.levels import Level
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Yield one finding per object and reason, listing every nearly exhausted resource.
 
-    `known` holds the findings of the other checks. A quota that one of them mentions is grouped under that finding.
-    The new findings describe no outage yet (`latent`) and are never the root cause of a failure (`aside`).
+    `known` holds the findings of the other checks. A quota that one of them mentions is grouped under that finding. The
+    new findings are `latent` and `aside`.
     """
     full = defaultdict[tuple[Ref, Rule], list[Level]](list)
     for level in (*measure_quota_usage(snapshot), *measure_address_usage(snapshot)):

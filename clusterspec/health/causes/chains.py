@@ -1,9 +1,4 @@
-"""Follows `Finding.because` from a finding to the findings that explain it.
-
-This is part of root cause analysis. `because` lists the objects whose problems may have caused a finding. These
-flags of a finding affect the search: `suspect` (a possible but unconfirmed cause), `young` (within its grace
-period), `latent` (causes no outage yet) and `aside` (never explains another failure).
-"""
+"""Follows `Finding.because` from a finding to the findings that explain it."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """The dependency graph: from a host through its route and Service to the pods and what they use.
 
-Root cause analysis searches this graph. A route is an Ingress or a similar object, such as an HTTPRoute. Hostnames
-and IP addresses are represented by references of the pseudo-kind "Host".
+A route is an Ingress or a similar object, such as an HTTPRoute. Hostnames and IP addresses are represented by
+references of the pseudo-kind "Host".
 """
 
 from __future__ import annotations

@@ -3,11 +3,8 @@
 The walk follows every dependency of a healthy object. Once it reaches a finding, it follows only `Finding.because`:
 an outdated Secret, for example, does not explain a failed probe.
 
-A path is a chain of dependencies that begins at the failing object or host (the start). A dependency is hard
-(`firm`) if its failure makes the start fail, and soft otherwise. A suspect is a possible but unconfirmed cause.
-
-A finding is `young` within its grace period, `latent` if it causes no outage yet, and `aside` if it never explains
-another failure. Findings of the check "other" may be intended and are not reported on their own.
+A path is a chain of dependencies that begins at the failing object or host (the start). A dependency is hard (`firm`)
+if its failure makes the start fail, and soft otherwise.
 """
 
 from __future__ import annotations

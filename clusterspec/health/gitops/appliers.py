@@ -1,7 +1,4 @@
-"""Map GitOps resources to the objects they apply, and find the change that preceded a failure.
-
-An applier is a resource that applies manifests: a Flux Kustomization or HelmRelease, or an Argo CD Application.
-"""
+"""Map GitOps resources to the objects they apply, and find the change that preceded a failure."""
 
 from __future__ import annotations
 

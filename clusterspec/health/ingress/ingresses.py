@@ -1,7 +1,6 @@
 """Find Ingresses without a controller or a certificate, and hosts claimed by two Ingresses.
 
-An uncertain finding is marked as a `suspect` and has the check "other". No scenario reports such a finding on its
-own, but root cause analysis offers it as a possible cause of a failed request.
+An uncertain finding is a `suspect` with the check "other", so it appears only as a possible cause of a failed request.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Find the backend Services of product-specific route kinds.
-
-A reference's need is "now" if the route requires the Service, and "perhaps" if the route may work without it.
-"""
+"""Find the backend Services of product-specific route kinds."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Reads the chosen logs from a cluster or a file, and keeps the few lines that the rules need.
 
-A `Run` identifies one log: the current or previous instance of a container. Logs are read for failing containers,
-healthy containers, and containers whose mounted configuration changed after they started.
+Logs are read for failing containers, healthy containers, and containers whose mounted configuration changed after they
+started.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Logs from a support bundle or a dump, served as the API would serve them.
-
-A `Run` identifies one log: the current or previous instance of a container.
-"""
+"""Logs from a support bundle or a dump, served as the API would serve them."""
 
 from __future__ import annotations
 

@@ -4,8 +4,8 @@ Each collector has its own layout: POD/CONTAINER.log, logs-POD-CONTAINER-TIME-pr
 POD/CONTAINER/CONTAINER/logs/current.log, …_logs_POD_-c_CONTAINER, and the kubelet's NAMESPACE_POD_UID/CONTAINER/0.log.
 One name can be a substring of another, so the text around a match must be accounted for.
 
-The files come from a support bundle or cluster dump. A `Run` identifies one log: the current or previous instance
-of a container. Filler is path text that identifies nothing, such as "logs", "stdout" or a hash.
+The files come from a support bundle or cluster dump. Filler is path text that identifies nothing, such as "logs",
+"stdout" or a hash.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Reads container logs through the API server, which fetches them from the kubelets.
-
-A `Run` identifies one log: the current or previous instance of a container.
-"""
+"""Reads container logs through the API server, which fetches them from the kubelets."""
 
 from __future__ import annotations
 

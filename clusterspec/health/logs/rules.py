@@ -1,8 +1,4 @@
-"""Rules shared by the log analyzers.
-
-`failing` and `harmless` are documentation examples that do and do not trigger a rule. `grace` is the grace period
-in seconds.
-"""
+"""Rules shared by the log analyzers."""
 
 from __future__ import annotations
 

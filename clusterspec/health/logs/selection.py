@@ -1,7 +1,4 @@
-"""Selects the logs to read: one replica of each workload's containers, up to a limit.
-
-A `Run` identifies one log: the current or previous instance of a container.
-"""
+"""Selects the logs to read: one replica of each workload's containers, up to a limit."""
 
 from __future__ import annotations
 

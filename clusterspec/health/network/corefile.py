@@ -1,9 +1,8 @@
 """Find Service DNS names for which a CoreDNS `template` returns an error.
 
 The template plugin runs before `kubernetes` regardless of its position in the block (coredns/coredns, plugin.cfg and
-plugin/template/template.go).
-Cluster snapshots are scrubbed of ConfigMap contents, including the Corefile. The Corefile is therefore evaluated
-during scrubbing, and only the result is stored, under the key `REFUSED_SERVICES_FIELD`.
+plugin/template/template.go). A snapshot omits the Corefile, so it is evaluated during scrubbing, and only the result is
+stored, under the key `REFUSED_SERVICES_FIELD`.
 """
 
 from __future__ import annotations

@@ -3,8 +3,7 @@
 Containers need not declare the ports they listen on. An undeclared port number is therefore a problem only if the
 port that the container does declare gets no traffic from any Service.
 
-A mismatch that may be harmless is marked as a `suspect` and has the check "other". It is not reported on its own,
-but root cause analysis offers it as a possible cause of a failure.
+A mismatch that may be harmless is a `suspect` with the check "other".
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Find Services without a ready pod. `load_balancers` checks addresses; `service_ports` checks ports.
 
-A state that may be intended gets the check "other": it is not reported on its own, but root cause analysis can use
-it to explain a failure.
+A state that may be intended gets the check "other".
 """
 
 from __future__ import annotations

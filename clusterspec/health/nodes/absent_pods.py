@@ -1,7 +1,6 @@
 """Identify pods that cannot run because an optional node is offline. These pods are not reported.
 
-An optional node is one that the user allows to be offline, such as a laptop. A pod is "excused" if it can run only
-on such nodes and they are offline.
+A pod is "excused" if it can run only on optional nodes and they are offline.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Finds objects of any kind whose status reports a failure, or that are not being reconciled.
-
-`at_rest` means that an object is intentionally idle and need not be ready. A `young` finding is still within its
-grace period.
-"""
+"""Finds objects of any kind whose status reports a failure, or that are not being reconciled."""
 
 from __future__ import annotations
 

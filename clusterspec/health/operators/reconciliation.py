@@ -1,7 +1,4 @@
-"""Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes.
-
-A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
-"""
+"""Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes."""
 
 from __future__ import annotations
 

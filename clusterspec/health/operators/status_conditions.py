@@ -1,7 +1,4 @@
-"""Selects the status condition that best explains why an object is failing.
-
-A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
-"""
+"""Selects the status condition that best explains why an object is failing."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Finds failures in status fields other than conditions: phase, state, health, result and error.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Finds failures in status fields other than conditions: phase, state, health, result and error."""
 
 from __future__ import annotations
 

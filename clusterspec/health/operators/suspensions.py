@@ -1,7 +1,4 @@
-"""Finds objects that were suspended or paused manually and not resumed.
-
-A finding is marked `latent` if it does no harm yet.
-"""
+"""Finds objects that were suspended or paused manually and not resumed."""
 
 from __future__ import annotations
 

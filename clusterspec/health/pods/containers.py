@@ -1,8 +1,4 @@
-"""Explain why a container is not running or not ready.
-
-A finding marked `young` is still within its grace period and is not reported as a problem yet.
-A finding is marked `aside` if it cannot be the cause of other findings.
-"""
+"""Explain why a container is not running or not ready."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Explain an image pull failure and choose the matching remediation.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Explain an image pull failure and choose the matching remediation."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Find containers that were OOM-killed and are running again.
-
-A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
-"""
+"""Find containers that were OOM-killed and are running again."""
 
 from __future__ import annotations
 

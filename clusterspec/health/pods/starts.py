@@ -1,7 +1,4 @@
-"""Explain scheduled pods that do not start although no container reports an error, and evicted pods.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Explain scheduled pods that do not start although no container reports an error, and evicted pods."""
 
 from __future__ import annotations
 

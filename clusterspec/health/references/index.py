@@ -30,7 +30,7 @@ _KINDS_WITH_PODS = frozenset({*WORKLOAD_KINDS, "Pod", "Job", "CronJob"})
 
 
 class ReferenceIndex:
-    """The reference graph of a snapshot. Obtain it with `snapshot.derived(References)`.
+    """The reference graph of a snapshot. Obtain it with `snapshot.derived(ReferenceIndex)`.
 
     Attributes:
         of: the references of each object. A pod's references are listed under its workload.

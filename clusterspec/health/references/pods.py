@@ -1,8 +1,4 @@
-"""Extract the references of pods and workloads to Secrets, ConfigMaps, PVCs and other objects.
-
-Each reference says when its target is needed: "start" means when a pod starts, and "perhaps" means that the target is
-optional.
-"""
+"""Extract the references of pods and workloads to Secrets, ConfigMaps, PVCs and other objects."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Policies that are attached to an object that does not exist, and so have no effect.
-
-A finding is marked `young` while it is within its grace period, and `aside` if it cannot be the cause of other
-findings.
-"""
+"""Policies that are attached to an object that does not exist, and so have no effect."""
 
 from __future__ import annotations
 

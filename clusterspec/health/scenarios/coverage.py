@@ -1,7 +1,4 @@
-"""Determines how much of a snapshot a scenario could check, which decides whether it can pass.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
 
 from __future__ import annotations
 

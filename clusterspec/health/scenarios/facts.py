@@ -1,7 +1,6 @@
 """Converts snapshot objects and findings to facts.
 
-A fact is a typed observation that a test run records. The `diagnosis` package matches facts against known failure
-patterns.
+The `diagnosis` package matches these facts against the known issues.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Lists each website and workload with its state, for the report of `clusterspec check`.
-
-An entry can show a dependency path, such as hostname, Ingress, Service, Deployment. Each object on that path is a
-`Hop`. A `Cause` holds the path, the root-cause finding and the findings that follow from it.
-"""
+"""Lists each website and workload with its state, for the report of `clusterspec check`."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """Reduces a scenario's findings to their root causes, each reported once as a problem or a warning.
 
-An acceptance is an `[[accepted]]` entry with which the user tolerates a finding. Findings that are not accepted are
-"open". A chain is a root cause together with the findings that it causes.
-A finding is marked `latent` if it does no harm yet.
+A chain is a root cause together with the findings that it causes.
 """
 
 from __future__ import annotations
@@ -97,8 +95,8 @@ def _split_by_level(
 def _is_confirmed(cause: Cause) -> bool:
     """Whether the root cause or one of its symptoms is a confirmed problem.
 
-    Warnings, mere possible causes (`suspect`) and findings within their grace period (`young`) do not count. A
-    warning about a log line is confirmed, for example, if the Service that it names is broken.
+    Warnings and findings that are `suspect` or `young` do not count. A warning about a log line is confirmed, for
+    example, if the Service that it names is broken.
     """
     return any(
         finding.level == "problem" and finding.check != "other" and not (finding.suspect or finding.young)

@@ -36,10 +36,7 @@ _VERDICT_WITHOUT_PROBLEMS: Mapping[coverage.Extent, Verdict] = {
 def evaluate_scenarios(
     snapshot: Snapshot, acceptances: Sequence[Acceptance], today: date
 ) -> tuple[Scenario, ...]:
-    """Evaluate every health scenario and return the results.
-
-    `acceptances` are the `[[accepted]]` entries with which the user tolerates findings.
-    """
+    """Evaluate every health scenario and return the results."""
     return tuple(_run_scenario(snapshot, check, acceptances, today) for check in SCENARIOS)
 
 

@@ -1,7 +1,4 @@
-"""Explain why a pod has not been scheduled.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Explain why a pod has not been scheduled."""
 
 from __future__ import annotations
 

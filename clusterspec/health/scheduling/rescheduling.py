@@ -1,9 +1,4 @@
-"""Simulate whether pods could be rescheduled, and the effects of losing one node.
-
-`SimulatedCluster` is the scheduler simulation. `SimulatedCluster.place` returns each node's reason for rejecting a
-pod, or an empty mapping if the pod fits. `without_test_objects` excludes clusterspec's own test objects. A finding is
-marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
-"""
+"""Simulate whether pods could be rescheduled, and the effects of losing one node."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Find External Secrets stores that no controller has validated.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Find External Secrets stores that no controller has validated."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value.
-
-A finding is marked `latent` if it does no harm yet.
-"""
+"""Detect malformed Secret values. A snapshot records only the type of flaw, never the value."""
 
 from __future__ import annotations
 

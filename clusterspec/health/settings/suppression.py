@@ -1,11 +1,10 @@
 """Applies ``--disable`` and ``[[accepted]]`` to the failure causes of a finished scenario.
 
 Findings are suppressed in two stages. Health analyzers and the `no_findings` assertion drop them while the scenario
-runs, so the scenario can continue and pass. This module is the second stage. It handles causes that are identified
-only after a step has failed: by other assertions, root cause tracing, known issues or repository checks. The
-remaining steps did not run, so the scenario becomes a known failure, not a pass. Both stages match the names from
+runs, so the scenario can continue and pass. This module is the second stage. It handles causes that are identified only
+after a step has failed: by other assertions, root cause tracing, known issues or repository checks. The remaining steps
+did not run, so the scenario becomes a known failure, not a pass. Both stages match the names from
 `catalogue.list_names`.
-A cause is `blamed` if the failed step itself reported it, and `suspect` if it is only a possible explanation.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Extracts objects and logs from the files of a cluster dump or support bundle.
-
-Logs are keyed by `Run`, which identifies the current or previous instance of one container. A single input file has
-the name "". `cut` means that a file is truncated.
-"""
+"""Extracts objects and logs from the files of a cluster dump or support bundle."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity.
-
-A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
-"""
+"""Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity."""
 
 from __future__ import annotations
 

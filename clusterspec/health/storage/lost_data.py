@@ -1,7 +1,4 @@
-"""Find Bound PVCs that no longer have their data.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Find Bound PVCs that no longer have their data."""
 
 from __future__ import annotations
 

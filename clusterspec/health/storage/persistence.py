@@ -1,8 +1,4 @@
-"""Find data that should be persistent but would be lost with its pod, or was left on an old PVC.
-
-A finding is marked `young` while it is within its grace period, `latent` if it does no harm yet, and `aside` if it
-cannot be the cause of other findings.
-"""
+"""Find data that should be persistent but would be lost with its pod, or was left on an old PVC."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Find HorizontalPodAutoscalers that are limited by maxReplicas.
-
-A finding is marked `young` while it is within its grace period, and `aside` if it cannot be the cause of other
-findings.
-"""
+"""Find HorizontalPodAutoscalers that are limited by maxReplicas."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Find workloads with missing or failing pods. A pod's finding is reported on its workload.
-
-A finding is marked `young` while it is within its grace period, `latent` if it does no harm yet, and `aside` if it
-cannot be the cause of other findings.
-"""
+"""Find workloads with missing or failing pods. A pod's finding is reported on its workload."""
 
 from __future__ import annotations
 

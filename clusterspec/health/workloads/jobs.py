@@ -1,7 +1,4 @@
-"""Jobs that failed or cannot start, and CronJobs that no longer start any.
-
-A finding is marked `young` while it is within its grace period, and `latent` if it does no harm yet.
-"""
+"""Jobs that failed or cannot start, and CronJobs that no longer start any."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Find missing prerequisites of a workload's next pod, and pods that no controller would recreate.
-
-A finding is marked `latent` if it does no harm yet, and `aside` if it cannot be the cause of other findings.
-"""
+"""Find missing prerequisites of a workload's next pod, and pods that no controller would recreate."""
 
 from __future__ import annotations
 

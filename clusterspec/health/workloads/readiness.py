@@ -1,7 +1,6 @@
 """Find the workloads of a newly built cluster that are not ready yet.
 
 The health rules explain each case. Their grace periods do not apply, so starting workloads are included.
-A finding is marked `young` while it is within its grace period.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Find rollouts that are blocked by pods on nodes that are not Ready.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Find rollouts that are blocked by pods on nodes that are not Ready."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Group workloads that fail with the same server error. The server is named only if evidence shows it.
-
-A finding is marked `young` while it is within its grace period.
-"""
+"""Group workloads that fail with the same server error. The server is named only if evidence shows it."""
 
 from __future__ import annotations
 
