@@ -1,10 +1,7 @@
 """Detects cluster changes between two runs, and links them to failures and Git commits.
 
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. `take_with_snapshot`
-builds one from a live cluster, `build_from_objects` and `build_from_snapshot` build one from objects that were
-already read, and `load_run_fingerprint` loads one from a saved run. `list_differences` compares two fingerprints,
-`find_dependencies` lists an object's transitive dependencies, `list_changes_on_path` returns the changes to those
-dependencies, and `blame_change` finds the commit behind a change.
+A fingerprint is the record of the desired state of all cluster objects that is saved with a run. An applier is the Flux
+Kustomization, HelmRelease or Argo CD Application that applies an object.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Finds the commit that introduced a change, and the command that reverts it.
-
-A change is a `Difference` in one cluster object between two runs. Each commit that GitOps applied between the runs is
-rated with an `Affected` value, which says whether the commit edited the object's manifests: YES, PERHAPS or NO.
-"""
+"""Finds the commit that introduced a change, and the command that reverts it."""
 
 from __future__ import annotations
 

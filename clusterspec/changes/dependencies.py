@@ -1,10 +1,6 @@
 """Builds the dependency graph of a cluster: the objects that each object needs.
 
-The graph is saved with each run, so that a failure can be linked to a change in a dependency. It is derived from
-`ReferenceIndex`, an index in which `of` holds an object's outgoing references, `to` its incoming references, and
-`makers` the objects that generate it. A reference whose `need` is "perhaps" is only a possible dependency, such as a
-Service hostname in a configuration value. `mapping_or_empty` and `filter_mappings` read a mapping and a list of
-mappings from JSON.
+The graph is saved with each run, so that a failure can be linked to a change in a dependency.
 """
 
 from __future__ import annotations

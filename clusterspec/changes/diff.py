@@ -1,9 +1,7 @@
 """Compares two fingerprints of a cluster to find which objects changed, and whether GitOps changed them.
 
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Values that may be
-secret are stored as keyed digests, which can be compared only if both fingerprints used the same key. A "scrubbed"
-fingerprint was built from a snapshot whose free-form values had already been removed.
-An applier is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+Values that may be secret are stored as keyed digests, which can be compared only if both fingerprints used the same
+key.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Saves and loads a fingerprint as gzipped JSON in the run directory.
 
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Later runs compare
-their own fingerprint with it to find changes. `model.Fingerprint` describes the keys of the file.
+`model.Fingerprint` describes the keys of the file.
 """
 
 from __future__ import annotations

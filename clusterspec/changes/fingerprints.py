@@ -1,10 +1,7 @@
-"""Builds a fingerprint, the record of a cluster's desired state, from raw objects and their snapshot.
+"""Builds a fingerprint from a cluster's raw objects and their snapshot.
 
-Fingerprints of two runs are compared to find changes. A snapshot holds the cluster's objects after scrubbing, which
-removes values that may be secret. To detect changes in those values too, they are hashed with a secret key before the
-objects are scrubbed.
-
-An applier is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+A snapshot omits values that may be secret. To detect changes in those values too, they are hashed with a secret key
+before the objects are scrubbed.
 """
 
 from __future__ import annotations
@@ -43,7 +40,7 @@ _KINDS_RECORDED_WHEN_OWNED = frozenset(
 def take_with_snapshot(
     api: Api, namespace: str = "", *, secrets: SecretDetail = "names", logs: bool = False
 ) -> tuple[Snapshot, Fingerprint]:
-    """Return a snapshot as `health.take` does, and from the same requests its fingerprint.
+    """Return a snapshot as `health.capture_snapshot` does, and from the same requests its fingerprint.
 
     Raises:
         CannotObserve: the API does not answer, or does not list the pods.

@@ -1,7 +1,6 @@
 """Searches the fingerprints of earlier runs to find when a failure began.
 
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. Comparing the
-fingerprints from before and after the start of a failure shows which changes may have caused it.
+Comparing the fingerprints from before and after the start of a failure shows which changes may have caused it.
 """
 
 from __future__ import annotations

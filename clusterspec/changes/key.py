@@ -2,9 +2,6 @@
 
 Nightly pods and CI jobs have no persistent private storage. The default key is therefore the UID of an object that
 lives as long as the cluster and is in no snapshot: 122 random bits that only cluster users can read.
-
-A fingerprint is the record of the desired state of all cluster objects that is saved with a run. It stores values
-that may be secret only as digests.
 """
 
 from __future__ import annotations

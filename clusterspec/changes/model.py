@@ -1,7 +1,4 @@
-"""Data classes for fingerprints (a cluster's desired state at one time) and their differences.
-
-Each run saves a fingerprint. Comparing two fingerprints shows which objects changed between the runs.
-"""
+"""Data classes for fingerprints and their differences."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Traces a finding to the relevant changes in its dependencies and the commit that made them.
-
-`cause` is the finding. `before` and `after` are fingerprints: records of the cluster's desired state in two runs. A
-`Blame` names the commit, or the range of commits, that made a change. An applier is a Flux Kustomization or an Argo
-CD Application.
-"""
+"""Traces a finding to the relevant changes in its dependencies and the commit that made them."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Finds changes on a dependency path: the workloads, configuration and storage behind an object.
 
 The dependency path of an object is the set of objects that it depends on, directly or indirectly. A distance is the
-number of dependency links that were followed. The links are read from a fingerprint, the record of the cluster's
-desired state that is saved with a run.
+number of dependency links that were followed.
 """
 
 from __future__ import annotations

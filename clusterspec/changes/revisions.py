@@ -1,7 +1,6 @@
 """Reads the revisions that Flux and Argo CD applied, and finds each object's GitOps owner.
 
-The revisions are saved with each run, so that a change in the cluster can be traced to a range of commits. An applier
-is the Flux Kustomization, HelmRelease or Argo CD Application that applies an object.
+The revisions are saved with each run, so that a change in the cluster can be traced to a range of commits.
 """
 
 from __future__ import annotations

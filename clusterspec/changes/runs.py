@@ -1,8 +1,4 @@
-"""Saves a run's fingerprint and annotates its failures with recent changes.
-
-A fingerprint records the desired state of all cluster objects. Changes are found by comparing it with the
-fingerprints of earlier runs.
-"""
+"""Saves a run's fingerprint and annotates its failures with recent changes."""
 
 from __future__ import annotations
 

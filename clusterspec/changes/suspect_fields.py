@@ -1,7 +1,7 @@
 """Narrows changes down to the fields that could have caused a finding.
 
-For example, if a Deployment's image and replica count both changed and its pods are in ImagePullBackOff, only the
-image remains a suspect, that is, a possible cause.
+For example, if a Deployment's image and replica count both changed and its pods are in ImagePullBackOff, only the image
+remains a suspect.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
 """Links each failed scenario to recent changes in the cluster objects that it depends on.
 
 If a failure has a diagnosed cause, the relevant change and its commit are added to that cause. Otherwise the nearest
-change is reported as a suspect: a possible but unconfirmed cause. A cause marked `blamed` is also unconfirmed; its
-object was only named by the failed step.
-Dependencies are followed from `PathStart` objects. The objects reached form the dependency path, and a distance counts
-the links followed. A `FailureOnset` holds the last run without a failure and the first run with it. A `Blame` names
-the commit, or the range of commits, that made a change.
+change is reported as a suspect.
 """
 
 from __future__ import annotations

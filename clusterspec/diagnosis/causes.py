@@ -1,14 +1,6 @@
 """Loads the known issues and matches them against the failed scenarios of a run.
 
 Only the run record is read, so the current known issues can also explain an old run.
-
-A known issue detects one documented cause of failures, and its slug is its id. It is tested against `Evidence`: the
-values that a scenario observed (facts) and the snapshots of the platform that were collected after the failure. An
-underlying issue, such as lost etcd quorum, makes nodes and pods fail and takes precedence over other matches.
-
-An issue's breadth says how specifically it applies to a scenario: 0 for the scenario itself, 1 for its feature,
-`BREADTH_CATEGORY` for its category, `BREADTH_ANY_SCENARIO` for all scenarios, and `BREADTH_NO_MATCH` if it does not
-apply. `relation` maps each slug to the scenarios that fail when the issue is deliberately injected as a fault.
 """
 
 from __future__ import annotations

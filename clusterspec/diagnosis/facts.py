@@ -1,7 +1,5 @@
 """Encodes probe results as JSON for the run record, and decodes them back to their original types.
 
-The run record is the saved result of a test run, and a "fact" is a value that a probe observed during that run.
-
 A dataclass, named tuple or enum becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``. Other values
 become plain JSON. Fields with ``repr=False`` may hold secrets, so their values are not stored. For a bytes value,
 only the length and SHA-256 digest are stored, and decoding returns the digest. A `Finding` is stored in its

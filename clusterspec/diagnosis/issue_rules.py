@@ -1,8 +1,4 @@
-"""Rules for failures that are recognised only while diagnosing a failed scenario.
-
-A `KnownIssue` detects each of these failures, and `findings.slugs` maps the issue to its rule. In each rule,
-`failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
-"""
+"""Rules for failures that are recognised only while diagnosing a failed scenario."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """Defines `KnownIssue`, a detector for one known cause of failure, and the `Evidence` that it examines.
 
-Diagnosis runs these detectors after a scenario fails. Three terms recur. A repository check is a static check of the
-cluster's Git repository. A fault is a defect that is injected into the test lab on purpose. A traced finding is a
-problem that was found by following the dependencies of a failing request or object.
+Diagnosis runs these detectors after a scenario fails. A traced finding is a problem that was found by following the
+dependencies of a failing request or object.
 """
 
 from __future__ import annotations
@@ -250,7 +249,7 @@ class KnownIssue:
 
 
 def define_issues(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
-    """Return a category's known issues, with defaults filled in for `object` and `inspection`."""
+    """Return a category's known issues, with these defaults for `object` and `inspection`."""
     return tuple(
         replace(issue, object=issue.object or default_object, inspection=issue.inspection or inspection)
         for issue in issues

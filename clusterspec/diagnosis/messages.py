@@ -1,7 +1,6 @@
 """Builds the messages that report a known cause of failure with its observed and expected values.
 
-Each function reads a snapshot taken after a scenario failed, and returns "" if a required value was not recorded. A
-snapshot's `plan` holds the expected values from the inventory.
+Each function reads a snapshot taken after a scenario failed, and returns "" if a required value was not recorded.
 """
 
 from __future__ import annotations

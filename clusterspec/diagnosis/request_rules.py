@@ -1,8 +1,4 @@
-"""Rules for the point at which a request fails on its way from the client to the application.
-
-In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
-`shallow=True` marks a rule that describes a symptom, which may have a deeper cause.
-"""
+"""Rules for the point at which a request fails on its way from the client to the application."""
 
 from __future__ import annotations
 

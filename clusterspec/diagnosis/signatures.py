@@ -1,8 +1,7 @@
 """Recognises which known issue a root cause is an instance of.
 
-Root cause tracing follows the dependencies of a failing object, and returns a finding whose `path` has one `Link` per
-object on the way. A signature is a pattern for such a finding. The first matching signature determines the slug,
-which identifies a known issue in `traced_issues.tsv`.
+A signature is a pattern for a traced finding. The first matching signature determines the slug, which identifies a
+known issue in `traced_issues.tsv`.
 """
 
 from __future__ import annotations

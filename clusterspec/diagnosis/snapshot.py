@@ -3,9 +3,6 @@
 Each category is a module in `diagnosis.chapters` with an ``Observations`` dataclass and a ``COLLECTORS`` mapping from
 field names to functions that take a `Context`. Every field has the type ``T | Unavailable``; a collector that raises
 an exception yields ``Unavailable``. Collectors are read-only, and their results contain no secrets.
-
-A category is an area of the platform, such as DNS or storage. A vantage point (`Vantage`) is a machine or pod from
-which probes are sent.
 """
 
 from __future__ import annotations
@@ -192,7 +189,7 @@ def load_category_modules() -> Mapping[str, Any]:
 
 
 def take_snapshots(context: Context) -> Mapping[str, Any]:
-    """Collect the snapshot of every category within ``SECONDS``. Never raises."""
+    """Collect the snapshot of every category within ``SNAPSHOT_TIMEOUT_SECONDS``. Never raises."""
     return _collect_snapshots(
         context,
         {name: (module.Observations, module.COLLECTORS) for name, module in load_category_modules().items()},

@@ -1,7 +1,5 @@
 """Loads the known causes of failure that are listed in `traced_issues.tsv`.
 
-Each row has a slug, a stable identifier that expected-results files, scenario tags and saved runs refer to.
-
 Some issues are detected by matching a root cause against the patterns in `signatures`. Others are detected by a
 static check of the cluster's Git repository. For those, the ``about`` column names the scenario that runs the check,
 and the ``rule`` column names the part of the check that must fail (``*`` for any). The remaining issues cannot be

@@ -1,8 +1,4 @@
-"""Rules for problems found by sending requests to published hosts. See `request_rules` for network failures.
-
-In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
-`shallow=True` marks a rule that describes a symptom, which may have a deeper cause.
-"""
+"""Rules for problems found by sending requests to published hosts. See `request_rules` for network failures."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Read the cluster's Git repository for node settings that the Kubernetes API does not expose.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read.
-"""
+"""Read the cluster's Git repository for node settings that the Kubernetes API does not expose."""
 
 from __future__ import annotations
 

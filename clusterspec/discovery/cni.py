@@ -1,8 +1,4 @@
-"""Discover the CNI plugin.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-"""
+"""Discover the CNI plugin."""
 
 from __future__ import annotations
 

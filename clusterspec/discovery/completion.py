@@ -1,7 +1,6 @@
 """Add discovered settings to an inventory file that the user has only partly filled in.
 
-The draft is the TOML text that `clusterspec init` generates from the cluster. The user's values always take
-precedence over the draft.
+The user's values always take precedence over the discovered ones.
 """
 
 from __future__ import annotations

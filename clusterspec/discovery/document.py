@@ -1,7 +1,6 @@
 """Render the inventory that `clusterspec init` drafts as TOML, in schema order.
 
-Each `Fact` is a discovered value for one inventory key. Missing values become comments that say where to find them.
-In this module, `hint` is the type annotation of a key in the inventory schema.
+Missing values become comments that say where to find them.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Drafts an inventory file from a running cluster, for `clusterspec init`.
 
-Discovery functions yield facts; a `Fact` proposes a value for one inventory key. This module runs those functions,
-chooses the most certain fact for each key, and renders the facts that pass inventory validation as TOML.
+This module runs the discovery functions, chooses the most certain `Fact` for each key, and renders the facts that pass
+inventory validation as TOML.
 """
 
 from __future__ import annotations

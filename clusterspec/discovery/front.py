@@ -1,8 +1,4 @@
-"""Discover the VPS in front of the cluster with one read-only SSH command.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read.
-"""
+"""Discover the VPS in front of the cluster with one read-only SSH command."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The shared input of the discovery functions: a cluster snapshot and the products detected in it.
-
-Discovery drafts an inventory from a running cluster. A product is a recognised component, such as Vault or CoreDNS.
-"""
+"""The shared input of the discovery functions: a cluster snapshot and the products detected in it."""
 
 from __future__ import annotations
 

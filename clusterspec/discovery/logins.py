@@ -2,10 +2,6 @@
 
 The sources, best first, are the application's login redirect, its settings, and its typical configuration. No user
 signs in, and no secret is sent.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read. The `known` argument holds the cluster's objects and the products detected among them. A
-vantage point (`Vantage`) is the machine from which requests are sent.
 """
 
 from __future__ import annotations

@@ -1,9 +1,6 @@
 """Discover the node network and gateway, and with talosctl the DNS resolvers and registry mirrors.
 
 The output format follows Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read.
 """
 
 from __future__ import annotations

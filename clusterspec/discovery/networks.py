@@ -1,9 +1,4 @@
-"""Discover nodes, networks, VIPs and MetalLB address pools.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read. The `known` argument holds the cluster's objects and the products detected among them.
-`namespace_and_name` returns an object's namespace and name.
-"""
+"""Discover nodes, networks, VIPs and MetalLB address pools."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Distinguish an identity provider's own hostname from the application hosts that it proxies.
 
 Several hosts can route to the provider's pods, but a drafted inventory needs the one that serves the login page.
-`Stranger` is an unauthenticated HTTP client; its `entrance` method finds where a URL sends users to log in.
 """
 
 from __future__ import annotations

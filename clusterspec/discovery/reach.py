@@ -1,10 +1,7 @@
 """Detect the endpoints that the workstation cannot reach, and the programs that it does not have.
 
-`clusterspec init` lists them in the inventory's `[out_of_reach]` table, so that scenarios do not report them as
-cluster failures. An `EndpointName` is the name of a group of endpoints, such as "etcd" or "kubelets". Each endpoint is
-probed once, in parallel, in the same way as scenarios access it.
-
-The `known` argument holds the cluster's objects and the products detected among them.
+`clusterspec init` lists them in the inventory's `[out_of_reach]` table, so that scenarios do not report them as cluster
+failures. Each endpoint is probed once, in parallel, in the same way as scenarios access it.
 """
 
 from __future__ import annotations

@@ -2,10 +2,6 @@
 
 The sources, best first, are the login redirects of published hosts, URLs of those hosts in workload settings, and the
 only host with a discovery document at its root. No user signs in.
-
-`clusterspec init` drafts an inventory from the results. Each `Fact` proposes a value for one inventory key and says
-where the value was read. `Stranger` is an unauthenticated HTTP client, and an `Entrance` records where a website sent
-that client to log in.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Builds the in-memory inventory that ``clusterspec check`` discovers from the cluster.
 
 Unlike the inventory from ``clusterspec init``, it refers to no credentials in Secrets, and all its timeouts
-(`Inventory.patience`) are short. A `Fact` is a discovered value for one inventory key.
+(`Inventory.patience`) are short.
 """
 
 from __future__ import annotations

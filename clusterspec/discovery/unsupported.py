@@ -1,7 +1,6 @@
 """Detect products that the cluster runs but no inventory table can describe.
 
-`clusterspec init` lists these products at the end of the inventory that it drafts. The `known` argument holds the
-cluster's objects and the products detected among them.
+`clusterspec init` lists these products at the end of the inventory that it drafts.
 """
 
 from __future__ import annotations

@@ -1,5 +1,5 @@
 """Snapshot collectors (`diagnosis.snapshot`) and known issues (`diagnosis.known_issue`) for each category.
 
-A category ("chapter") is a group of features, such as DNS. The module `dns` collects the state of DNS after a
-scenario fails, and `dns_issues` defines the known causes that are matched against that state.
+For example, the module `dns` collects the state of DNS after a scenario fails, and `dns_issues` defines the known
+issues that are matched against that state.
 """

@@ -1,8 +1,4 @@
-"""Snapshot of the dependencies between workloads, Secrets and operators, used to detect bootstrap cycles.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
-"""
+"""Snapshot of the dependencies between workloads, Secrets and operators, used to detect bootstrap cycles."""
 
 from __future__ import annotations
 

@@ -1,11 +1,4 @@
-"""Known causes of a bootstrap that does not finish, and of a destroy that is incomplete.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. `has_violation` matches if a check of
-the GitOps repository failed. `is_structural` marks an issue that concerns the relation between several objects.
-"""
+"""Known causes of a bootstrap that does not finish, and of a destroy that is incomplete."""
 
 from __future__ import annotations
 

@@ -1,11 +1,4 @@
-"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
-
-A vantage is a machine from which probes are sent, such as the operator's workstation. The VPS is the public server in
-front of the cluster.
-"""
+"""Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Known causes of certificates that are missing, expired, or of the wrong ACME environment.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. Braces refer to values from the
-inventory, the file that describes the cluster. `has_violation` matches if a check of the GitOps repository failed.
-
-For each website, `own` is the TLS handshake at the ingress VIP, `at` is the time of that handshake, and `authorities`
-are the ACME environments (staging, production) whose root CAs verify the certificate. The VPS is the public server
-that should act as the secondary name server; `frozen` means that it is not configured to do so.
-"""
+"""Known causes of certificates that are missing, expired, or of the wrong ACME environment."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""The control plane: the API at its VIP and on each control-plane node, etcd, leaders, anonymous access.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`. A vantage
-is a machine from which probes are sent, such as the operator's workstation.
-"""
+"""The control plane: the API at its VIP and on each control-plane node, etcd, leaders, anonymous access."""
 
 from __future__ import annotations
 

@@ -1,15 +1,4 @@
-"""Known causes of an unavailable API, missing leaders and unauthorized access.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. Braces refer to values from the
-inventory, the file that describes the cluster.
-
-`underlies` gives an issue precedence over other matches, and `confirms` tests whether a match is certain. `unproven`
-says why no injected fault reproduces the issue. `snapshot.answers` and `snapshot.silent` mean that the API is ready,
-or not ready, at its VIP. A node's `programs` are its system services.
-"""
+"""Known causes of an unavailable API, missing leaders and unauthorized access."""
 
 from __future__ import annotations
 

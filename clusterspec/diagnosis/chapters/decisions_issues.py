@@ -1,11 +1,4 @@
-"""Known causes that repository checks detect. Some are also visible in the cluster.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. `has_violation` matches if a check of
-the GitOps repository failed. `Shared` is an observed object that several Kustomizations contain.
-"""
+"""Known causes that repository checks detect. Some are also visible in the cluster."""
 
 from __future__ import annotations
 

@@ -1,10 +1,6 @@
 """Snapshot of DNS: the primary name server, zone transfers to the secondary on the VPS, and the delegation.
 
-The primary is PowerDNS in the cluster, the VPS is the public server in front of the cluster, and the parent is the
-name server of the parent zone. A vantage is a machine from which probes are sent, such as the operator's workstation.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
+The primary is PowerDNS in the cluster, and the parent is the name server of the parent zone.
 """
 
 from __future__ import annotations
@@ -44,7 +40,7 @@ _STALL_SECONDS = 4.0
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The expected zone settings from the inventory, the file that describes the cluster.
+    """The expected zone settings from the inventory.
 
     Attributes:
         zone: The cluster's domain.

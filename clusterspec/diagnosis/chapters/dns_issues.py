@@ -1,16 +1,4 @@
-"""Known causes of DNS records that do not resolve, are not replicated to the VPS, or have a wrong address.
-
-PowerDNS in the cluster is the primary name server. The VPS, a public server connected through a Tailscale network
-(tailnet), is the secondary.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. Braces refer to values from the
-inventory, the file that describes the cluster. `{describe}` is the command that describes the object. `has_violation`
-matches if a check of the GitOps repository failed. `hides` lists objects whose findings are only symptoms of the
-issue.
-"""
+"""Known causes of DNS records that do not resolve, are not replicated to the VPS, or have a wrong address."""
 
 from __future__ import annotations
 

@@ -1,12 +1,4 @@
-"""Predicates that detect the known issues in `dns_issues`.
-
-PowerDNS in the cluster is the primary name server. The VPS, a public server connected through a Tailscale network
-(tailnet), is the secondary. The parent is the name server of the parent zone.
-
-The predicates read a snapshot that was collected after a scenario failed. `snapshot.plan` holds the expected settings
-from the inventory, and `snapshot.probing` is the tcp_mtu_probing sysctl of the PowerDNS pod. `value_or` returns a
-default for a field that could not be collected.
-"""
+"""Predicates that detect the known issues in `dns_issues`."""
 
 from __future__ import annotations
 

@@ -1,10 +1,6 @@
 """Known causes of records that external-dns does not publish, or publishes wrongly.
 
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. `closes` returns the hostnames that
-the issue makes unreachable. The zone's records are read from the zone transfers in the snapshot.
+The zone's records are read from the zone transfers in the snapshot.
 """
 
 from __future__ import annotations

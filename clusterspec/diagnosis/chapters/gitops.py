@@ -1,9 +1,4 @@
-"""Snapshot of Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`. A
-resource's `trouble` classifies why it is not Ready, and a Kustomization's `needs` are its `dependsOn` entries.
-"""
+"""Snapshot of Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments."""
 
 from __future__ import annotations
 

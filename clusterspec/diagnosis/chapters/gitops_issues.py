@@ -1,14 +1,4 @@
-"""Known causes of commits that do not reach the cluster, and of a cluster that differs from Git.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. `unproven` says why no injected fault
-reproduces the issue.
-
-`Holdings` is the result of a search for objects that differ from Git, and `Held` is one such object: either `edited`
-in the cluster, or `unowned` by any Kustomization. A source's `trouble` classifies why it is not Ready.
-"""
+"""Known causes of commits that do not reach the cluster, and of a cluster that differs from Git."""
 
 from __future__ import annotations
 

@@ -1,11 +1,4 @@
-"""Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods.
-
-The snapshot is collected after a scenario fails, so that known issues can be matched against it. `COLLECTORS` maps
-each field of `Observations` to the function that reads it. A field that could not be read is `Unavailable`.
-
-A relying party (`party`) is an application that uses SSO. A vantage is a machine from which probes are sent, such as
-the operator's workstation. A `LoginSession` is an HTTP client with a cookie jar.
-"""
+"""Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods."""
 
 from __future__ import annotations
 
@@ -59,7 +52,7 @@ _SCRATCH_PREFIX = "clusterspec-"
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """The expected SSO settings from the inventory, the file that describes the cluster.
+    """The expected SSO settings from the inventory.
 
     Attributes:
         host: The identity provider's hostname.

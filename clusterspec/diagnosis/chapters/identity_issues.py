@@ -1,15 +1,4 @@
-"""Known causes of failed SSO logins, wrong permissions and rejected client secrets.
-
-Each `KnownIssue` is tested against the evidence of a failed scenario: the values that its steps observed, and the
-snapshots (`Observations`) collected after the failure. `matches` detects the issue, and `finds` returns the affected
-objects. `about` lists further scenarios that the issue can explain. `object` is the name to report, by default the
-first argument of `define_issues`; `*` in it stands for each result of `finds`. Braces refer to values from the
-inventory, the file that describes the cluster. `unproven` says why no injected fault reproduces the issue.
-
-In the snapshot, `plan` holds the expected settings, `shown` is the TLS handshake with the identity provider,
-`described` holds its OIDC discovery documents, and `ahead` is its clock offset in seconds. `realm.taken` lists the
-enabled steps of the authentication flow, and `login.arrived` is the provider's response to a login redirect.
-"""
+"""Known causes of failed SSO logins, wrong permissions and rejected client secrets."""
 
 from __future__ import annotations
 

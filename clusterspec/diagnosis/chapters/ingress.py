@@ -1,8 +1,4 @@
-"""Collects a snapshot of IngressClasses, Ingresses and the ingress controller.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Collects a snapshot of IngressClasses, Ingresses and the ingress controller."""
 
 from __future__ import annotations
 

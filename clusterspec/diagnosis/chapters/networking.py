@@ -1,8 +1,4 @@
-"""Collects a snapshot of pod routes, the CNI plugin, MetalLB and cluster DNS.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Collects a snapshot of pod routes, the CNI plugin, MetalLB and cluster DNS."""
 
 from __future__ import annotations
 
@@ -30,7 +26,7 @@ class Plan:
 
     Attributes:
         pools: The MetalLB address pools.
-        route: The network that the cluster advertises on the tailnet (the Tailscale VPN).
+        route: The network that the cluster advertises on the tailnet.
         interface: The name of the nodes' network interface.
         controlplanes: The names of the control-plane nodes.
         workers: The names of the worker nodes.

@@ -1,9 +1,4 @@
-"""Known causes of unreachable pods and Services, and of cluster DNS failures.
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure. A snapshot's `plan` holds the expected values from the
-inventory. Its `hops` are the next hops of the routes from each node to the pods of the other nodes.
-"""
+"""Known causes of unreachable pods and Services, and of cluster DNS failures."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Collects a snapshot of the Node objects and of each node's kubelet, services, interfaces and clock.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Collects a snapshot of the Node objects and of each node's kubelet, services, interfaces and clock."""
 
 from __future__ import annotations
 

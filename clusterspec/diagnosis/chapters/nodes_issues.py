@@ -1,9 +1,4 @@
-"""Known causes of nodes that are powered off, NotReady, or different from the inventory.
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure. A snapshot's `plan` holds the expected values from the
-inventory.
-"""
+"""Known causes of nodes that are powered off, NotReady, or different from the inventory."""
 
 from __future__ import annotations
 

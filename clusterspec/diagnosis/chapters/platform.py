@@ -1,8 +1,4 @@
-"""Collects a snapshot of registry mirrors, the registry cache and the backup CronJobs.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Collects a snapshot of registry mirrors, the registry cache and the backup CronJobs."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Known causes of failed image pulls and missing backups.
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure.
-"""
+"""Known causes of failed image pulls and missing backups."""
 
 from __future__ import annotations
 

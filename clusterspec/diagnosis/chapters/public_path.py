@@ -1,10 +1,6 @@
 """Collects a snapshot of the network path from the public internet to the cluster.
 
-A public VPS runs a name server and a proxy, and reaches the cluster's VIPs through a tailnet (a Tailscale VPN). A
-vantage point is a machine from which a probe is sent: the workstation, the VPS, or a host on the internet.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
+The VPS runs a name server and a proxy, and reaches the cluster's VIPs through the tailnet.
 """
 
 from __future__ import annotations

@@ -1,10 +1,4 @@
-"""Known causes of websites that are unreachable from the internet, and of unintended public exposure.
-
-Public traffic arrives at a VPS, whose proxy forwards it to the cluster through a tailnet (a Tailscale VPN).
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure.
-"""
+"""Known causes of websites that are unreachable from the internet, and of unintended public exposure."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Collects a snapshot of Vault, secret stores, ExternalSecrets, SealedSecrets and their operators.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Collects a snapshot of Vault, secret stores, ExternalSecrets, SealedSecrets and their operators."""
 
 from __future__ import annotations
 
@@ -38,7 +34,7 @@ class Observations:
         external_secrets: The ExternalSecrets, excluding those that scenarios created.
         sealed: The SealedSecrets, excluding those that scenarios created.
         keys: The keys with which the sealed-secrets controller decrypts SealedSecrets.
-        pair: The sealing certificate and key that the first Terraform stage (layer 00) keeps across cluster rebuilds.
+        pair: The sealing certificate and key that layer 00 keeps across cluster rebuilds.
         operators: The Deployments of External Secrets, sealed-secrets and Reloader.
         at: The time of the snapshot, in UTC.
         lacked: The missing Secrets and ConfigMaps that Vault pods waited for in the last hour.

@@ -1,11 +1,4 @@
-"""Known causes of missing, outdated or undecryptable secrets.
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure.
-
-"Layer 00" is the first Terraform stage, whose resources survive a cluster rebuild. It holds the key pair with which
-SealedSecrets are encrypted (`snapshot.pair`).
-"""
+"""Known causes of missing, outdated or undecryptable secrets."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes.
-
-Failure diagnosis takes this snapshot after a scenario fails. `COLLECTORS` maps each field of `Observations` to the
-function that reads it; a field that could not be read is `Unavailable`.
-"""
+"""Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Known causes of volumes that are not provisioned, not retained or not mounted.
-
-Each `KnownIssue` detects one cause in the evidence of a failed scenario: the values that its steps observed
-(`evidence.facts`), and the snapshots taken after the failure.
-"""
+"""Known causes of volumes that are not provisioned, not retained or not mounted."""
 
 from __future__ import annotations
 
