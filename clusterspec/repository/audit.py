@@ -1,8 +1,4 @@
-"""Run rules against a repository, apply the waivers, and return a result for each rule.
-
-A ``Decision`` is one repository rule. A waiver is an entry with which the user accepts a finding until a given
-date. The baseline is a file of older findings that are accepted in bulk.
-"""
+"""Run rules against a repository, apply the waivers, and return a result for each rule."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 """The baseline file: findings that existed when checking began. Only new findings fail a run.
 
-Entries have no line numbers, so they survive unrelated edits. They do contain the object name and a hash of the
-message (``Violation.found``, ``Unsure.why`` or ``Unread.why``). Object names must not change, and a reworded
-message needs an entry in ``compat/baseline_wording.toml``, or users' baselines stop matching.
+Entries have no line numbers, so they survive unrelated edits. They do contain the object name and a hash of the message
+(``Violation.found``, ``Undetermined.why`` or ``UnreadFile.why``). Object names must not change, and a reworded message
+needs an entry in ``compat/baseline_wording.toml``, or users' baselines stop matching.
 """
 
 from __future__ import annotations

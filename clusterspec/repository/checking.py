@@ -1,8 +1,4 @@
-"""Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest.
-
-An audit is one run of the repository rules, and a ``Decision`` is one rule. A waiver accepts a single finding,
-while the baseline accepts all findings that existed when it was written.
-"""
+"""Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest."""
 
 from __future__ import annotations
 

@@ -98,7 +98,7 @@ class Decision:
         optional: Disabled by default, because it is platform-specific or most owners ignore its findings.
         lenient: Minor violations are omitted.
         only_where_read: The rule covers a reference only if everything that could define it was read.
-            ``Unsure`` results do not affect the verdict.
+            ``Undetermined`` results do not affect the verdict.
         warns: The rule's precision on held-out repositories was under 90%. Violations are warnings, unless
             the rule is enabled by name or the change under review introduced them.
     """

@@ -1,8 +1,6 @@
 """Convert audit results to the report model. Findings with the same cause become one entry with a count.
 
-An audit is one run of the repository rules, passed here as ``checked``; a ``Judgement`` is the result of one rule.
-``together=False`` turns the grouping off. A "habit" is a repository-wide practice, such as unpinned images, whose
-violations are merged into one entry when there are many.
+``together=False`` turns the grouping off.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Parse and render a GitOps checkout into the ``Repository`` model that the repository rules check.
 
-This combines the readers for YAML, Terraform, shell and Markdown with Kustomize and Helm rendering. Input that
-cannot be parsed or rendered is recorded as ``Unread`` instead of raising an error.
+Input that cannot be parsed or rendered is recorded as an ``UnreadFile`` instead of raising an error.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Read a repository's settings, waivers and baseline files, which are TOML with a schema version.
-
-Waivers and the baseline both list rule violations that the repository's owner has accepted.
-"""
+"""Read a repository's settings, waivers and baseline files, which are TOML with a schema version."""
 
 from __future__ import annotations
 

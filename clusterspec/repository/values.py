@@ -49,7 +49,7 @@ class UnreadFile:
 
     @property
     def object(self) -> str:
-        """The file path, which a waiver (an accepted finding) must name to match this record."""
+        """The file path, which a waiver must name to match this record."""
         return self.place.file
 
 

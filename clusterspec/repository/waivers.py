@@ -72,7 +72,7 @@ class Waivers:
         waivers: The entries of the waivers file.
         baseline: The number of occurrences of each finding in the baseline file, which records existing findings.
         excluded: Glob patterns of files whose findings are ignored.
-        earlier: The number of occurrences of each finding in the ``--against`` commit, by ``baseline.identity``.
+        earlier: The number of occurrences of each finding in the ``--against`` commit, by ``baseline.make_entry``.
     """
 
     waivers: tuple[Waiver, ...] = ()

@@ -1,7 +1,6 @@
 """Audit a change: suppress pre-existing findings, and add the rules that detect destructive changes.
 
-This implements ``clusterspec decisions --against``. An audit is one run of all repository rules, configured by
-``terms``. A waiver is an entry with which the user accepts a finding until a given date.
+This implements ``clusterspec decisions --against``.
 """
 
 from __future__ import annotations

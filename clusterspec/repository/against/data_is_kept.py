@@ -1,8 +1,6 @@
 """A change must not delete a PVC, database or namespace.
 
-This rule of ``clusterspec decisions --against`` compares two commits. An object's "owner" is the Flux
-Kustomization, Argo CD Application or Helm release that applies it. ``CLAIM_OF_VALUES`` is the pseudo-kind of a PVC
-that is only inferred from a chart's values. ``Unsure`` is reported when the files do not determine the outcome.
+This rule of ``clusterspec decisions --against`` compares two commits.
 """
 
 from __future__ import annotations

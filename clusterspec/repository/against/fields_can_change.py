@@ -1,8 +1,7 @@
 """A change must not modify immutable fields.
 
-This rule of ``clusterspec decisions --against`` compares each object in two commits. An object's "owner" is the
-Flux Kustomization, Argo CD Application or Helm release that applies it. ``Ownership.held`` lists an object once per
-owner; objects with several owners are skipped.
+This rule of ``clusterspec decisions --against`` compares each object in two commits. Objects with several owners are
+skipped.
 """
 
 from __future__ import annotations

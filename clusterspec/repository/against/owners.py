@@ -1,8 +1,7 @@
 """Map each object to its owner: a Flux Kustomization, an Argo CD Application or a Helm release.
 
-The owner is the resource that applies the object, and that may delete it when it is removed from Git. ``clusterspec
-decisions --against`` compares the owners before and after a change. An object's ``renderer`` is the
-"NAMESPACE/NAME" of the Flux Kustomization whose build produced it.
+The owner is the resource that applies the object, and that may delete it when it is removed from Git.
+``clusterspec decisions --against`` compares the owners before and after a change.
 """
 
 from __future__ import annotations

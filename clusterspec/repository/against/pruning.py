@@ -1,7 +1,6 @@
 """Predict which objects Flux, Argo CD and Helm delete when a change is applied.
 
-An object's "owner" is the Kustomization, Application, ApplicationSet or Helm release that applies it. An object is
-deleted either because its owner prunes it, or because the owner is deleted and the deletion cascades.
+An object is deleted either because its owner prunes it, or because the owner is deleted and the deletion cascades.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Expand ApplicationSet generators into the parameters of each generated Application.
 
 Some Argo CD generators, such as those that query a cluster, cannot be evaluated from the repository alone. Their
-parameter sets contain the marker key ``PARTIAL``, which means that further, unknown parameters may exist.
+parameter sets contain the marker key ``PARTIAL_MARKER``, which means that further, unknown parameters may exist.
 """
 
 from __future__ import annotations

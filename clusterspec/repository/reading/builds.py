@@ -1,9 +1,8 @@
 """Render a Flux Kustomization using only the files in its source artifact.
 
-A ``Delivery`` describes which files a Flux source artifact contains. If its ``copies`` is None, the files keep
-their repository paths and are rendered in place; otherwise the artifact's layout is recreated in a staging folder.
-A path is "open" if it also receives files from outside this repository. A render that fails is recorded as
-``Unread``, and also as ``Undelivered`` if the artifact certainly lacks a required path.
+If the artifact copies no files, they keep their repository paths and are rendered in place; otherwise the artifact's
+layout is recreated in a staging folder. A render that fails is recorded as an ``UnreadFile``, and also as a
+``MissingSourcePath`` if the artifact certainly lacks a required path.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare.
-
-A ``Layer`` is one set of Helm values, such as a values file or inline values, with a function that gives the
-``Place`` (file and line) of each value. Later layers override earlier ones. ``by_file`` maps each file name to its
-parsed YAML documents, and ``own`` holds the charts that are stored in this repository.
-"""
+"""Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 """Work out which objects Flux would apply to each cluster, using only the repository.
 
-Starting at the root Kustomization, each Kustomization is rendered, its ``postBuild`` variables are substituted, and
-the Kustomizations in its output are rendered in turn. A variable is "hidden" if it is defined but its value is
-encrypted or binary. ``Deliveries`` determines which files each Flux source provides.
+Starting at the root Kustomization, each Kustomization is rendered, its ``postBuild`` variables are substituted, and the
+Kustomizations in its output are rendered in turn. A variable is "hidden" if it is defined but its value is encrypted or
+binary.
 """
 
 from __future__ import annotations

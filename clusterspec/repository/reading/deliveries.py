@@ -1,8 +1,6 @@
 """Determine which files of the checkout each Flux source artifact contains, and at which paths.
 
-A source "delivers" the files in its artifact, and a ``Delivery`` models that content. "Written" objects are the raw
-manifests, as opposed to rendered Kustomize output. A parameter named ``by`` is the object that has the
-``sourceRef``.
+A source "delivers" the files in its artifact. A parameter named ``by`` is the object that has the ``sourceRef``.
 
 The behaviour follows fluxcd/source-controller (internal/controller/gitrepository_controller.go, 39b711b1). Sparse
 checkouts follow Index.SkipUnless of go-git 5.19.1, which compares name prefixes.

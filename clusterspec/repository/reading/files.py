@@ -120,7 +120,7 @@ class CheckoutFiles:
             return ""
 
     def failure(self, name: str, kind: str, error: Exception) -> UnreadFile:
-        """Convert an error from ``data`` or ``text`` to an ``Unread`` record."""
+        """Convert an error from ``data`` or ``text`` to an ``UnreadFile``."""
         reason = str(error)
         if isinstance(error, OSError):
             reason = f"it cannot be opened: {error.strerror}"

@@ -1,7 +1,6 @@
 """Parse Terraform and OpenTofu files into blocks with attributes, using tree-sitter's HCL grammar.
 
-References to variables and locals are replaced by their values where the files determine them. A ``Folder`` holds
-the variables and locals of one Terraform module, and a ``Piece`` is an expression that has not been evaluated yet.
+References to variables and locals are replaced by their values where the files determine them.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Evaluate Terraform (HCL) expressions statically, as far as the repository's files determine their values.
-
-``Map`` and ``Seq`` are a dict and a list that remember line numbers. An ``Expression`` holds the source text of a
-value that cannot be determined.
-"""
+"""Evaluate Terraform (HCL) expressions statically, as far as the repository's files determine their values."""
 
 from __future__ import annotations
 

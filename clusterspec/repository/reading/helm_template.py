@@ -1,7 +1,7 @@
 """Render local charts with ``helm template``, omitting dependencies that Helm would have to download.
 
-Each chart is first "staged": copied to a temporary folder without those dependencies. A chart that fails to render
-is recorded as an ``Unread``, an input that the repository checks could not examine.
+Each chart is first "staged": copied to a temporary folder without those dependencies. A chart that fails to render is
+recorded as an ``UnreadFile``.
 """
 
 from __future__ import annotations

@@ -93,7 +93,7 @@ def extract_manifests(body: object) -> Iterator[Map]:
 
 
 def build_object(body: Map, source: Document | None) -> RenderedObject:
-    """Build an ``Object`` from a parsed manifest."""
+    """Build a ``RenderedObject`` from a parsed manifest."""
     return RenderedObject(
         api_version=str(body.get("apiVersion", "")),
         kind=str(body.get("kind", "")),

@@ -1,10 +1,7 @@
 """Index kustomization files: which files each refers to, and which entries are unsafe to render.
 
 Kustomize would fetch URLs, read any file on the machine and run plugins. Such entries are removed before rendering.
-Each is recorded as an ``Unread``, an input that the repository checks could not examine.
-
-A "source artifact" is the set of files that a Flux source provides. An artifact may omit files of the repository,
-or contain them under different paths.
+Each is recorded as an ``UnreadFile``.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Resource limits for parsing and rendering a GitOps repository.
 
-A file that exceeds a limit is skipped and reported as unreadable. A "render" is one run of Kustomize or Helm.
+A file that exceeds a limit is skipped and reported as unreadable.
 """
 
 from __future__ import annotations

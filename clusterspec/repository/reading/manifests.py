@@ -1,7 +1,6 @@
 """Parse the YAML and JSON files of a repository, and list the ones that cannot be parsed.
 
-A file that cannot be parsed becomes an ``Unread`` record. Rules search the record's ``text`` to decide whether the
-file may affect their result; a ``text`` of None means that the file could define anything.
+A file that cannot be parsed becomes an ``UnreadFile``.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Render everything that Flux does not apply: Argo CD Applications, kustomizations, charts and manifests.
 
-An input that cannot be rendered is recorded as an ``Unread``, so that the report can say what was not checked.
+An input that cannot be rendered is recorded as an ``UnreadFile``, so that the report can say what was not checked.
 """
 
 from __future__ import annotations

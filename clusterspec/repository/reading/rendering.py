@@ -1,7 +1,4 @@
-"""Track all renders: which files they used, and which inputs could not be read.
-
-A "render" is one run of Kustomize or Helm on a folder of the GitOps repository that is being checked.
-"""
+"""Track all renders: which files they used, and which inputs could not be read."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Type-check the manifest fields that the repository rules read.
 
-The API server would reject a field of the wrong type. Here the field is reported as an ``Unread``, an input that
-could not be checked. The notation of the schema strings is described at ``_SCHEMAS``.
+The API server would reject a field of the wrong type. Here the field is reported as an ``UnreadFile``. The notation of
+the schema strings is described at ``_SCHEMAS``.
 """
 
 from __future__ import annotations
@@ -63,7 +63,7 @@ _PARSED_SCHEMAS = {
 
 
 def find_type_errors(objects: Iterable[RenderedObject]) -> Iterator[UnreadFile]:
-    """Yield an ``Unread`` for each field that has the wrong type."""
+    """Yield an ``UnreadFile`` for each field that has the wrong type."""
     for obj in objects:
         for steps, expected_type in _PARSED_SCHEMAS.get((obj.group, obj.kind), ()):
             for path, value in _select_values(obj.body, steps, ()):

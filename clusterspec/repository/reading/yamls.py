@@ -41,7 +41,7 @@ class _LimitError(yaml.MarkedYAMLError):
 
 
 def parse_documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[UnreadFile, ...]]:
-    """Parse a file. Return the documents before the first error, and that error (if any) as an ``Unread``."""
+    """Parse a file. Return the documents before the first error, and that error (if any) as an ``UnreadFile``."""
     parsed: list[Document] = []
     try:
         for line, body in parse(text):

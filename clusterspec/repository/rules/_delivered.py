@@ -1,8 +1,4 @@
-"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need.
-
-A source "delivers" a path if its artifact contains that path. A ``Delivery`` lists the files in one artifact. A
-``Supply`` holds the artifacts of one cluster and the objects that may use them.
-"""
+"""Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need."""
 
 from __future__ import annotations
 

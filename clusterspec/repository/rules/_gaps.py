@@ -1,7 +1,6 @@
 """Find unresolved references by running the rules of `clusterspec check` on a repository's rendered objects.
 
-Those rules expect a ``Snapshot`` of a live cluster, so this module builds one from the manifests. Each reference
-whose target object, key, port or listener is missing becomes a ``Gap``.
+Those rules expect a ``Snapshot`` of a live cluster, so this module builds one from the manifests.
 """
 
 from __future__ import annotations

@@ -41,12 +41,12 @@ class IssuerReference:
 
 
 def index_cluster_issuers(cluster: Cluster) -> dict[tuple[str, str, str], RenderedObject]:
-    """Return the issuers of a cluster, indexed by ``Request.key``."""
+    """Return the issuers of a cluster, indexed by ``IssuerReference.key``."""
     return index_issuers(cluster.objects)
 
 
 def index_issuers(objects: Iterable[RenderedObject]) -> dict[tuple[str, str, str], RenderedObject]:
-    """Index the issuers among the objects by ``Request.key``."""
+    """Index the issuers among the objects by ``IssuerReference.key``."""
     return {
         (obj.kind, obj.namespace if obj.kind == "Issuer" else "", obj.name): obj
         for obj in objects

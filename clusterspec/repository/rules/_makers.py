@@ -1,7 +1,7 @@
 """Find out what could create a referenced object that has no manifest in the repository.
 
-A possible creator (a ``Maker``) is a chart, an operator, a script, the Kubernetes distribution or a person. Finding
-one keeps the reference from being wrongly reported as broken.
+A possible creator is a chart, an operator, a script, the Kubernetes distribution or a person. Finding one keeps the
+reference from being wrongly reported as broken.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Check the folder paths in Flux Kustomizations and Argo CD Applications.
 
-A missing folder is normally only listed in ``repo.unread``, the inputs that could not be checked. This module
-reports a violation when there is evidence that the path is wrong.
+A missing folder is normally only listed in ``repo.unread``. This module reports a violation when there is evidence that
+the path is wrong.
 """
 
 from __future__ import annotations

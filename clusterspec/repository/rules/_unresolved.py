@@ -1,10 +1,7 @@
 """Classify each unresolved reference as a violation, or as impossible to check from the repository.
 
-An unresolved reference is a ``Gap``; its ``user`` is the object that contains the reference. If something else,
-such as a chart or an operator (a ``Maker``), may create the missing object, the result is ``Unsure`` rather than a
+If a chart, an operator or something else may create the missing object, the result is ``Undetermined`` rather than a
 ``Violation``.
-
-"The change" is the Git change being checked, if any. ``repo.earlier`` is the repository before that change.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Find inputs that were not rendered but may define a missing object.
 
-Examples are the values of remote charts, Terraform resources, scripts, and files that could not be read
-(``Unread``). If such an input exists, the result is ``Unsure`` (not checked), unless the name is clearly a typo.
+Examples are the values of remote charts, Terraform resources, scripts, and files that could not be read. If such an
+input exists, the result is ``Undetermined``, unless the name is clearly a typo.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _EMBEDDING_KINDS = {"Composition", "Object", "ResourceSet"}
 def unless_source_unread(
     repo: Repository, violation: Violation, kind: str, name: str
 ) -> Violation | Undetermined:
-    """Return a missing-object violation, or ``Unsure`` if an unrendered input may define the object."""
+    """Return a missing-object violation, or ``Undetermined`` if an unrendered input may define the object."""
     if (creator := next(find_unrendered_creators(repo, kind, name), None)) is None:
         return violation
     if _spelling.find_intended_name(repo, name, {obj.name for obj in repo.kinds(kind)}, violation.place.file):

@@ -9,10 +9,7 @@ from clusterspec.repository.repository import Repository
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Report charts that fail to render because of their own templates or values, not for lack of a cluster.
-
-    ``repo.unread`` lists the inputs that could not be rendered. ``broken`` marks those whose own files are invalid.
-    """
+    """Report charts that fail to render because of their own templates or values, not for lack of a cluster."""
     for unread in repo.unread:
         if unread.broken:
             expected = "a chart that `helm template` renders"

@@ -1,7 +1,7 @@
 """Repository rule: Terraform waits for the first control-plane node, not the VIP, before it installs the CNI.
 
-The API server VIP may itself need the CNI, so waiting for the VIP can deadlock. A "gate" is a Terraform resource
-whose provisioner does the waiting. A "layer" is a Terraform root module in a numbered folder (01-…, 02-…).
+The API server VIP may itself need the CNI, so waiting for the VIP can deadlock. A "gate" is a Terraform resource whose
+provisioner does the waiting.
 """
 
 from __future__ import annotations

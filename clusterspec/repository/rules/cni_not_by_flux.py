@@ -1,6 +1,6 @@
 """Repository rule: Flux does not manage the CNI.
 
-Flux's own pods need the CNI, so Terraform installs it first, in the root module numbered 01 ("layer 01").
+Flux's own pods need the CNI, so Terraform installs it first, in layer 01.
 """
 
 from __future__ import annotations

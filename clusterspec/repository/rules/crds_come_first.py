@@ -1,7 +1,4 @@
-"""Repository rule: Flux applies each CRD before the custom resources that need it.
-
-An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
-"""
+"""Repository rule: Flux applies each CRD before the custom resources that need it."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Repository rule: bootstrap gates expect the configured number of nodes.
 
-A "gate" is a script line that waits until `kubectl get nodes` returns a certain count. A "layer" is a Terraform
-root module in a numbered folder (01-…, 02-…).
+A "gate" is a script line that waits until `kubectl get nodes` returns a certain count.
 """
 
 from __future__ import annotations

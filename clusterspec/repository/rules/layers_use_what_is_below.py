@@ -1,6 +1,6 @@
 """Repository rule: a Terraform layer depends only on lower-numbered layers.
 
-A "layer" is a Terraform root module in a numbered folder (01-…, 02-…). Layers are applied in numeric order.
+Layers are applied in numeric order.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Repository rule: Flux applies each Namespace before the objects in it.
-
-An object's ``renderer`` is the "namespace/name" of the Flux Kustomization that applies the object.
-"""
+"""Repository rule: Flux applies each Namespace before the objects in it."""
 
 from __future__ import annotations
 
@@ -81,6 +78,6 @@ DECISION = Decision(
     warns=True,  # Violations are warnings by default.
     incident="namespace-after-its-objects",
     applies=_graph.why_not_applicable,
-    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
+    only_where_read=True,
     check=check,
 )

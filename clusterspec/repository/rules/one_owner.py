@@ -1,7 +1,4 @@
-"""Repository rule: every object is applied by only one Flux Kustomization.
-
-An object's ``renderer`` is the "namespace/name" of the Kustomization that applies the object.
-"""
+"""Repository rule: every object is applied by only one Flux Kustomization."""
 
 from __future__ import annotations
 

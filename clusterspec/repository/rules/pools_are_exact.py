@@ -1,8 +1,4 @@
-"""Repository rule: load balancer address pools (MetalLB and Cilium) are valid and do not overlap.
-
-In an ``AddressRange``, ``said`` is the range as text, and ``ends`` holds its first and last address. ``is_other``
-marks a range that cannot be checked, because it is IPv6 or contains a variable.
-"""
+"""Repository rule: load balancer address pools (MetalLB and Cilium) are valid and do not overlap."""
 
 from __future__ import annotations
 

@@ -3,8 +3,7 @@
 A secret that is needed before Vault's secret store is ready must be a SealedSecret. A secret that is applied later
 must be an ExternalSecret.
 
-SealedSecrets that "layer 00" writes are exempt. Layer 00 is the Terraform root module in the folder 00-…, which
-holds the secrets that must outlive the cluster.
+SealedSecrets that layer 00 writes are exempt, because that layer holds the secrets that must outlive the cluster.
 """
 
 from __future__ import annotations

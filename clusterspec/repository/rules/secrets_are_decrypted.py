@@ -92,6 +92,6 @@ DECISION = Decision(
     signs=r"ENC\[AES",
     incident="sops-not-decrypted",
     applies=lambda repo: "" if repo.clusters or repo.synced else "neither Flux nor Argo CD applies anything",
-    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
+    only_where_read=True,
     check=check,
 )

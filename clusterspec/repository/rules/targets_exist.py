@@ -26,6 +26,6 @@ DECISION = Decision(
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
     applies=lambda repo: "" if repo.objects or repo.releases else "this repository deploys no objects",
-    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
+    only_where_read=True,
     check=check,
 )

@@ -103,6 +103,6 @@ DECISION = Decision(
     signs=r"\$\{",
     incident="variable-undefined",
     applies=_graph.why_not_applicable,
-    only_where_read=True,  # Cases that cannot be determined (`Unsure`) do not affect the verdict.
+    only_where_read=True,
     check=check,
 )
