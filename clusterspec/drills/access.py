@@ -1,8 +1,7 @@
 """Works out how a restore test can reach backup storage, by reading the backup tool's pod template.
 
 The restore pod reuses the tool's image, credentials and storage volumes, but never mounts the source PVC, which holds
-the production data. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
-`origin` identifies the data and its backup; `origin.backup.plan` is the object that defines the backup.
+the production data.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
 """Starts a copy of a workload on restored PVCs for a restore test, without access to production data.
 
 Two helper containers are added to the pod. The gate is an init container that delays the application until a
-NetworkPolicy has isolated the pod. The reader gives the test a shell on the restored files, and runs the disk
-watchdog, which stops the pod before a disk fills up.
-
-The `site` argument gives access to the cluster and to the restore test's temporary namespace.
+NetworkPolicy has isolated the pod. The reader gives the test a shell on the restored files, and runs the disk watchdog.
 """
 
 from __future__ import annotations

@@ -2,9 +2,8 @@
 
 Source: cloudnative-pg/plugin-barman-cloud v0.15.0, internal/cnpgi/operator/{config/config,lifecycle}.go.
 
-Restore tests use this module. In all functions, `source` is the manifest of the production Cluster, `plan` is the
-manifest of its Backup or ScheduledBackup, and `ref` identifies that backup object in messages. The `site` argument
-gives access to the cluster and to the restore test's temporary namespace.
+In all functions, `source` is the manifest of the production Cluster, `plan` is the manifest of its Backup or
+ScheduledBackup, and `ref` identifies that backup object in messages.
 """
 
 from __future__ import annotations

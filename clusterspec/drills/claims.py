@@ -1,8 +1,7 @@
 """Creates the PVCs into which a restore test restores a backup, and checks for free space.
 
 A volume is "dedicated" if it has its own file system. Other volumes are directories on a shared disk, of which a
-reserve must stay free. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
-`Found` is the exception that reports a defect, and `CannotDrill` means that the restore test cannot be performed.
+reserve must stay free.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
 """Restores a CloudNativePG database for a restore test: a new Cluster recovers from the object store.
 
-The new Cluster is called "the copy", and the production Cluster "the source". The copy has neither `backup` nor
-`plugins`, so it never archives into the source's path. A Job from the `keeper` module owns the copy and limits its
-lifetime.
-
-The `site` argument gives access to the cluster and to the restore test's temporary namespace. `origin` identifies the
-data and its backup; `origin.backup.plan` is the object that defines the backup.
+The new Cluster has neither `backup` nor `plugins`, so it never archives into the production Cluster's path. A Job from
+the `keeper` module owns the new Cluster and limits its lifetime.
 """
 
 from __future__ import annotations

@@ -1,10 +1,4 @@
-"""Coordinates one restore test: restores backups and starts applications on the restored data.
-
-A `RestoreTest` is one restore test, a `RestoredBackup` is a restored backup, and a `RestoreSource` is the production
-data together with the backup to restore. A `RestoreNamespace` gives access to the cluster and to the test's temporary
-namespace. The disk watchdog is a container that stops the pod before a disk fills up, and empties the restored
-volumes when the pod terminates.
-"""
+"""Coordinates one restore test: restores backups and starts applications on the restored data."""
 
 from __future__ import annotations
 

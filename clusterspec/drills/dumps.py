@@ -1,7 +1,6 @@
 """Finds a database dump among the files that a restore test restored, and checks that it is complete.
 
-The check is needed because database clients load truncated dumps without an error. `plan` is the object that defines
-the backup, such as a CronJob; findings are reported against it.
+The check is needed because database clients load truncated dumps without an error.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Restricts a restored pod's traffic to other restored pods, and verifies this before the application starts.
 
-A restore test starts a copy of a workload on restored data, and that copy must not reach production services. The
-`site` argument gives access to the cluster and to the restore test's temporary namespace. `CannotDrill` means that
-the restore test cannot be performed safely.
+A workload that runs on restored data must not reach production services.
 """
 
 from __future__ import annotations

@@ -4,9 +4,6 @@ The pod configuration (`StorageAccess`) is derived from the Schedule or Backup, 
 settings. A K8up Restore object is not used, because it would lock the repository and cannot write into another
 namespace.
 
-`site` gives access to the cluster. `origin` identifies the data and its backup; `origin.backup.plan` is the object
-that defines the backup. `CannotDrill` means that the backup cannot be tested.
-
 Sources: k8up-io/k8up v2.13.1, api/v1/backend.go, operator/executor/envvarconverter.go, operator/job/job.go,
 cmd/operator/main.go and cmd/restic/main.go.
 """

@@ -1,8 +1,8 @@
 """Creates the "keeper" Job, which limits the lifetime of a database that an operator restores for a test.
 
 A pod deadline is not enough, because the operator would recreate the pods. The Job therefore owns the restored
-database. It also runs the disk watchdog, a container that stops when a disk is nearly full. Kubernetes deletes the
-Job and the database when the Job reaches its deadline or the watchdog stops.
+database. It also runs the disk watchdog. Kubernetes deletes the Job and the database when the Job reaches its deadline
+or the watchdog stops.
 """
 
 from __future__ import annotations

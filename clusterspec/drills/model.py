@@ -58,11 +58,7 @@ class ContainerRef:
 
 @dataclass(frozen=True, slots=True)
 class DiskWatchdog:
-    """A disk watchdog container and the StorageClass of the volumes that it monitors.
-
-    The disk watchdog is a container that stops the pod before a disk fills up, and empties the restored volumes when
-    the pod terminates.
-    """
+    """A disk watchdog container and the StorageClass of the volumes that it monitors."""
 
     place: ContainerRef
     storage_class: Ref

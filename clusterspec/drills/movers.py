@@ -1,8 +1,7 @@
 """Reconstructs the pod in which VolSync runs restic (its "mover"), so that a restore test can read backups.
 
 Mover pods exist only while a backup runs, so their configuration (`StorageAccess`) is derived from the
-ReplicationSource and the operator's Deployment. `site` gives access to the cluster, and `origin` identifies the data
-and its backup. `CannotDrill` means that the backup cannot be tested.
+ReplicationSource and the operator's Deployment.
 
 Source: backube/volsync, internal/controller/mover/restic/mover.go and mover-restic/entry.sh.
 """

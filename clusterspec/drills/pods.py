@@ -1,8 +1,6 @@
 """Builds the pods of a restore test from production pod templates, with privileges removed.
 
-Any field that this module does not explicitly drop is kept, so that the copied pod loses no security restriction. The
-`site` argument gives access to the cluster and to the restore test's temporary namespace. The disk watchdog is a
-container that stops the pod before a disk fills up, and empties the restored volumes when the pod terminates.
+Any field that this module does not explicitly drop is kept, so that the copied pod loses no security restriction.
 """
 
 from __future__ import annotations

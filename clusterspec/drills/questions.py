@@ -1,8 +1,8 @@
 """The checks that scenario steps run on restored data: files, query results, web pages and backup age.
 
-Each check returns findings, which never include file contents. `drill` is the running restore test, and `drill.copy`
-is its most recently restored backup. A failed content check sets `drill.is_refuted`, so that the backup does not
-count as verified. If the disk watchdog stopped the pod because a disk was nearly full, that is reported instead.
+Each check returns findings, which never include file contents. A failed content check sets `drill.is_refuted`, so that
+the backup does not count as verified. If the disk watchdog stopped the pod because a disk was nearly full, that is
+reported instead.
 """
 
 from __future__ import annotations

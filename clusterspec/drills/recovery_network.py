@@ -1,7 +1,7 @@
 """Builds the two NetworkPolicies for a CloudNativePG Cluster that a restore test recovers from a backup.
 
 One policy isolates the recovered Cluster from production. The other allows DNS and object store traffic during the
-recovery. Both are created before the Cluster. `site` gives access to the Kubernetes API.
+recovery. Both are created before the Cluster.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Finds and restores a backup's newest restic snapshot, for a restore test.
 
-restic runs without a lock or cache, so it writes nothing except the restored files. `Found` is the exception that
-reports a defect, and `CannotDrill` means that the restore test cannot be performed.
+restic runs without a lock or cache, so it writes nothing except the restored files.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """Chooses and runs the restore method for each backup tool during a restore test.
 
-A backup that cannot be read safely is rejected with `CannotDrill` and a reason. The result of a restore is a
-`RestoredBackup`. The `site` argument gives access to the cluster and to the restore test's temporary namespace.
-`origin` identifies the data and its backup; `origin.backup.plan` is the object that defines the backup.
+A backup that cannot be read safely is rejected with `CannotDrill` and a reason.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Rules for restore test failures.
-
-In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
-"""
+"""Rules for restore test failures."""
 
 from __future__ import annotations
 

@@ -1,10 +1,4 @@
-"""Creates objects and runs commands in a restore test's namespace.
-
-A restore test restores a backup into a temporary namespace to verify that the backup is usable. The `RestoreNamespace`
-class is the test's access to the cluster. A `ContainerRef` identifies a container by pod name and container name.
-`Found` reports a failed test, `CannotDrill` means that the backup cannot be tested, and `CannotObserve` means
-that the result is unknown.
-"""
+"""Creates objects and runs commands in a restore test's namespace."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Estimates the disk space that a restore test needs when the backup does not record its size.
-
-The estimate comes from the source PVC, which is the live volume that was backed up. A `RestoreSource` describes that
-PVC and its backup, a `RestoreNamespace` gives access to the cluster, and a `ContainerRef` identifies a container in a
-pod.
-"""
+"""Estimates the disk space that a restore test needs when the backup does not record its size."""
 
 from __future__ import annotations
 

@@ -5,11 +5,6 @@ namespace's other PVCs. A PodVolumeRestore only makes the node agent write one K
 
 Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore}_controller.go,
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
-
-A restore test restores a backup into a temporary namespace to verify that the backup is usable. A `RestoreNamespace`
-gives access to that namespace, a `RestoreSource` describes the source PVC and its backup, and a `RestoredBackup`
-describes the restored data. A "run" is one Velero Backup, and the "plan" is the object that configures the runs,
-usually a Schedule.
 """
 
 from __future__ import annotations

@@ -4,8 +4,6 @@ The watchdog runs in each pod that holds restored data, and stops the pod when t
 the reserve, which is the space that must stay free. It also empties the restored volumes when the pod
 terminates, because some provisioners keep the files of deleted volumes. The watchdog does neither until it is
 armed.
-
-A `RestoreNamespace` gives access to the restore test's namespace, and a `ContainerRef` identifies a container in a pod.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Starts the pods in which a restore test reads backup storage.
 
-A restore test restores a backup into a temporary namespace to verify that the backup is usable. Each pod uses
-the image and a copy of the credentials of the container that made the backup. The pod stays idle, and the test
-executes commands in it.
+Each pod uses the image and a copy of the credentials of the container that made the backup. The pod stays idle, and the
+test executes commands in it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
-"""Compares the files restored from a backup (the copy) with the production files (the original).
+"""Compares the restored files with the production files.
 
-A missing or different file counts as lost only if it predates the backup. The resulting `Comparison` lists proven
-data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in `later`.
+A missing or different file counts as lost only if it predates the backup.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Compares the items that a JSON endpoint lists on the restored and the original application.
 
 Restore tests use this to find items that the production application had before the backup, but that the restored
-application lacks. The resulting `Comparison` lists proven data loss in `losses` and uncertain cases in `doubts`, and
-counts changes made after the backup in `later`.
+application lacks.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Reads production data through a running container, because a restore test never mounts the production PVC.
-
-"The copy" is the data restored from a backup, and "the original" is the production data. A `RestoreTest` is one restore
-test, and a `ContainerRef` is a pod and container name.
-"""
+"""Reads production data through a running container, because a restore test never mounts the production PVC."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
 """The entry points through which scenario steps compare restored data with production data.
 
-"The copy" is the data restored from a backup, and "the original" is the production data. A `RestoreTest` is the running
-restore test, and a `ComparisonScope` lists the data that may be missing from the copy. Each comparison raises the
-same errors as `originals.compare_with_production`, or ValueError if the step does not apply to the backup.
+Each comparison raises the same errors as `originals.compare_with_production`, or ValueError if the step does not apply
+to the backup.
 """
 
 from __future__ import annotations

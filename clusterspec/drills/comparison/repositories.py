@@ -1,10 +1,6 @@
 """Checks that the restored application serves every original Git repository with its branches and tags.
 
 Repositories are discovered as bare "OWNER/NAME.git" directories in the PVC, the layout of Gitea, Forgejo and Gogs.
-
-"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
-lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
-`later`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The scope and result of comparing restored data (the copy) with production data (the original).
+"""The scope and result of comparing restored data with production data.
 
-Results contain counts and names, never the data itself. A `RestoreTest` is the restore test that runs the comparison.
+Results contain counts and names, never the data itself.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Pairs restored databases with their originals and compares their rows, allowing for dump exclusions.
-
-"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
-lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
-`later`.
-"""
+"""Pairs restored databases with their originals and compares their rows, allowing for dump exclusions."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Rules for differences between restored data and production data.
-
-In each rule, `failing` is an example that triggers the rule, and `harmless` is a similar example that does not.
-"""
+"""Rules for differences between restored data and production data."""
 
 from __future__ import annotations
 

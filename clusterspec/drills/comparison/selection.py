@@ -1,7 +1,6 @@
 """Extracts file and table exclusions from a backup's command.
 
-A restore test uses the exclusions to tell data that was left out on purpose from data that was lost. `RestoredBackup`
-is a restored backup, `StorageAccess` is the backup tool's pod configuration, and `site` gives access to the cluster.
+A restore test uses the exclusions to tell data that was left out on purpose from data that was lost.
 """
 
 from __future__ import annotations

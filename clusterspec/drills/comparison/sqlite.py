@@ -1,8 +1,7 @@
-"""Compares a SQLite file restored from a backup (the copy) with the production file (the original).
+"""Compares a restored SQLite file with the production file.
 
-Both files are loaded into this process's memory, because few images include `sqlite3`, and opening the original with
-a client would create files next to it. The resulting `Comparison` lists proven data loss in `losses` and uncertain
-cases in `doubts`, and counts changes made after the backup in `later`.
+Both files are loaded into this process's memory, because few images include `sqlite3`, and opening the original with a
+client would create files next to it.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Determines when a backup started, so that a restore test knows which data the backup must contain.
 
-Backup storage records only the time of the upload (`RestoredBackup.taken`), which follows the dump or volume
-snapshot. The start is therefore looked up in the backup's runs, such as its Jobs. A `RestoredBackup` is a restored
-backup. A backup's `plan` is the Kubernetes object that defines it, such as a CronJob.
+Backup storage records only the time of the upload (`RestoredBackup.taken`), which follows the dump or volume snapshot.
+The start is therefore looked up in the backup's runs, such as its Jobs.
 """
 
 from __future__ import annotations

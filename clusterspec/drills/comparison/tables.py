@@ -10,10 +10,6 @@ or if two of these indicators apply. Each indicator alone has a harmless explana
 * the copy was last written before both the backup and the row's date (the database may have been idle)
 
 A missing row of unknown age counts as newer than the backup if it references a newer row.
-
-"The copy" is the data restored from a backup, and "the original" is the production data. The resulting `Comparison`
-lists proven data loss in `losses` and uncertain cases in `doubts`, and counts changes made after the backup in
-`later`.
 """
 
 from __future__ import annotations

@@ -2,8 +2,6 @@
 
 Paths start with "/" at the PVC root. No single timestamp is reliable: `cp -p` and uploads set the mtime, `fsGroup`
 updates every ctime on each mount, and neither changes when a parent directory is renamed.
-
-"The copy" is the data restored from a backup, and "the original" is the production data.
 """
 
 from __future__ import annotations
@@ -122,7 +120,7 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> FileTree:
 
 
 def matches_path(path: str, patterns: Iterable[str]) -> bool:
-    """Whether a path or one of its parents matches a pattern in the syntax of `Copy.excluded`."""
+    """Whether a path or one of its parents matches a pattern in the syntax of `RestoredBackup.excluded`."""
     for raw_pattern in patterns:
         pattern = raw_pattern.rstrip("/").removeprefix("./").replace("**/", "*")
         pattern = pattern if pattern.startswith(("/", "*")) else f"*/{pattern}"
