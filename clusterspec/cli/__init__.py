@@ -1,6 +1,6 @@
 """The ``clusterspec`` command.
 
-Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.command``. ``--help`` imports all of
+Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.add_command``. ``--help`` imports all of
 these modules, so they import the rest of the project lazily, inside their handlers.
 """
 

@@ -1,9 +1,4 @@
-"""``clusterspec backups``: list each PVC and database with its backups.
-
-The command reads a snapshot of the cluster's objects, from the API server or from a file. `clock_inferred` is set for
-a file without a capture time, such as `kubectl get` output, which may contain only some objects. `expectations` are
-the user's settings that declare a state as intended, such as optional nodes or disabled rules.
-"""
+"""``clusterspec backups``: list each PVC and database with its backups."""
 
 from __future__ import annotations
 

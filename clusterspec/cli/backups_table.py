@@ -1,8 +1,4 @@
-"""The table that ``clusterspec backups`` prints.
-
-Each `Row` describes a PVC, an inline volume or a database, and each `Copy` describes one of its backups. Columns with
-a `spare` rank may be omitted if the terminal is too narrow.
-"""
+"""The table that ``clusterspec backups`` prints."""
 
 from __future__ import annotations
 

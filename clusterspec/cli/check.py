@@ -1,8 +1,4 @@
-"""``clusterspec check``: check a cluster's health without an inventory.
-
-The inventory is the TOML file that describes a cluster. This command needs only a kubeconfig. The `add_*` functions
-define groups of options that other commands reuse.
-"""
+"""``clusterspec check``: check a cluster's health without an inventory."""
 
 from __future__ import annotations
 

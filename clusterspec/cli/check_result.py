@@ -1,8 +1,4 @@
-"""Builds the run record and the output of ``clusterspec check``.
-
-The run record (`Run`) holds one result per health scenario, evaluated against a snapshot of the cluster's objects. A
-digest is the summary of a run that is printed: the overall verdict and the root causes.
-"""
+"""Builds the run record and the output of ``clusterspec check``."""
 
 from __future__ import annotations
 

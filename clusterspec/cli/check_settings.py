@@ -1,7 +1,6 @@
 """The ``settings`` key in the JSON of ``clusterspec check``: the discovered inventory plus user settings.
 
-An inventory describes a cluster. `check` does not require an inventory file, so one is inferred from the cluster's
-objects. `owner` holds the user's settings, such as accepted findings and disabled rules.
+`check` does not require an inventory file, so one is inferred from the cluster's objects.
 """
 
 from __future__ import annotations

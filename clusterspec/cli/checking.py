@@ -1,8 +1,4 @@
-"""Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run.
-
-A snapshot holds the cluster's objects at one moment. A fingerprint records the desired state of the cluster's
-objects, so that two runs can be compared.
-"""
+"""Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run."""
 
 from __future__ import annotations
 

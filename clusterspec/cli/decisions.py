@@ -1,9 +1,4 @@
-"""``clusterspec decisions``: run the repository checks on a GitOps repository.
-
-Each check (a "decision") is an architecture rule that is evaluated from the files alone. An `Audit` holds one result
-(`judgement`) per rule, and lists the files that could not be read or rendered (`unread`). The baseline file lists
-existing findings to ignore, and a waiver permits a violation until a given date.
-"""
+"""``clusterspec decisions``: run the repository checks on a GitOps repository."""
 
 from __future__ import annotations
 

@@ -1,10 +1,4 @@
-"""Formats the findings, rule list and rule explanations of ``clusterspec decisions``.
-
-The command checks a GitOps repository against architecture rules. A `Decision` is one rule, a `RuleResult` is the
-result of one rule, and an `Audit` holds all results. A finding is `waived` if it is ignored: because of a waiver (an
-exception with an expiry date), the baseline file of known findings, an excluded path, or because it predates the
-change under review.
-"""
+"""Formats the findings, rule list and rule explanations of ``clusterspec decisions``."""
 
 from __future__ import annotations
 

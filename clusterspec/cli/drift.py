@@ -1,8 +1,7 @@
 """``clusterspec drift``: list or accept settings that changed outside Git.
 
-The current settings are compared with a baseline file of accepted settings. Both are grouped by source, the system
-from which they were read, such as Vault. The special source `HOLDINGS` lists the cluster's workloads and other
-objects, and is checked only for removals.
+The current settings are compared with a baseline file, source by source. The cluster's workloads and other objects
+(`TRACKED_OBJECTS_KEY`) are checked only for removals.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""``clusterspec explain``: describe a scenario, rule, fault or known cause, or list the shared steps.
-
-A fault is a deliberate breakage that tests whether the scenarios detect it. A known cause is a documented reason for
-which scenarios fail. Shared steps are the Gherkin steps that users can use in their own features.
-"""
+"""``clusterspec explain``: describe a scenario, rule, fault or known cause, or list the shared steps."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""Builds the output of ``clusterspec explain``.
-
-The command describes scenarios, faults (deliberate breakages that test whether the scenarios detect them) and known
-causes of failures. A profile is a named set of scenarios. The pins file, stored next to the cluster's inventory file,
-lists the expected result of each scenario.
-"""
+"""Builds the output of ``clusterspec explain``."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """``clusterspec faults``: list or revert the faults that fault-injection tests use.
 
-A fault is a deliberate breakage of the cluster that tests whether the scenarios detect it. Injected faults are
-recorded in a journal, so that they can be reverted even if the run is killed.
+Injected faults are recorded in a journal, so that they can be reverted even if the run is killed.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """``clusterspec init``: generate an inventory from the running cluster, and scaffold a scenario suite.
 
-The inventory is the TOML file that describes a cluster. A `Draft` is a generated inventory together with notes on the
-values that were guessed or are missing. A suite is a directory with the user's own Gherkin features and steps. If an
-incomplete inventory already exists, the discovered values are added to it.
+If an incomplete inventory already exists, the discovered values are added to it.
 """
 
 from __future__ import annotations

@@ -1,12 +1,4 @@
-"""``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine.
-
-The lab's hosts are built from Linux namespaces. Its bootstrap is divided into units, which are build steps with
-dependencies and a readiness check. Units are grouped into numbered layers; layer 00 holds the persistent state that
-survives `lab down`. A variant is an alternative lab configuration. The inventory is the TOML file that describes a
-cluster.
-
-After a build, `baseline.accept_first` records the initial settings with which `clusterspec drift` later compares.
-"""
+"""``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine."""
 
 from __future__ import annotations
 

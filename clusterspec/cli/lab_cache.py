@@ -1,8 +1,4 @@
-"""``clusterspec lab cache``: manage the lab's cached binaries and images.
-
-The lab is a small test installation of the platform that runs on this machine. Each cached item is called an
-artifact, and pins.toml fixes the versions and checksums.
-"""
+"""``clusterspec lab cache``: manage the lab's cached binaries and images."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """``clusterspec lab purge``: remove everything that labs have created on this machine.
 
-A lab is a small local test installation of the platform. Unlike `lab down`, this command also removes the state that
-normally survives a rebuild ("layer 00") and the cache of binaries and images.
+Unlike `lab down`, this command also removes the state that normally survives a rebuild ("layer 00") and the cache of
+binaries and images.
 """
 
 from __future__ import annotations

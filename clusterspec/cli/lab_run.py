@@ -1,8 +1,4 @@
-"""``clusterspec lab run``: build the lab from scratch, test it, and write the report.
-
-The lab is a small test installation of the platform that runs on this machine. Its inventory is the TOML file that
-describes it, and a variant is a named modification of that inventory.
-"""
+"""``clusterspec lab run``: build the lab from scratch, test it, and write the report."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""``clusterspec check`` for a running cluster: one snapshot, plus read-only scenarios with ``--network``.
-
-A snapshot holds the cluster's objects at one moment. A fingerprint records the desired state of the cluster's
-objects, so that two runs can be compared. In both entry points, `owner` holds the user's settings, such as accepted
-findings and the CA file.
-"""
+"""``clusterspec check`` for a running cluster: one snapshot, plus read-only scenarios with ``--network``."""
 
 from __future__ import annotations
 
@@ -78,9 +73,8 @@ def _show_progress(description: str) -> Generator[None]:
 def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
     """Check websites and alerts, and then run all applicable read-only scenarios with pytest.
 
-    The scenarios need an inventory (a description of the cluster), so a temporary one is discovered. A plugin passes
-    the snapshot and the finished checks to pytest. All steps share a cache, so each resource kind is listed only
-    once.
+    The scenarios need an inventory, so a temporary one is discovered. A plugin passes the snapshot and the finished
+    checks to pytest. All steps share a cache, so each resource kind is listed only once.
     """
     from clusterspec.cli import findings, temporary_inventory
 

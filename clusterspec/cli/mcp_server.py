@@ -1,8 +1,7 @@
 """The MCP server. Each tool call runs in its own process, which is stopped if the call is cancelled.
 
-The server exposes read-only clusterspec commands to coding agents over the Model Context Protocol. `tool.command()`
-builds the command line, and `tool.answer()` returns the JSON schema of its output, or None for plain text. JSON
-output is returned under the key `evidence`, with a notice that it is untrusted data.
+The server exposes read-only clusterspec commands to coding agents over the Model Context Protocol. JSON output is
+returned under the key `evidence`, with a notice that it is untrusted data.
 """
 
 from __future__ import annotations

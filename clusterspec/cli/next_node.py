@@ -1,7 +1,7 @@
 """``clusterspec next-node``: whether it is safe to drain and restart the next node, without an inventory.
 
-The command needs only a kubeconfig, not an inventory file that describes the cluster. Each poll takes a snapshot of
-the cluster's objects and evaluates the drain checks. Each check is reported as one scenario.
+Each poll takes a snapshot of the cluster's objects and evaluates the drain checks. Each check is reported as one
+scenario.
 """
 
 from __future__ import annotations

@@ -1,9 +1,6 @@
 """``clusterspec nightly``: run the specification unattended, and report the outcome.
 
-`nightly run` runs the scenarios once, and `nightly install` schedules such runs with systemd or a CronJob. The
-inventory is the TOML file that describes a cluster. A profile is a named set of scenarios, and a shard is one part of
-a run that is split across pods. A heartbeat is a ping that tells an external monitor that the runs still happen. With
-`--gate`, runs before and after an upgrade are compared. Pins are the recorded expected results of the scenarios.
+`nightly run` runs the scenarios once, and `nightly install` schedules such runs with systemd or a CronJob.
 """
 
 from __future__ import annotations

@@ -245,7 +245,7 @@ def add_command(
         name: The name of the command.
         about: A one-line summary in lower case, without a full stop.
         handler: The function that runs the command.
-        *shared: The ``SHARED`` options that the command accepts in addition to ``--output``. ``--kubeconfig``
+        *shared: The ``SHARED_OPTIONS`` that the command accepts in addition to ``--output``. ``--kubeconfig``
             implies ``--request-timeout``.
         more: The rest of the ``--help`` text.
         aliases: Alternative names of the command.
@@ -262,7 +262,7 @@ def add_command(
 
 
 def add_shared_option(parser: argparse.ArgumentParser, option: str, **changed: Any) -> None:
-    """Add an option from ``SHARED``, optionally overriding its help or default."""
+    """Add an option from ``SHARED_OPTIONS``, optionally overriding its help or default."""
     letter = [_SHORT_OPTIONS[option]] if option in _SHORT_OPTIONS else []
     argument = parser.add_argument(*letter, option, **{**SHARED_OPTIONS[option], **changed})
     if option == "--context":

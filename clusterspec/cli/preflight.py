@@ -1,10 +1,4 @@
-"""``clusterspec run --preflight``: test the prerequisites of a run and report the missing ones.
-
-The prerequisites follow from the inventory, the TOML file that describes the cluster. They include vantage points:
-the machines from which scenarios send their probes. In each result, `wrong` describes the problem (empty if the check
-passed) and `change` describes the fix. For the lab, the local test cluster, the command only checks that this machine
-can build it.
-"""
+"""``clusterspec run --preflight``: test the prerequisites of a run and report the missing ones."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``.
-
-The inventory is the TOML file that describes a cluster. Its `[power]` table holds the commands with which disruptive
-scenarios switch nodes off and on.
-"""
+"""``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``."""
 
 from __future__ import annotations
 

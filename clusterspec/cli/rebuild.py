@@ -1,9 +1,7 @@
 """``clusterspec rebuild``: destroy and rebuild your cluster with your own Terraform layers or commands.
 
-A layer is a Terraform or OpenTofu root module, and the procedure is the user's own command that builds the cluster.
-Both are configured in the inventory, the TOML file that describes the cluster. A `RebuildPlan` is the destruction plan
-that the user must confirm by its hash, and `Consent` holds the confirmations from the command line. Progress is
-written to a journal, so that `--resume` can continue an interrupted rebuild.
+The user confirms the destruction plan by its hash. Progress is written to a journal, so that `--resume` can continue an
+interrupted rebuild.
 """
 
 from __future__ import annotations

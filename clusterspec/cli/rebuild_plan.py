@@ -1,9 +1,4 @@
-"""``clusterspec rebuild --plan``: check whether a Terraform or OpenTofu plan destroys data.
-
-A `Loss` is a planned change that destroys or may destroy a resource. Its `what` names the kind of valuable resource,
-such as a disk, and is empty for other resources. Its `judged` is false if the effect on data could not be determined.
-The plan's `doubts` are reasons why applying it may do more than it shows.
-"""
+"""``clusterspec rebuild --plan``: check whether a Terraform or OpenTofu plan destroys data."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``.
-
-A rule defines one kind of finding, and its `reason` is its name. `failing` is an example that the rule reports,
-`harmless` is a similar example that it does not report, and `grace` is the number of seconds for which the state is
-tolerated. `check` names the health check to which the rule belongs.
-"""
+"""The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
 
 from __future__ import annotations
 

@@ -1,9 +1,4 @@
-"""``clusterspec report``: inspect, compare and re-evaluate saved runs.
-
-The subcommands are `judge` (re-evaluate a run), `compare`, `why` (show a scenario's failure history), `fleet` (an
-overview of all clusters), `import`, `pin` (record the expected result of each scenario) and `rights` (generate RBAC
-roles). A profile is a named set of scenarios. The inventory is the TOML file that describes a cluster.
-"""
+"""``clusterspec report``: inspect, compare and re-evaluate saved runs."""
 
 from __future__ import annotations
 

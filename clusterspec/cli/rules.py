@@ -1,7 +1,7 @@
 """Lists and explains rules, for ``check --rules`` and ``explain REASON``.
 
-A reason is the CamelCase name that is printed with a finding, such as CrashLoopBackOff. It is usually the name of the
-rule. Generic ("quoting") rules instead copy the reason from an object's own status or Event.
+A finding's reason is usually the name of its rule. Generic ("quoting") rules instead copy the reason from an object's
+own status or Event.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """``clusterspec run``: the specification and your own scenarios, against the cluster of an inventory.
 
-The inventory is the TOML file that describes a cluster. A profile is a named set of scenarios, selected by a pytest
-marker. This module translates the command's options into pytest options and starts pytest.
+This module translates the command's options into pytest options and starts pytest.
 """
 
 from __future__ import annotations

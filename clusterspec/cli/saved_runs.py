@@ -1,9 +1,4 @@
-"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``.
-
-In all functions, `out` is the directory of saved runs, and `then` and `now` are the earlier and the later run of a
-comparison. An `Incident` describes a known cause of failures. A run is green if it passed and red if it failed. A
-fingerprint records the desired state of the cluster's objects, so that two runs can be compared.
-"""
+"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """Runs the read-only scenarios of ``--network`` with a temporary, discovered inventory.
 
-Scenarios need an inventory, the TOML file that describes a cluster. If the user has none, `check --network` and
-`verify --network` generate one from the cluster's objects.
+If the user has no inventory, `check --network` and `verify --network` generate one from the cluster's objects.
 """
 
 from __future__ import annotations

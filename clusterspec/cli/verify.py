@@ -1,7 +1,6 @@
 """``clusterspec verify``: check whether a commit or a command broke anything.
 
-This module defines and validates the options; `verifying` implements the workflow. `args.passed` is the command after
-`--`. With an inventory, the TOML file that describes the cluster, the affected scenarios are run too.
+This module defines and validates the options; `verifying` implements the workflow.
 """
 
 from __future__ import annotations

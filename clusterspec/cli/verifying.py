@@ -2,10 +2,6 @@
 
 The change to verify is a Git commit (`target`) or the command after `--` (`args.passed`). The baseline is a run from
 before the change; only problems that the baseline did not have make the result red.
-
-A snapshot holds the cluster's objects at one moment. A fingerprint records the desired state of the cluster's
-objects, so that two runs can be compared. Scenarios need an inventory, the TOML file that describes the cluster;
-without one, `--network` discovers a temporary inventory (`draft`).
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Runs the scenarios that a change affects, fastest first, for ``clusterspec verify``.
 
-A `Comparison` holds two fingerprints: records of the cluster's desired state before and after the change. pytest
-receives both through `--touched`, and selects the scenarios that depend on a changed object. Slow scenarios are
-skipped unless `--all-scenarios` is set. The inventory is the TOML file that describes a cluster.
+pytest receives the fingerprints from before and after the change through `--touched`, and selects the scenarios that
+depend on a changed object. Slow scenarios are skipped unless `--all-scenarios` is set.
 """
 
 from __future__ import annotations

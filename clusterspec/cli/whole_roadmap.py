@@ -1,9 +1,6 @@
 """``clusterspec report fleet --roadmap``: combine saved runs of all clusters and lab variants.
 
-The roadmap is the user's list of platform goals (`cluster.roadmap` in the inventory). The page shows the newest
-scenario results for each item. A `SourceRun` is one saved run, labelled with the cluster or lab variant on which it
-ran. The lab is the local test cluster, and a variant is an alternative configuration of it. Stand-ins are the
-substitutes that the lab uses in place of production components.
+The page shows the newest scenario results for each item of `cluster.roadmap`.
 """
 
 from __future__ import annotations

@@ -1,10 +1,4 @@
-"""``clusterspec without``: which workloads stop, and which data is gone, if a zone or a node is lost.
-
-A `Loss` is the simulated result for one failure domain: all nodes with one value of a label. Its `data` lists the
-PVCs and databases that are stored only there. For each, `backup` is the time of its last backup elsewhere,
-`has_peers` says that other pods of its StatefulSet keep their data, and `doubt` says why the backup status is
-uncertain.
-"""
+"""``clusterspec without``: which workloads stop, and which data is gone, if a zone or a node is lost."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor, the
 monitors of features and Prometheus metrics. If a channel fails, the remaining channels are still used, and the
 heartbeat and metrics report the failure. The nightly state file (`memory.py`) records what each recipient was sent, so
-that only changes are announced. A finding is a problem that a run detected; `mended` findings have been resolved.
+that only changes are announced.
 """
 
 from __future__ import annotations

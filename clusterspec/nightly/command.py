@@ -1,9 +1,4 @@
-"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``.
-
-A nightly run executes the scenarios unattended and reports the outcome through channels such as notifications and a
-heartbeat monitor. A run may be split into shards: processes 1 to N run the scenarios, and process 0 merges and
-reports their results.
-"""
+"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``."""
 
 # ruff: noqa: T201 - a command prints
 

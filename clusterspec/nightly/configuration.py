@@ -1,7 +1,4 @@
-"""The configuration of a nightly run, and the checks that decide whether it may start.
-
-A nightly run tests either an existing cluster or the lab, a disposable cluster that clusterspec builds locally.
-"""
+"""The configuration of a nightly run, and the checks that decide whether it may start."""
 
 from __future__ import annotations
 

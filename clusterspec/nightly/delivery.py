@@ -74,7 +74,7 @@ def try_channel(channel: str, send: Callable[[], object]) -> Iterator[str]:
 
 
 def run_with_deadline(action: Callable[[], T]) -> T:
-    """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE``.
+    """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE_SECONDS``.
 
     Socket timeouts do not limit a DNS lookup or a slowly trickling response.
     """
@@ -93,7 +93,10 @@ def run_with_deadline(action: Callable[[], T]) -> T:
 
 
 def run_with_retries(attempt: Callable[[], T]) -> T:
-    """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE``. Raises ``NotDelivered``."""
+    """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE_SECONDS``.
+
+    Raises ``NotDelivered``.
+    """
     policy, deadline = Retry.from_int(RETRY_POLICY), SYSTEM_CLOCK.now() + DEADLINE_SECONDS
 
     def run_attempts() -> T:

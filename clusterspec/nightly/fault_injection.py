@@ -1,7 +1,7 @@
 """Chooses one fault to inject after a passing nightly run, and checks that the scenarios detect it.
 
-A fault is a deliberate breakage that declares which scenarios must fail. If those scenarios still pass, the suite is
-not really observing the cluster, and the passing result cannot be trusted.
+If the scenarios that the fault must break still pass, the suite is not really observing the cluster, and the passing
+result cannot be trusted.
 """
 
 from __future__ import annotations

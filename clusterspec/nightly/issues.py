@@ -1,7 +1,6 @@
 """Keeps one Gitea or Forgejo issue open for as long as the nightly runs fail (are red).
 
-There is one issue for each cluster and profile. A profile (`tier`) is a named set of scenarios. The `issues`
-arguments hold the server and repository from `[nightly.issues]`.
+There is one issue for each cluster and profile.
 """
 
 from __future__ import annotations

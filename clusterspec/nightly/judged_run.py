@@ -1,7 +1,6 @@
 """Runs the scenarios of a nightly run with pytest, and derives the outcome from the saved results.
 
-The outcome is green (passed), red (failed) or unknown. The results are also compared with the pins file, which lists
-the scenarios that are expected to run, so that a missing scenario is noticed.
+The results are also compared with the pins file, so that a missing scenario is noticed.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """The nightly state file, which carries state from one run to the next and is stored with the saved runs.
 
-The state supplies the timestamps for the metrics and prevents repeated notifications. A channel is a way of
-reporting: notifications, issues or the heartbeat. An address is one notification URL; only its fingerprint is stored,
-because the URL is secret.
+The state supplies the timestamps for the metrics and prevents repeated notifications. Of each notification URL, only a
+fingerprint is stored, because the URL is secret.
 """
 
 from __future__ import annotations

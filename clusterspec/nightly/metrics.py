@@ -41,7 +41,7 @@ def write(
     Args:
         folder: The directory of the textfile collector.
         cluster: The name of the cluster.
-        tier: The name of the profile (the set of scenarios that runs).
+        tier: The name of the profile.
         memory: The state saved between nightly runs, which supplies the timestamps.
         budgets: The expected duration of each phase.
         night: The finished run, or None while a run is in progress.

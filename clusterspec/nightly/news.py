@@ -1,8 +1,4 @@
-"""Works out which findings are new or resolved since a recipient was last notified of a nightly run.
-
-A finding is a problem that a run detected in one object. A `FindingComparison` sorts findings into `new`,
-`still_there`, `mended` (resolved) and `unknown` (no longer reported, but the run could not have detected them).
-"""
+"""Works out which findings are new or resolved since a recipient was last notified of a nightly run."""
 
 from __future__ import annotations
 

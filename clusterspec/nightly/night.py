@@ -1,7 +1,7 @@
 """Executes a nightly run: preflight, scenarios, evaluation, fault injection and report publication.
 
 After a passing (green) run, a fault is injected, if allowed, to verify that the scenarios can detect it. The first
-passing run also records the expected results (the pins file) if there are none yet.
+passing run also records the pins file if there is none yet.
 """
 
 from __future__ import annotations
@@ -194,7 +194,7 @@ def _run_fault_injection(
 
 @contextlib.contextmanager
 def _remove_lab_afterwards(config: NightlyConfig) -> Generator[None]:
-    """Destroy the lab (the disposable local cluster) on exit, unless it existed before this run."""
+    """Destroy the lab on exit, unless it existed before this run."""
     get_lab_generation = getattr(config.provider, "generation", None)
     should_destroy = get_lab_generation is not None and not get_lab_generation()
     try:

@@ -1,6 +1,5 @@
 """Creates a pins file automatically for nightly runs whose inventory has none.
 
-A pins file holds the expected results: it lists the scenarios that must run, so that a missing scenario is noticed.
 The automatic file (`config.own_pins`) is stored with the saved runs, the only folder that the systemd service or pod
 can write to. Only a passing (green) run creates it: on a broken cluster, missing scenarios would be recorded as
 expected.

@@ -1,4 +1,4 @@
-"""The profiles of a nightly run. A profile is a named set of scenarios, selected by a pytest marker."""
+"""The profiles of a nightly run."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Finds the one missing inventory key or program that would enable the most scenarios.
 
-Scenarios declare their prerequisites with `@needs:` tags. This module reads the tags directly from the feature files,
-without starting pytest, and checks them against the inventory (the description of the cluster).
+This module reads the `@needs:` tags directly from the feature files, without starting pytest, and checks them against
+the inventory.
 """
 
 from __future__ import annotations

@@ -1,9 +1,7 @@
 """Tests a run's prerequisites: the API, vantage points, programs, credentials, RBAC and probe pods.
 
-A vantage point is a machine or network namespace from which scenarios send requests. Probe pods are the pods of a
-DaemonSet through which scenarios inspect each node. The RBAC permissions that each scenario needs were recorded in an
-earlier run.
-The checks run in parallel, so that an unresponsive host does not delay the others.
+The RBAC permissions that each scenario needs were recorded in an earlier run. The checks run in parallel, so that an
+unresponsive host does not delay the others.
 """
 
 from __future__ import annotations

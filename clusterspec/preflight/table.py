@@ -1,8 +1,7 @@
-"""Formats the results of the preflight checks, which test a run's prerequisites, as a table.
+"""Formats the results of the preflight checks as a table.
 
-Each row has a status, the problem, the affected scenarios by category, and advice. The status "MISSING" marks a
-failed check, whose `PreflightResult` has the error in `wrong` and the advice in `change`. The status "left out" marks
-scenarios that will not run because the inventory (the description of the cluster) does not support them.
+The status "MISSING" marks a failed check. "left out" marks scenarios that will not run because the inventory does not
+support them.
 """
 
 from __future__ import annotations

@@ -1,9 +1,6 @@
 """Determines whether each affected Kustomization, HelmRelease or Application has applied a change.
 
-``clusterspec verify`` uses the result for its verdict. These objects are called consumers, because they consume a Git
-source, and a `Delivery` is the sync state of one consumer. In the stage "checking", everything is applied and health
-checks are running. A consumer that is "held" will not apply the change by itself, for example because it is
-suspended.
+``clusterspec verify`` uses the result for its verdict.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Tracks how far each Argo CD Application has progressed in syncing a commit.
-
-A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
-change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
-``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
-"""
+"""Tracks how far each Argo CD Application has progressed in syncing a commit."""
 
 from __future__ import annotations
 

@@ -1,8 +1,6 @@
 """Infers whether an Argo CD ApplicationSet has processed a Git change, for ``clusterspec verify``.
 
-An ApplicationSet reports no revision, so its generated Applications are examined instead. The resulting stage is
-"applied", "failed", "behind" (not processed yet) or "held" (waiting will not help). `Change.since` is the commit
-before the change, and `Change.earlier` is the start time of the last run before it.
+An ApplicationSet reports no revision, so its generated Applications are examined instead.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Estimates when a commit became visible to Argo CD.
 
 Some Application statuses, such as a comparison error, name no revision. ``clusterspec verify`` compares their
-timestamps with these estimates to decide whether they reflect the commit. `Change.asked` is the time at which the
-verification began, and `Change.earlier` is the start time of the last run before the change.
+timestamps with these estimates to decide whether they reflect the commit.
 """
 
 from __future__ import annotations

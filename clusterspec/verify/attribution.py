@@ -1,9 +1,7 @@
 """Finds the object change and the Git commit behind a new problem that ``clusterspec verify`` reports.
 
-The search begins with the objects that the failing object depends on (its dependency path). It then widens to the
-dependencies of the affected websites and scenarios, and finally to all changes. A `Difference` is one changed object;
-its ``range`` is the commit range that changed it, if any. A `Blame` names the responsible commit and how to revert
-it.
+The search begins with the objects that the failing object depends on. It then widens to the dependencies of the
+affected websites and scenarios, and finally to all changes.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Chooses the baseline of ``clusterspec verify``: the saved run that shows the cluster before a change.
 
-The choice ensures that repeating a verification gives the same result. A fingerprint is a run's summary of the
-desired state of the cluster's objects.
+The choice ensures that repeating a verification gives the same result.
 """
 
 from __future__ import annotations

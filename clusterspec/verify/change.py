@@ -1,7 +1,7 @@
 """The files changed between two commits, and which of them affect a kustomization or chart.
 
 Flux builds from an artifact: the archive that a source produces. Files can be copied into it from other sources, for
-example by a GitRepository include. A `CopyChain` is one such sequence of copy operations.
+example by a GitRepository include.
 """
 
 from __future__ import annotations

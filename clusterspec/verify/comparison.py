@@ -1,8 +1,6 @@
 """Separates the findings that a change caused from pre-existing and unrelated ones.
 
-``clusterspec verify`` compares the current findings with the baseline, the last saved run before the change. A
-fingerprint is a run's summary of the desired state of the cluster's objects. An object's dependency path consists of
-the objects that it depends on. A snapshot check is a scenario that only evaluates health rules on the listed objects.
+A snapshot check is a scenario that only evaluates health rules on the listed objects.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Finds which ConfigMap or Secret keys, or which spec fields, a Git change edited in one object.
 
-``clusterspec verify`` uses this to decide which Kustomizations and HelmReleases must reconcile. The baseline run is
-the last saved run before the change.
+``clusterspec verify`` uses this to decide which Kustomizations and HelmReleases must reconcile.
 """
 
 from __future__ import annotations

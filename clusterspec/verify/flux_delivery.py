@@ -1,13 +1,4 @@
-"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why.
-
-A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
-change will be picked up later) or "held" (waiting will not help, as with a suspended object). The predicate
-``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
-
-A `SourceFiles` describes the files that an object takes from its source: ``ways`` are the chains of sources that carry
-the change, and ``reading`` holds all input files. An `EditedConfig` is an edited ConfigMap or Secret that provides
-post-build substitution variables. A lag is a (stage, reason) pair that explains a delay.
-"""
+"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why."""
 
 from __future__ import annotations
 

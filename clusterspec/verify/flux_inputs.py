@@ -1,10 +1,7 @@
 """Works out which parts of a Git change affect each Flux Kustomization and HelmRelease.
 
-Such an object (a consumer) is affected by changed files in its source, by edits of its own or its source's spec, and
-by edits of the ConfigMaps and Secrets that it reads. A source chain is the sequence of Flux sources that files pass
-through, such as GitRepository and HelmChart. Its first source is "foreign" if it tracks another repository, and
-"elsewhere" if it tracks another branch or a tag. A `Lag` is a (stage, reason) pair that explains a delay: "behind"
-resolves with time, whereas "held" and "failed" do not.
+Such an object (a consumer) is affected by changed files in its source, by edits of its own or its source's spec, and by
+edits of the ConfigMaps and Secrets that it reads.
 """
 
 from __future__ import annotations

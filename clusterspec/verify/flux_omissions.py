@@ -1,7 +1,6 @@
 """Detects changes that a Kustomization did not apply although it reports success for the revision.
 
-``clusterspec verify`` must not report such a change as applied. The Kustomization's sync state (its `Delivery`) is
-therefore set to "held", which means that waiting longer will not help.
+``clusterspec verify`` must not report such a change as applied. The Kustomization's stage is therefore set to "held".
 """
 
 from __future__ import annotations

@@ -1,10 +1,6 @@
 """Tracks the HelmReleases that a change affects. The logic follows the source of helm-controller 1.6.
 
-A `Delivery` is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the
-change will be picked up later) or "held" (waiting will not help, as with a suspended object).
-
-Each ``_check_*`` function returns a `Lag`, a (stage, reason) pair, or None if it finds no delay. `Derived` wraps the
-chart's source object, and its ``maker`` is the upstream object that it is built from.
+Each ``_check_*`` function returns a `Lag`, or None if it finds no delay.
 """
 
 from __future__ import annotations

@@ -1,9 +1,7 @@
 """Follows a commit through chains of Flux sources, and finds where it is delayed.
 
 A source can be built from others: a HelmChart from a GitRepository, a GitRepository from its includes, or an
-ExternalArtifact by an ArtifactGenerator. `Derived.maker` is the upstream source or generator. A `Lag` is a (stage,
-reason) pair that explains a delay: "behind" resolves with time, whereas "held" and "failed" do not. The predicate
-``wanted`` tells whether a commit contains the change that ``clusterspec verify`` is checking.
+ExternalArtifact by an ArtifactGenerator.
 """
 
 from __future__ import annotations
@@ -28,6 +26,7 @@ SourceCommitState = Literal["has it", "follows", "elsewhere", "foreign"]
 another branch of the same repository. "foreign": it tracks another repository.
 """
 Lag = tuple[SyncStage, str]
+"""The stage and the reason of a delay. "behind" resolves with time, whereas "held" and "failed" do not."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,8 +1,4 @@
-"""Summarizes in one line what ``clusterspec verify`` checked and what it skipped.
-
-The `promises` module holds the ids of the website and alert scenarios. A `NotJudged` entry describes something that
-was not checked.
-"""
+"""Summarizes in one line what ``clusterspec verify`` checked and what it skipped."""
 
 from __future__ import annotations
 

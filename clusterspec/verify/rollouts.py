@@ -1,7 +1,6 @@
 """Finds rollouts, Jobs and Helm releases that are still in progress.
 
-``clusterspec verify`` waits for these before it reports. Temporary objects created by test scenarios ("scratch"
-objects) are ignored.
+``clusterspec verify`` waits for these before it reports. The temporary objects of scenarios are ignored.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
 """Decides the result of ``clusterspec verify``: red (failed), green (passed) or unknown.
 
-Findings are compared with the baseline, the last saved run before the change. Only a new problem or a failed command
-makes the result red. Green requires that the cluster has settled: all syncs and rollouts have finished.
-
-A `Digest` is the summary of one run. Besides problems and warnings, it lists ``unobserved`` entries (scenarios with
-an unknown result), ``flaws`` (errors of the run itself) and ``gaps`` (things that were not checked). A problem's age
-is "new", "still there" (also in the baseline) or "older" (not in the baseline, but not caused by the change).
+Findings are compared with the baseline. Only a new problem or a failed command makes the result red. Green requires
+that the cluster has settled: all syncs and rollouts have finished.
 """
 
 from __future__ import annotations

@@ -1,9 +1,7 @@
 """Waits until the cluster has settled after a change, or until the change cannot succeed.
 
 This is the waiting loop of ``clusterspec verify``. The cluster has settled when no GitOps sync or rollout is in
-progress. The target is the commit to wait for, and the baseline is the last saved run before the change. A `Delivery`
-is the sync state of one GitOps object. Its stage is, for example, "applied", "failed", "behind" (the change will be
-picked up later) or "held" (waiting will not help, as with a suspended object).
+progress.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Checks the websites for ``clusterspec verify``, and retries while a new failure may be transient.
-
-A failure is new if it is attributed to the change, compared with the last run before it (`Comparison.earlier`).
-"""
+"""Checks the websites for ``clusterspec verify``, and retries while a new failure may be transient."""
 
 from __future__ import annotations
 

@@ -85,7 +85,7 @@ class InstallPlan:
 
     @property
     def pins(self) -> Path:
-        """The pins file, which holds the expected results."""
+        """The path of the pins file."""
         return self.file.with_suffix(".pins")
 
     @property

@@ -1,8 +1,7 @@
 """Rewrites an inventory for the nightly CronJob's pods, and collects the files that they mount.
 
-The inventory (the TOML file that describes the cluster) refers to local files and environment variables, which move
-into a Secret. Its `vantages` are the machines from which test requests are sent; the pod itself becomes the one named
-"workstation". The pins file holds the expected result of each scenario.
+The inventory refers to local files and environment variables, which move into a Secret. The pod itself becomes the
+vantage point "workstation".
 """
 
 from __future__ import annotations
