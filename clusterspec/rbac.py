@@ -2,8 +2,7 @@
 
 `deploy/rbac/` holds each scenario's permissions (`recorded.ini`) and the manifests generated from them.
 
-A profile is a set of scenarios, selected by how much they may change the cluster. A permission (called a "right" in
-the API) is a string such as "list pods"; `Permission.of` parses it.
+A permission (called a "right" in the API) is a string such as "list pods"; `Permission.of` parses it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Locates the test suites of a run: the built-in scenarios and, optionally, the user's own.
 
-A user's suite is usually next to the inventory, the TOML file that describes the cluster. This module imports only
-the standard library, because ``--help`` and shell completion need it.
+A user's suite is usually next to the inventory. This module imports only the standard library, because ``--help`` and
+shell completion need it.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Map reworded repository messages back to their released wording, so that stored baselines keep matching.
 
-A baseline is a file of known findings of the repository checks. Matching a finding against the baseline depends on
-its message, so rewording a message would make a known finding look new. ``baseline_wording.toml`` pairs each
-current message with the released one; "*" stands for the variable parts.
+Matching a finding against a baseline depends on its message, so rewording a message would make a known finding look
+new. ``baseline_wording.toml`` pairs each current message with the released one; "*" stands for the variable parts.
 """
 
 from __future__ import annotations

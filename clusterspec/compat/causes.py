@@ -1,11 +1,6 @@
 """Backward compatibility: adapters from the older `Candidate` and `Cause` APIs to `Finding`.
 
-A `Finding` describes one problem with one object. A `Cause` ("stored cause") is the same information as it is saved
-in a run's report. `Candidate` was the class for a possible root cause. A finding's path is the chain of
-dependencies or network components that leads to the problem; each element is a `Link`, saved as a `Hop`.
-
-``former.toml`` maps the old names to the definitions here. Module-level properties and functions that take `self`
-are attached to their original classes.
+Module-level properties and functions that take `self` are attached to their original classes.
 """
 
 from __future__ import annotations

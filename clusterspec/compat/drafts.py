@@ -1,7 +1,6 @@
 """Backward compatibility: the old cluster discovery API and the removed method `Check.add`.
 
-Discovery lists a cluster's objects to draft an inventory, the file that describes the cluster. The old API
-identified resources by plural name ("ingresses"); the current API uses the kind ("Ingress").
+The old API identified resources by plural name ("ingresses"); the current API uses the kind ("Ingress").
 """
 
 from __future__ import annotations

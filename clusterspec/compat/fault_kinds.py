@@ -1,7 +1,4 @@
-"""Support for custom fault kinds that override or call `FaultKind` methods by their former names.
-
-A fault kind is a class that injects one type of failure into a cluster and reverts it afterwards.
-"""
+"""Support for custom fault kinds that override or call `FaultKind` methods by their former names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Backward compatibility: older ways to construct a `Finding`, the record of one detected problem.
+"""Backward compatibility: older ways to construct a `Finding`.
 
 Earlier releases built findings from plain strings, from the output of `dataclasses.asdict`, and through the
 `Defect` class. ``former.toml`` applies the decorators in this module to the methods of `Finding`.

@@ -2,10 +2,6 @@
 
 Users' code may call a built-in step function with an old parameter list. If the current function cannot use those
 arguments, the ``[signatures]`` section of ``former.toml`` routes the call to a function here.
-
-Most arguments are fixtures. `record` saves an observed value for the report and returns the value. `eventually`
-polls until a condition holds. A `Vantage` is a machine or pod from which requests and commands are run. The helper
-`require_any` requires a collection to be non-empty and returns it.
 """
 
 # ruff: noqa: S101 - steps assert

@@ -1,7 +1,6 @@
 """Backward compatibility: the upgrade gate API that the `nightly` package used to provide.
 
-The upgrade gate compares test runs from before and after a cluster upgrade to decide whether the upgrade broke
-anything. It is now implemented in `verify.gate`.
+The gate is now implemented in `verify.gate`.
 """
 
 # ruff: noqa: PLC0415 - avoids an import cycle: `verify` imports `nightly.command`, which loads this module

@@ -1,7 +1,4 @@
-"""Backward compatibility: functions and constants that were removed from the `health` package.
-
-That package finds problems in a snapshot of a cluster's objects. ``former.toml`` maps the old names to this module.
-"""
+"""Backward compatibility: functions and constants that were removed from the `health` package."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Backward compatibility: relinks a restored Gitea account to a recreated SSO user.
 
-In earlier releases, the lab (the local test cluster) backed up Gitea but not the identity provider. After a
-restore, the user had to be recreated, and the Gitea account had to be updated with the user's new OIDC subject.
+In earlier releases, the lab backed up Gitea but not the identity provider. After a restore, the user had to be
+recreated, and the Gitea account had to be updated with the user's new OIDC subject.
 """
 
 from __future__ import annotations

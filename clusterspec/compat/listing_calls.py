@@ -1,7 +1,6 @@
 """Backward compatibility: lets callers pass a `Listing` to probes that now take a Kubernetes API client.
 
-A probe is a function that observes the cluster. Some probes used to take a `Listing`, a cache of cluster objects.
-They now fetch the objects themselves, so the wrapper passes them the listing's client, `Listing.api`.
+The probes fetch the objects themselves, so the wrapper passes them the listing's client, `Listing.api`.
 """
 
 from __future__ import annotations

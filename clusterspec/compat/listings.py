@@ -1,8 +1,7 @@
 """Backward compatibility: the `Listing` class and the health checks that took one as an argument.
 
-A `Listing` is a cache of Kubernetes objects that fetches each kind on first use. The current checks take a
-`Snapshot`, a fixed set of objects, so the functions here build a snapshot and call the current check. A `Template`
-is a workload's pod template; the `templates` arguments select the workloads to check.
+The current checks take a `Snapshot`, a fixed set of objects, so the functions here build a snapshot and call the
+current check.
 """
 
 from __future__ import annotations

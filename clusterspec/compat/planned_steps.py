@@ -1,11 +1,6 @@
 """Backward compatibility: removed step functions of the scenarios for planned platform features.
 
 Those scenarios now test behaviour with other steps, but users' code may still call these functions.
-
-`record` saves an observed value for the report and returns the value. ``with blaming(rule, object)`` reports a
-failed assertion as a finding of that rule about that object. A `Vantage` is a machine or pod from which requests
-are sent. `inventory` describes the cluster, and `names` queries its DNS zone. The VPS is the public server in front
-of the cluster, and runs the secondary name server.
 """
 
 # ruff: noqa: S101 - steps assert
@@ -59,7 +54,7 @@ FILE = "/shared/file"
 
 
 def vps_accepts_updates(pod_on: GetNodeVantage, inventory: Planned, record: Recorder) -> None:
-    """Assert that a pod can reach the PowerDNS API of the VPS at its tailnet (VPN) address."""
+    """Assert that a pod can reach the PowerDNS API of the VPS at its tailnet address."""
     pod, address = pod_on(inventory.workers[0].name), inventory.address_of("vps", "tailnet_address")
     outcome = record("the API of the VPS' name server", tcp.connect(pod, address, API_PORT, timeout=3.0), pod)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):

@@ -1,7 +1,6 @@
 """Adapters for functions and classes that took a reason string and now take a `Rule`.
 
-A `Rule` defines one type of problem, and its reason is its CamelCase name. Snapshot rules are the rules that are
-checked against a snapshot of the cluster's objects. ``former.toml`` installs these adapters for older callers.
+``former.toml`` installs these adapters for older callers.
 """
 
 from __future__ import annotations

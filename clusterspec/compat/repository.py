@@ -1,7 +1,4 @@
-"""Backward compatibility: classes and constants that were removed from the `repository` package.
-
-That package reads a GitOps repository and renders its manifests with Kustomize.
-"""
+"""Backward compatibility: classes and constants that were removed from the `repository` package."""
 
 from __future__ import annotations
 

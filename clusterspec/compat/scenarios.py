@@ -1,8 +1,7 @@
 """Translates the scenario ids of earlier releases to current ids, using ``former_scenarios.toml``.
 
-Users' inventories, roadmaps and pins files (the expected result of each scenario) may still contain old ids. An id
-may select a row of a Gherkin Examples table in brackets, as in ``planned-service[Syncthing, *]``, where "*" matches
-any text.
+Users' inventories, roadmaps and pins files may still contain old ids. An id may select a row of a Gherkin Examples
+table in brackets, as in ``planned-service[Syncthing, *]``, where "*" matches any text.
 """
 
 from __future__ import annotations

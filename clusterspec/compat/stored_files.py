@@ -38,7 +38,7 @@ def write_unchecked(path: Path, data: bytes) -> None:
 
 
 def taking_a_version(toml: Callable[..., Any]) -> Callable[..., Any]:
-    """Let ``repository.stored.toml`` accept the number of the newest version in place of a format."""
+    """Let ``repository.stored.read_versioned_toml`` accept the number of the newest version in place of a format."""
 
     def call(path: Path, shown: str, schema: Format | int, *given: Any, **named: Any) -> Any:
         return toml(path, shown, _format(schema) if isinstance(schema, int) else schema, *given, **named)

@@ -1,8 +1,6 @@
 """Backward compatibility: converts the record types of saved reports for functions that used to take them.
 
-A `Cause` is the saved form of a `Finding`, which describes one problem. A `Hop` is the saved form of a `Link`, one
-component on the path of a request. ``former.toml`` applies these decorators to functions that now take `Finding`
-and `Link` objects.
+``former.toml`` applies these decorators to functions that now take `Finding` and `Link` instead of `Cause` and `Hop`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Runs the consistency checks between the sections of an inventory, the TOML file describing a cluster.
+"""Runs the consistency checks between the sections of an inventory.
 
 A check runs if the sections that it compares could be parsed, even if other sections are invalid. The sections in
 `Check.whole` must also be free of errors. Every check reports all errors that it finds.

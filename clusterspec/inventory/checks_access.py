@@ -1,10 +1,4 @@
-"""Validates the nodes, hostnames, credentials, timeouts and vantage points of an inventory file.
-
-A vantage point is a machine or network namespace from which tests send requests. The lab is the local test cluster
-that clusterspec builds itself. "patience" is the internal name of the `[timeouts]` section.
-Each check yields `Mistake(key, actual value, allowed values)`. A check is skipped if a section in its `whole` list
-already has errors.
-"""
+"""Validates the nodes, hostnames, credentials, timeouts and vantage points of an inventory file."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Validates the inventory's OIDC identity provider and relying parties (the applications that use it).
-
-Each check yields `Mistake(key, actual value, allowed values)`. A check is skipped if a section in its `whole` list
-already has errors.
-"""
+"""Validates the inventory's OIDC identity provider and relying parties (the applications that use it)."""
 
 from __future__ import annotations
 

@@ -1,8 +1,4 @@
-"""Validates the IP addresses, MetalLB pools and networks of an inventory file.
-
-`vantages` are the machines from which tests send requests. Each check yields `Mistake(key, actual value, allowed
-values)`. A check is skipped if a section in its `whole` list already has errors.
-"""
+"""Validates the IP addresses, MetalLB pools and networks of an inventory file."""
 
 from __future__ import annotations
 

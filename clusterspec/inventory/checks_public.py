@@ -1,8 +1,4 @@
-"""Validates the inventory sections for the DNS zone, the image registry, the ACME CAs and the VPS.
-
-The VPS is the public server in front of the cluster. The lab is the local test cluster that clusterspec builds
-itself. Each check yields `Mistake(key, actual value, allowed values)`.
-"""
+"""Validates the inventory sections for the DNS zone, the image registry, the ACME CAs and the VPS."""
 
 from __future__ import annotations
 

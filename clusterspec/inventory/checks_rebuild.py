@@ -1,11 +1,4 @@
-"""Validates the inventory's `[rebuild]` section, which says how to destroy and recreate a cluster.
-
-The cluster is destroyed either by a custom `destroy` command or through `layers`, which are Terraform root modules.
-Ephemeral layers are destroyed, within the limits `deletes` (which resources) and `most` (how many); persistent
-layers must survive. `procedure` is the command that builds the cluster. A sentinel is a value that is written
-(`plant`) before the rebuild and read afterwards. `residue` commands list leftovers.
-Each check yields `Mistake(key, actual value, allowed values)`.
-"""
+"""Validates the inventory's `[rebuild]` section, which says how to destroy and recreate a cluster."""
 
 from __future__ import annotations
 

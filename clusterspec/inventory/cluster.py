@@ -1,8 +1,6 @@
 """The inventory file's TOML tables for nodes, networks and cluster access.
 
-The field docstrings are published as the inventory reference. In them, "the lab" is the local test cluster that
-clusterspec builds itself, "the reference platform" is the platform that clusterspec specifies, and a profile is a
-named selection of scenarios.
+The field docstrings are published as the inventory reference.
 """
 
 from __future__ import annotations

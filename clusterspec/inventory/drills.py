@@ -1,7 +1,6 @@
 """The inventory file's `[drills]` table, which configures restore tests.
 
-A restore test ("drill") restores a backup and checks the restored data. The field docstrings are published as the
-inventory reference.
+The field docstrings are published as the inventory reference.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Builds "did you mean" suggestions for an unknown key in an inventory file.
 
 A suggestion is a similar key in the same TOML table, or a key of another table. A `place` is the path to the unknown
-key, such as `("cluster", "domain_name")`. The section that users write as `TIMEOUTS` has the name `LEGACY_TIMEOUTS`
-in the data model.
+key, such as `("cluster", "domain_name")`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,6 @@
 """The data model of the inventory, the TOML file that describes a cluster.
 
-The type annotations define the file format. `LeftOut` is raised when code needs a setting that the file omits. "The
-lab" is the local test cluster that clusterspec builds itself, "the reference platform" is the platform that
-clusterspec specifies, and a vantage point is a machine from which tests send requests.
+The type annotations define the file format.
 """
 
 from __future__ import annotations

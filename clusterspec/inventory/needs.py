@@ -1,7 +1,6 @@
 """Scenario prerequisites: the ``@needs:`` tags, checked against an inventory.
 
-The inventory is the TOML file that describes the cluster. A "need" is the text after ``@needs:``. A scenario with an
-unmet need does not run and is reported as unsupported.
+A "need" is the text after ``@needs:``. A scenario with an unmet need does not run and is reported as unsupported.
 
 ``@needs:KEY`` names a section or a key of the inventory, which must be present, and neither false nor empty:
 ``@needs:dns``, ``@needs:services.wiki.host``. The following special needs also exist, each with what it requires:
@@ -28,7 +27,7 @@ unmet need does not run and is reported as unsupported.
     uploads                     a website with `upload_megabytes`
     git-login                   `[gitops]`, and a token, a key or a public address for its repository
     internet                    a machine on the internet to send requests from, or else the address of the VPS
-    udp=internet, udp=vps       this vantage point (a machine that requests are sent from) is not reached over SSH
+    udp=internet, udp=vps       this vantage point is not reached over SSH
     route-switch                a way to remove the VPS' route: `[tailnet]`, or the capability `processes`
     ingress-pool                an address pool that is reserved for `vips.ingress`
     shared-pool                 an address pool with `auto_assign`
@@ -36,7 +35,7 @@ unmet need does not run and is reported as unsupported.
 
 A tag may be placed on a feature, rule, scenario or Examples table. In an outline, ``<column>`` is replaced by the row's
 value in lower case. A step that reads an omitted key raises ``LeftOut``, which also makes its scenario unsupported.
-Unlike a tag, that is not known before the run, so the expected results (the pins file) cannot predict it.
+Unlike a tag, that is not known before the run, so the pins file cannot predict it.
 """
 
 from __future__ import annotations

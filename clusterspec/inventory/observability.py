@@ -1,6 +1,6 @@
 """Inventory tables for metrics, alerts, logs, traces and dashboards.
 
-Each class is a table of the TOML file that describes the cluster. Field docstrings become the key reference.
+Field docstrings become the key reference.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys.
 
-Most of the inventory (the TOML file that describes the cluster) is optional. With these views, a step can read
-`inventory.dns` without testing for None: if the section is missing, ``LeftOut`` marks the scenario as unsupported.
+Most of the inventory is optional. With these views, a step can read `inventory.dns` without testing for None: if the
+section is missing, ``LeftOut`` marks the scenario as unsupported.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation.
-
-The workstation is the machine that runs clusterspec. An `EndpointName` is the name of a network endpoint that scenarios
-connect to.
-"""
+"""The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation."""
 
 from __future__ import annotations
 

@@ -2,8 +2,6 @@
 
 pydantic finds all errors at once. The invalid parts are then removed and the rest is read again, so that the
 cross-section checks (`checks.py`) still run on every valid part.
-A `KeyPath` is the path to a value in the document, such as `("nodes", 0, "name")`. A `Mistake` is one validation error:
-the key, the actual value and the allowed values. The `Origin` is passed to the validators as their context.
 """
 
 from __future__ import annotations

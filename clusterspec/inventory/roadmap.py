@@ -1,8 +1,7 @@
 """Reads and validates a roadmap file, which maps roadmap items to scenarios (see docs/roadmap.md).
 
 A roadmap is a TOML file of sections, and each item in a section is called a line. A line lists the scenarios that
-verify it by selector: a scenario id, a feature or a category. Each validation error is a `Mistake`, which holds the
-key, the actual value and the allowed values.
+verify it by selector: a scenario id, a feature or a category.
 """
 
 from __future__ import annotations

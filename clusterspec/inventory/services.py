@@ -1,10 +1,6 @@
 """Inventory tables for the services in and around a cluster.
 
-Each class is a table of the TOML file that describes the cluster. Field docstrings become the key reference.
-The VPS is the public server in front of the cluster; it runs the secondary DNS server and a proxy. The lab is the
-disposable cluster that clusterspec builds locally. The workstation is the machine that runs clusterspec, and a
-vantage point is any machine from which it sends test requests. A scenario is *unsupported* if the inventory lacks one
-of its prerequisites, and *unknown* if its result could not be observed.
+Field docstrings become the key reference.
 """
 
 from __future__ import annotations

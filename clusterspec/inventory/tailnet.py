@@ -1,4 +1,4 @@
-"""The inventory table for the tailnet (Tailscale network) between the cluster and its public VPS."""
+"""The inventory table for the tailnet (Tailscale network) between the cluster and the VPS."""
 
 from __future__ import annotations
 

@@ -1,7 +1,6 @@
 """The default timeouts for the conditions that scenarios wait for. `[timeouts]` overrides them.
 
-All values are seconds. In `Waiting(within, every, hold)`, `within` is the time limit, `every` is the polling
-interval, and `hold` is how long the condition must stay true.
+All values are seconds.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Serializes inventories, and derives an inventory that treats a running lab as an existing cluster.
-
-An inventory describes a cluster. The lab is the disposable cluster that clusterspec builds locally.
-"""
+"""Serializes inventories, and derives an inventory that treats a running lab as an existing cluster."""
 
 from __future__ import annotations
 
@@ -73,7 +70,7 @@ def as_existing_cluster(
         lab: The inventory from which the lab was built.
         kubeconfig: The lab's kubeconfig file.
         identity: The value for `cluster.identity`, which ties the inventory to this one cluster.
-        namespaces: The network namespace of each vantage point (a machine from which test requests are sent).
+        namespaces: The network namespace of each vantage point.
         power: The commands that switch nodes off and on. As for any existing cluster, the user must confirm their use.
 
     """

@@ -5,11 +5,11 @@ recorded, and archives are redacted too. ``Redactor.leaks`` searches each finish
 in the same forms (``redaction._forms``) and inside base64 (``redaction.encodings``), and ``reports.store`` refuses to
 write a file that holds one.
 
-Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and
-a known value shorter than ``STRONG`` characters inside a word.
+Not found: a secret in the pixels of a screenshot, one that is split over several texts, hashed or encrypted, and a
+known value shorter than ``MIN_DISTINCTIVE_LENGTH`` characters inside a word.
 
-A secret is "strong" if it has at least ``STRONG`` characters, and "weak" otherwise. The "generation" counts the
-secrets registered so far, so that text which was already scanned only needs to be searched for newer secrets.
+A secret is "strong" if it has at least that many characters, and "weak" otherwise. The "generation" counts the secrets
+registered so far, so that text which was already scanned only needs to be searched for newer secrets.
 """
 
 from __future__ import annotations
@@ -140,14 +140,14 @@ class Redactor:
 
     @property
     def weak(self) -> tuple[str, ...]:
-        """Names of the secrets that are too short for the final scan (see ``STRONG``)."""
+        """Names of the secrets that are too short for the final scan (see ``MIN_DISTINCTIVE_LENGTH``)."""
         return tuple(sorted(set(self._weak.values())))
 
     def know(self, name: str, value: str | bytes) -> None:
         """Register the secret ``name`` with this value, in every form in which tools print it.
 
-        An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``STRONG`` is only replaced
-        where it is a whole word, and is listed in ``weak``.
+        An empty value, a certificate and ssh's host keys are ignored. A value shorter than ``MIN_DISTINCTIVE_LENGTH``
+        is only replaced where it is a whole word, and is listed in ``weak``.
         """
         secret, _ = words.decode_utf8(value) if isinstance(value, bytes) else (value, True)
         raw = value if isinstance(value, bytes) else value.encode("utf-8", "surrogatepass")

@@ -1,7 +1,7 @@
 """Prints each root cause once, as soon as any process of the run identifies it.
 
-The pytest-xdist workers record the printed causes in a shared file to avoid duplicates. Causes that are unconfirmed
-(`suspect`) or that the user has accepted are not printed.
+The pytest-xdist workers record the printed causes in a shared file to avoid duplicates. Suspects and accepted causes
+are not printed.
 """
 
 from __future__ import annotations

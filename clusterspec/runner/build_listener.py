@@ -1,8 +1,4 @@
-"""Prints progress while the platform is provisioned, and stores the results for the run's report.
-
-Provisioning (a "build") consists of units, which are individual provisioning tasks grouped into layers. A `Phase`
-record holds the duration and outcome of one unit.
-"""
+"""Prints progress while the platform is provisioned, and stores the results for the run's report."""
 
 from __future__ import annotations
 

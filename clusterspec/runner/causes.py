@@ -1,7 +1,6 @@
 """Repeats the root cause analysis of a saved run, using `tracing.arbitration`.
 
-This gives an old run the benefit of the current catalogue of known issues. A known issue is a recognised failure
-pattern with a remediation; it is identified by a slug, and run records store it as an `Incident`.
+This gives an old run the benefit of the current catalogue of known issues.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
 """Selects the scenarios that ``clusterspec verify`` runs: those that depend on a changed object.
 
-``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files (summaries
-of the cluster's desired state) from before and after the change. ``--with-websites`` also selects the scenarios that
-check all websites. ``--slow-from`` deselects scenarios expected to take longer than this many seconds, and
-``--slow-ones`` names a file that receives their ids. ``--also-select`` adds a scenario by its id.
-``--also-touched`` adds an object that an earlier change edited, and ``--journeys-of`` selects only its journeys.
+``verify`` passes these hidden pytest options. ``--touched`` is given twice and names the fingerprint files from before
+and after the change. ``--with-websites`` also selects the scenarios that check all websites. ``--slow-from`` deselects
+scenarios expected to take longer than this many seconds, and ``--slow-ones`` names a file that receives their ids.
+``--also-select`` adds a scenario by its id. ``--also-touched`` adds an object that an earlier change edited, and
+``--journeys-of`` selects only its journeys.
 """
 
 from __future__ import annotations

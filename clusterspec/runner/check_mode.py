@@ -60,7 +60,7 @@ def is_check(config: pytest.Config) -> bool:
 
 
 def create_api(config: pytest.Config, kubeconfig: Path, vantage: Vantage) -> Api:
-    """Create the Kubernetes API client for this run. ``vantage`` is the machine that sends the requests."""
+    """Create the Kubernetes API client for this run."""
     if not is_check(config):
         # Scenarios poll during outages, when a request to a lost server must not use up their time limit.
         return Api(

@@ -1,8 +1,6 @@
 """Collects evidence after a scenario has failed: events, logs, crashed programs and DNS zone differences.
 
-Each collector takes the target (the cluster under test) and returns text; `fixtures.evidence` runs them with a time
-limit. The VPS is the platform's public server, which runs a secondary DNS server for the cluster's zone. A vantage
-point is a machine from which requests are sent. The lab is the local test cluster.
+Each collector takes the target and returns text; `fixtures.evidence` runs them with a time limit.
 """
 
 from __future__ import annotations

@@ -22,7 +22,7 @@ from clusterspec.probes import deadlines
 from clusterspec.runner import forks, options
 
 MAX_REMOTE_CONCURRENCY = 6
-"""Maximum concurrency on any cluster but the lab (the local test cluster). It bounds API requests and test pods."""
+"""Maximum concurrency on any cluster but the lab. It bounds API requests and test pods."""
 _SCENARIOS_PER_CPU, _WORKERS_PER_CPU, _MAX_WORKERS = 3, 8, 32
 """Base concurrency per CPU, workers per CPU, and the maximum number of workers."""
 SAMPLE_SECONDS = 0.4

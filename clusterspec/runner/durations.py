@@ -4,8 +4,7 @@
 checkouts can use it. Missing entries default to the reference durations shipped with the lab. All processes of a run
 use the same values, because they must sort the scenarios identically.
 
-The lab is the local test cluster that a run builds. A phase is a stage of the run (see `scenarios.PHASES`). The
-second bootstrap provisions the running platform again to check that nothing changes.
+The second bootstrap provisions the running platform again to check that nothing changes.
 """
 
 from __future__ import annotations

@@ -1,8 +1,4 @@
-"""Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``.
-
-The inventory is the TOML file that describes the cluster. Its expectations are the settings that configure the health
-rules, such as disabled rules and files that describe the custom resources of additional operators.
-"""
+"""Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Reads the cluster's images and objects at the start of a run, for comparison with the last passing run.
-
-The target is the cluster under test. It is either an existing cluster or the lab, a local test cluster.
-"""
+"""Reads the cluster's images and objects at the start of a run, for comparison with the last passing run."""
 
 from __future__ import annotations
 

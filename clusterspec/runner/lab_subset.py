@@ -1,7 +1,6 @@
 """Limits a run on a reduced lab to the scenarios that this lab supports.
 
-The lab is the local test cluster. A variant such as ``--variant minimal`` builds only part of it and lists the
-scenarios that can still run. A `Pin` is the expected result of one scenario.
+A variant such as ``--variant minimal`` builds only part of it and lists the scenarios that can still run.
 """
 
 from __future__ import annotations

@@ -1,9 +1,8 @@
 """Lets pytest find the test suites of a run from any directory, without a configuration file.
 
-A suite is a directory with ``features/`` and ``steps/``. A run has the built-in suite (the specification) and
-optionally the user's own (`Suite.own`). pytest supports only one root directory, one base directory for features and
-one top-level conftest, and neither suite need be below that root. The workarounds require pytest internals and are
-confined to this module.
+pytest supports only one root directory, one base directory for features and one top-level conftest, and neither the
+built-in suite nor the user's need be below that root. The workarounds require pytest internals and are confined to this
+module.
 """
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001

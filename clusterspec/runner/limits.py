@@ -1,7 +1,7 @@
 """Lists the caveats that a report prints, so that readers know what a passing run does not prove.
 
-The lab is the local test cluster. ``tested.toml`` lists the products that were tested outside the lab: on their own
-(``alone``) or only against sample responses (``recorded``). `pins` holds the lab's pinned product versions.
+``tested.toml`` lists the products that were tested outside the lab: on their own (``alone``) or only against sample
+responses (``recorded``).
 """
 
 from __future__ import annotations

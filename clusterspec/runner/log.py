@@ -1,8 +1,7 @@
 """Builds the report record of a running scenario: step verdicts, observations, attachments and errors.
 
-An observation is a value that a step has read from the cluster. It is stored as text and as a "fact", the same value
-as structured data for root cause analysis. Its vantage point is the machine from which it was read. A wait is a
-step's polling for a condition.
+An observation is a value that a step has read from the cluster. It is stored as text and as a "fact", the same value as
+structured data for root cause analysis.
 """
 
 from __future__ import annotations

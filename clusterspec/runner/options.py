@@ -1,8 +1,4 @@
-"""Declares the pytest options of a run and validates them before anything is built.
-
-The inventory is the TOML file that describes the cluster under test (the target). The lab is the local test cluster
-that a run can build. The specification is the built-in suite of Gherkin scenarios.
-"""
+"""Declares the pytest options of a run and validates them before anything is built."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Attributes a step's failure to an overloaded host if CPU starvation caused a timeout.
 
-The host is the machine that runs the lab (the local test cluster). Such a failure says nothing about the cluster, so
-a finding that names the host is attached to the exception.
+The host is the machine that runs the lab. Such a failure says nothing about the cluster, so a finding that names the
+host is attached to the exception.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Announces scenarios that wait for a DNS zone refresh on the VPS, and implements ``--without-refresh``.
 
-The VPS is the platform's public server. Its secondary DNS server copies the zone from the cluster at the zone's
-refresh interval, so scenarios that wait for a record to appear there are slow.
+The secondary DNS server on the VPS copies the zone at its refresh interval, so scenarios that wait for a record to
+appear there are slow.
 """
 
 from __future__ import annotations

@@ -1,9 +1,4 @@
-"""Resolves the scenario selectors in the inventory's roadmap to scenario ids.
-
-The roadmap is a file that lists the platform's goals, one per line, with the scenarios that verify each goal. A
-selector is a scenario id, a feature or a category. The roadmap's ``beyond`` list selects scenarios that belong to no
-goal. A planned scenario tests something that is not built yet.
-"""
+"""Resolves the scenario selectors in the inventory's roadmap to scenario ids."""
 
 from __future__ import annotations
 

@@ -1,10 +1,10 @@
-"""Generates the rows of Gherkin Examples tables from the inventory, the file that describes the cluster.
+"""Generates the rows of Gherkin Examples tables from the inventory.
 
 For example, a table tagged ``@each:pool`` gets one row per address pool: each written row is a template in which
 ``<pool>`` is replaced. ``<nth>`` is a node's ordinal, such as "first".
 
-``<party>`` is an application that uses OIDC (a relying party). These rows do not depend on the inventory: each folder
-of ``applications/`` has a row, and the scenario of an application that the inventory lacks is *unsupported*.
+``<party>`` is a relying party. These rows do not depend on the inventory: each folder of ``applications/`` has a row,
+and the scenario of an application that the inventory lacks is *unsupported*.
 """
 
 from __future__ import annotations

@@ -51,9 +51,8 @@ _ALL_WEBSITES = re.compile(
 class ScenarioDependencies:
     """Finds the objects that scenarios depend on in one cluster.
 
-    ``fingerprint`` summarises the cluster's objects and their dependencies. ``before`` is an earlier fingerprint,
-    whose objects may have been deleted since. ``settings`` is the inventory (the cluster's description file),
-    flattened to dotted keys.
+    ``before`` is a fingerprint older than ``fingerprint``, whose objects may have been deleted since. ``settings`` is
+    the inventory, flattened to dotted keys.
     """
 
     def __init__(

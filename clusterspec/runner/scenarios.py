@@ -1,8 +1,7 @@
 """Looks up the Gherkin scenario behind a collected pytest item: its name, Examples row, tags and phase.
 
 The phases of a run are repository checks (``decision``), provisioning (``bootstrap``), non-disruptive tests
-(``conformance``) and tests that break and restore something (``disruptive``). A profile is a group of scenarios that
-a marker selects. The inventory is the TOML file that describes the cluster under test.
+(``conformance``) and tests that break and restore something (``disruptive``).
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 ::
 
     turns/selection.json   the collected scenarios, which are the same in every worker
-    turns/broken           why the target (the cluster under test) is unavailable; written by the controller
+    turns/broken           why the target is unavailable; written by the controller
     turns/done             one line per finished scenario; a line "! reason" tells workers to stop waiting
     turns/alive            locked while the controller is running
     turns/<name>.made      a cached value that one process computed for all, with its timestamp

@@ -226,7 +226,7 @@ def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[LintP
 
 
 def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[LintProblem]:
-    """Report differences between the scenarios and the pins file, which lists their expected results.
+    """Report differences between the scenarios and the pins file.
 
     ``source`` is the name of that file. Requires a full collection.
     """

@@ -1,8 +1,6 @@
 """The xdist controller's progress display: stages, waits, failures as they happen, and remaining time.
 
-The display shows a run as a sequence of stages: building the lab (the local test cluster), each phase of scenarios,
-and removing the lab. Its `TimeEstimator` holds the stages that are still ahead and estimates the remaining time;
-``guessed`` marks that estimate as unreliable.
+The display shows a run as a sequence of stages: building the lab, each phase of scenarios, and removing the lab.
 """
 
 from __future__ import annotations

@@ -1,7 +1,6 @@
 """Hides pytest's traceback of a failed scenario, unless -v is given or the user's own code is involved.
 
-The digest, which is the failure summary that clusterspec prints after a run, already says what failed and why. The
-report contains every traceback.
+The summary after the run already says what failed and why. The report contains every traceback.
 """
 
 from __future__ import annotations

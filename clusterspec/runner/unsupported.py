@@ -1,7 +1,7 @@
 """Skips traceback formatting for unsupported scenarios, whose report shows only the reason.
 
-A scenario is unsupported if the cluster lacks a component that it needs. On a generic cluster that applies to most
-scenarios, and formatting their tracebacks would take a tenth of the run's CPU time.
+On a generic cluster most scenarios are unsupported, and formatting their tracebacks would take a tenth of the run's CPU
+time.
 """
 
 from __future__ import annotations

@@ -4,13 +4,12 @@
 * ``CannotObserve``: *unknown*. The cluster could not be queried.
 * Either of these, if an overloaded test host caused a timeout (see `overload`): *unknown*.
 * ``NotRun``: *not run*. A prerequisite is missing.
-* ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*. The target (the cluster under test) or its inventory
-  file lacks something that the scenario or restore test needs.
+* ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*. The cluster or its inventory lacks something that
+  the scenario or restore test needs.
 * Any other exception, or a ``pytest.skip`` or ``pytest.xfail`` in a step: *unknown*. The test code has a bug.
 
-A planned scenario tests something that is not built yet. Its failure is reported as *planned*, unless the test code
-has a bug. For all other scenarios, pytest counts *fail*, *unknown* and *not run* as failed, so that its exit status,
-its JUnit file and every plugin agree.
+The failure of a planned scenario is reported as *planned*, unless the test code has a bug. For all other scenarios,
+pytest counts *fail*, *unknown* and *not run* as failed, so that its exit status, its JUnit file and every plugin agree.
 """
 
 from __future__ import annotations
