@@ -18,7 +18,7 @@ from tests.unit.artifacts.test_build import KEY, place
 __all__ = ["place"]
 
 
-def test_a_failure_ends_the_other_lanes_and_is_the_only_one_told(place):
+def test_a_build_failure_stops_the_other_lanes_and_is_the_only_one_reported(place):
     ticks, begun, never = [], threading.Event(), []
     lanes = Lanes(ticks.append)
 

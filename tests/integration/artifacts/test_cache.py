@@ -10,7 +10,7 @@ from tests.unit.artifacts.test_cache import KEY, builder, fill, never, store
 __all__ = ["store"]
 
 
-def test_killed_build_leaves_nothing_that_is_used(store: cache.Store) -> None:
+def test_partial_output_of_a_killed_build_is_discarded(store: cache.Store) -> None:
     with builder(store.root, "time.sleep(60)") as killed:
         assert killed.stdout is not None
         assert killed.stdout.readline() == "begun\n"
@@ -21,7 +21,7 @@ def test_killed_build_leaves_nothing_that_is_used(store: cache.Store) -> None:
     assert not any((store.root / ".unfinished").iterdir())
 
 
-def test_two_processes_make_an_entry_once(store: cache.Store) -> None:
+def test_concurrent_processes_build_a_cache_entry_only_once(store: cache.Store) -> None:
     waited: list[None] = []
     with builder(store.root, "time.sleep(1.5)") as other:
         assert other.stdout is not None

@@ -57,7 +57,7 @@ def test_only_the_pinned_programs_are_kept_and_downloaded_once(pin, tmp_path):
         ({"programs": ("greet", "wave")}, "no package of greeter v1.2 has wave"),
     ],
 )
-def test_what_is_not_as_pinned_is_refused(pin, tmp_path, change, complaint):
+def test_package_that_differs_from_its_pin_is_refused(pin, tmp_path, change, complaint):
     with pytest.raises(UserError, match=complaint):
         obtain(replace(pin, **change), tmp_path)
     assert not list((tmp_path / "cache/artifacts").glob("greeter-*"))

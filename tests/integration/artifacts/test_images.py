@@ -18,7 +18,7 @@ from tests.unit.artifacts.test_images import binaries, define, seed
 __all__ = ["binaries", "seed"]
 
 
-def test_a_layer_holds_what_is_defined_and_nothing_of_this_moment(tmp_path: Path, binaries: Path) -> None:
+def test_a_layer_contains_the_defined_files_with_zeroed_timestamps(tmp_path: Path, binaries: Path) -> None:
     definition = """
         applets = "/bin/busybox"
         directories = { "/tmp" = "1777" }
@@ -60,7 +60,7 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
     assert all(copy.source == Path(copy.to).resolve() for copy in plan["a"])
 
 
-def test_what_is_static_or_no_program_has_no_libraries(tmp_path: Path) -> None:
+def test_static_binaries_and_scripts_have_no_libraries(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("#!/bin/sh\n")
     assert (
         compat_libraries.of(tmp_path / "script")
@@ -75,14 +75,14 @@ def test_a_program_without_libraries_can_need_the_loader():
     )
 
 
-def test_a_library_that_is_missing_is_told(tmp_path: Path) -> None:
+def test_a_missing_shared_library_is_reported(tmp_path: Path) -> None:
     program = tmp_path / "program"
     program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
     with pytest.raises(UserError, match=r"libselinux\.so\.9 => not found"):
         compat_libraries.of(program)
 
 
-def test_a_planted_root_shares_blobs_and_owns_its_databases(seed: Path, tmp_path: Path) -> None:
+def test_preloaded_containerd_root_shares_blobs_and_copies_databases(seed: Path, tmp_path: Path) -> None:
     node = tmp_path / "node" / "containerd"
     preload_images(seed, node)
     assert (node / "content/blobs/layer").stat().st_ino == (seed / "content/blobs/layer").stat().st_ino

@@ -70,7 +70,7 @@ def test_an_unreleased_chart_gets_the_version_of_its_module(module: GoModule, tm
     assert (export((module,), tmp_path) / f"charts/made-{module.version}.tgz").is_file()
 
 
-def test_key_changes_with_what_is_exported(module: GoModule) -> None:
+def test_cache_key_changes_with_the_exported_manifests_and_charts(module: GoModule) -> None:
     def key(*modules: GoModule) -> str:
         return manifests.key(replace(pins.load(), modules=modules))
 

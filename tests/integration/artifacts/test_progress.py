@@ -20,13 +20,13 @@ def test_a_failing_command_shows_the_end_of_its_log(tmp_path: Path) -> None:
     assert str(tmp_path / "log") in raised.value.change
 
 
-def test_ticks_come_while_a_command_runs(tmp_path: Path) -> None:
+def test_progress_callback_is_called_while_a_command_runs(tmp_path: Path) -> None:
     ticks: list[None] = []
     processes.run(["sleep", "1.2"], log=tmp_path / "log", tick=lambda: ticks.append(None))
     assert len(ticks) == 1
 
 
-def test_an_interrupt_ends_the_command_and_what_it_started(tmp_path: Path) -> None:
+def test_an_interrupt_kills_the_command_and_its_children(tmp_path: Path) -> None:
     def interrupt() -> None:
         raise KeyboardInterrupt
 

@@ -13,14 +13,16 @@ from tests.unit.artifacts.test_source import go, module, product
 __all__ = ["go", "module", "product"]
 
 
-def test_source_is_the_one_of_go_sum(module: GoModule, go: Go, product: Path, tmp_path: Path) -> None:
+def test_module_source_is_downloaded_with_the_pinned_go_sum(
+    module: GoModule, go: Go, product: Path, tmp_path: Path
+) -> None:
     assert source.download_source(module, go, tmp_path / "cache") == product
     called = (tmp_path / "called").read_text()
     assert called.endswith(" mod download -json example.org/product@v1.2.3\n")
     assert (tmp_path / "sums").read_text() == (module.folder / "go.sum").read_text()
 
 
-def test_a_changed_product_is_built_beside_the_pinned_files(
+def test_a_patched_module_is_built_in_a_copy_with_the_pinned_files(
     module: GoModule, go: Go, product: Path, tmp_path: Path
 ) -> None:
     with gobuild.prepare_build_folder(module, go, tmp_path / "cache") as folder:
@@ -32,7 +34,7 @@ def test_a_changed_product_is_built_beside_the_pinned_files(
     assert not folder.exists()
 
 
-def test_a_module_is_built_with_every_changed_module_of_its_go_mod(module, go, tmp_path):
+def test_build_folder_includes_the_patched_dependencies_of_a_module(module, go, tmp_path):
     library = replace(module, name="library", copy="changed/library", instead={}, without=("templates/*",))
     program = replace(module, instead={}, beside=(library,))
     with gobuild.prepare_build_folder(program, go, tmp_path / "cache") as folder:

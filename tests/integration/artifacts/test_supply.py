@@ -17,7 +17,7 @@ from tests.unit.provisioning.test_converge import Heard, World, unit
 __all__ = ["_brisk"]
 
 
-def test_a_failed_build_is_the_only_error_and_ends_the_others(tmp_path):
+def test_a_failed_build_is_the_only_error_and_stops_the_others(tmp_path):
     made, heard, waiting = Supply(["etcd", "gitea"], silent), Heard(), threading.Barrier(2, timeout=60)
 
     def broken(_):
@@ -37,7 +37,7 @@ def test_a_failed_build_is_the_only_error_and_ends_the_others(tmp_path):
     assert heard.outcomes() == {"store": Outcome.ABANDONED, "zone": Outcome.READY}
 
 
-def test_an_interrupt_ends_the_builds(tmp_path):
+def test_an_interrupt_kills_the_builds(tmp_path):
     made, begun, pid = Supply(["etcd"], silent), threading.Event(), tmp_path / "pid"
 
     def tick(task):
@@ -60,7 +60,7 @@ def test_an_interrupt_ends_the_builds(tmp_path):
         os.kill(int(pid.read_text()), 0)
 
 
-def test_only_the_builders_yield_the_processor():
+def test_only_background_builds_run_at_a_lower_priority():
     made, before, said = Supply(["etcd"], silent), os.nice(0), []
     with made.run_in_background(
         [made.job("etcd", lambda _: said.append(processes.output(["nice"])))], niceness=5

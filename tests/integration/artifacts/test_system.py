@@ -8,7 +8,7 @@ from pathlib import Path
 from clusterspec.provisioning.lab.artifacts import tools
 
 
-def test_the_launchers_are_those_of_the_newest_system(tmp_path: Path) -> None:
+def test_launchers_point_to_the_most_recently_provided_system(tmp_path: Path) -> None:
     cache = tmp_path / "my cache"
     for name in ("first", "second"):
         (tmp_path / name / "usr/bin").mkdir(parents=True)

@@ -24,6 +24,6 @@ from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
     ],
     ids=["open", "Path", "stat", "join", "copy", "run"],
 )
-def test_this_machine_cannot_open_it(opens) -> None:
+def test_system_path_cannot_be_used_as_a_host_path(opens) -> None:
     with pytest.raises(TypeError):
         opens(SystemPath("/bin/true"))

@@ -25,6 +25,6 @@ def test_an_archive_is_unpacked_prepared_and_trimmed(archive: MavenTree, tmp_pat
     assert (into / "bin/run.sh").stat().st_mode & 0o777 == 0o755
 
 
-def test_an_archive_that_is_another_one_is_refused(archive: MavenTree, tmp_path: Path) -> None:
+def test_an_archive_with_the_wrong_checksum_is_refused(archive: MavenTree, tmp_path: Path) -> None:
     with pytest.raises(UserError, match=rf"1\.2 has sha256 {archive.sha256}, but 0000 is pinned"):
         maven.build(replace(archive, sha256="0000"), tmp_path, tmp_path / "log", TASK)

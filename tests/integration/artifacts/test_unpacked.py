@@ -25,7 +25,7 @@ def package(tmp_path):
     return file
 
 
-def test_only_links_to_its_own_files_stay_and_nothing_outside_is_removed(package, tmp_path):
+def test_unpacking_keeps_only_internal_symlinks_and_removes_nothing_outside(package, tmp_path):
     root = tmp_path / "root"
     unpacked.unpack(DebianTree("server", "15", ("server",), ("*/manual",)), [package], root, tmp_path / "log")
     assert {str(path.relative_to(root)) for path in root.rglob("*")} == {
@@ -37,7 +37,7 @@ def test_only_links_to_its_own_files_stay_and_nothing_outside_is_removed(package
     assert (tmp_path / "outside/manual").exists()
 
 
-def test_another_series_is_refused(package, tmp_path):
+def test_package_of_another_major_version_is_refused(package, tmp_path):
     with pytest.raises(UserError, match=r"server is 15\.2, but 1 is pinned"):
         unpacked.unpack(
             DebianTree("server", "1", ("server",), ()), [package], tmp_path / "root", tmp_path / "log"

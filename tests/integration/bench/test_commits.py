@@ -33,7 +33,7 @@ def of(kind):
     return [case for case in CASES if case.kind == kind]
 
 
-def test_the_list_is_large_enough():
+def test_benchmark_has_enough_commits_of_each_kind():
     pushes = Counter(kind for case in CASES for kind in case.pushes.values())
     assert pushes[HARMFUL] >= 40
     assert sum(case.ready for case in of(HARMFUL)) >= 25
@@ -43,7 +43,7 @@ def test_the_list_is_large_enough():
     assert sum(case.scenarios for case in CASES) == 10
 
 
-def test_each_harmful_commit_has_a_report_of_its_own_and_a_journey_that_its_revert_is_held_to():
+def test_each_harmful_commit_has_a_distinct_source_and_a_known_journey():
     assert len({case.source for case in of(HARMFUL) if case.source.startswith("https://")}) == len(
         of(HARMFUL)
     )
@@ -53,7 +53,7 @@ def test_each_harmful_commit_has_a_report_of_its_own_and_a_journey_that_its_reve
     assert all(case.witness for case in CASES if case.repository == DEPOT)
 
 
-def test_each_witness_is_bash_and_calls_journeys_that_exist():
+def test_each_witness_script_is_valid_bash_and_calls_existing_journeys():
     witnesses = {case.witness for case in CASES if case.witness}.union(*repositories.JOURNEYS.values())
     script = workstation.JOURNEYS.read_text(encoding="utf-8")
     subprocess.run(["bash", "-n"], input="\n".join([script, *witnesses]), text=True, check=True)
@@ -94,7 +94,7 @@ def copied(repository, folders, to):
 
 
 @pytest.mark.parametrize("repository", cases.REPOSITORIES)
-def test_each_commit_applies_between_its_neighbours_renders_and_changes_an_object(repository, tmp_path):
+def test_each_commit_applies_renders_and_changes_an_object(repository, tmp_path):
     unchanged, originals, every = [], {}, applied_folders(repository)
     for number, case in enumerate(case for case in CASES if case.repository == repository):
         touched = [one for one in every if any(edit.file.startswith(f"{one}/") for edit in case.edits)]
@@ -117,7 +117,7 @@ def test_each_commit_applies_between_its_neighbours_renders_and_changes_an_objec
     assert unchanged == (meant if repository == DEPOT else [])
 
 
-def test_the_depot_has_what_is_suspended_told_and_witnessed(tmp_path):
+def test_depot_repository_contains_every_object_that_the_cases_reference(tmp_path):
     objects = [
         *yaml.safe_load_all(repositories.flux_objects(DEPOT, **VALUES)),
         *yaml.safe_load_all(rendered(copied(DEPOT, [], tmp_path / DEPOT), applied_folders(DEPOT))),
@@ -138,7 +138,7 @@ def test_the_inventory_with_the_shop_is_valid(tmp_path):
     assert "* commits/*" in described.gitops.unowned
 
 
-def test_an_edit_whose_text_is_gone_is_an_error(tmp_path):
+def test_an_edit_whose_text_is_not_found_is_an_error(tmp_path):
     (tmp_path / "a.yaml").write_text("port: 80")
     with pytest.raises(UserError, match="0 times"):
         Edit("a.yaml", "port: 81", "port: 82").apply(tmp_path)
@@ -154,7 +154,7 @@ def test_a_selection_keeps_the_order_of_the_whole_run():
     assert set(cases.select(CASES, [NOT_APPLIED], None, 1)) == set(of(NOT_APPLIED))
 
 
-def test_a_word_that_selects_nothing_is_one_error(capsys):
+def test_a_filter_that_matches_no_commit_is_an_error(capsys):
     assert command.main(["--list", "selector", "teapot"]) == 1
     assert "no commit has 'teapot'" in capsys.readouterr().err
 
@@ -177,12 +177,12 @@ def verdict(word, *commits, late=None):
         (NOT_APPLIED, Verdict({"error": "Traceback"}, 1), "no verdict", True),
     ],
 )
-def test_the_score(kind, answer, score, miss):
+def test_score_depends_on_the_commit_kind_verdict_and_blamed_commit(kind, answer, score, miss):
     result = Result("one", kind, "abc123", verdicts={NETWORK: answer})
     assert (result.score(NETWORK), result.is_miss(NETWORK)) == (score, miss)
 
 
-def test_the_table_counts_an_error_as_not_right_and_shows_it():
+def test_the_table_counts_an_error_as_incorrect_and_lists_it():
     right, green = verdict("red", "abc"), verdict("green")
     lines = list(
         results.table([
@@ -212,7 +212,7 @@ def test_the_table_counts_an_error_as_not_right_and_shows_it():
     ]
 
 
-def test_the_results_outlive_a_kill_and_a_repetition_replaces_none(tmp_path):
+def test_results_file_tolerates_a_truncated_line_and_keeps_the_first_result(tmp_path):
     file = tmp_path / "results.jsonl"
     first, second = (Result(name, HARMLESS, verdicts={NETWORK: verdict("red")}) for name in ("one", "two"))
     results.append(file, first)
@@ -227,7 +227,7 @@ def item(kind, name, spec, **status):
     return {"kind": kind, "metadata": metadata, "spec": spec, "status": {"observedGeneration": 2, **status}}
 
 
-def test_what_is_still_at_work():
+def test_lagging_kustomizations_and_unfinished_rollouts_are_unsettled():
     ours, other = ({"sourceRef": {"name": name}} for name in ("shop", "slow"))
     items = [
         item("Kustomization", "done", ours, lastAppliedRevision="main@sha1:new"),
@@ -309,12 +309,12 @@ def test_a_harmful_commit_is_pushed_between_two_others_and_reverted(playing, ser
 
 
 @pytest.mark.parametrize(("old", "error"), [("Talos", "website still works"), ("Windows", "0 times")])
-def test_a_commit_that_does_no_harm_is_an_error(playing, old, error):
+def test_a_harmful_case_that_breaks_nothing_is_an_error(playing, old, error):
     harm, _ = playing.play(harmful(old, "Another"))
     assert error in harm.error
 
 
-def test_the_next_run_puts_the_platform_back_after_a_kill(playing, server, tmp_path):
+def test_the_next_run_restores_the_platform_repository_after_a_kill(playing, server, tmp_path):
     original = git(f"--git-dir={server}", "rev-parse", "main")
     next(playing.play(harmful("Talos", "broken")))
     assert git(f"--git-dir={server}", "rev-parse", "main") != original
@@ -334,7 +334,7 @@ def test_an_open_problem_does_not_carry_over_to_the_next_case(tmp_path):
 UNSEEN = cases.load(unseen=True)
 
 
-def test_the_unseen_cases_have_new_reports_and_existing_witnesses():
+def test_the_unseen_cases_have_new_sources_and_existing_witness_scripts():
     assert Counter(kind for case in UNSEEN for kind in case.pushes.values()) == {HARMFUL: 20, HARMLESS: 20}
     assert len({case.name for case in UNSEEN}) == 40
     assert len({case.source for case in UNSEEN} - {case.source for case in CASES}) == 20
@@ -402,7 +402,9 @@ def test_the_unseen_table_ignores_findings_of_neighbours_and_times_only_green_pa
 
 
 @pytest.mark.parametrize("witness_only", [False, True])
-def test_unseen_trials_revert_only_harm_and_keep_the_modes_apart(witness_only, server, tmp_path, monkeypatch):
+def test_unseen_trials_revert_only_harmful_commits_and_run_each_mode_separately(
+    witness_only, server, tmp_path, monkeypatch
+):
     desk, commands = Desk(tmp_path / "desk", server), []
     desk.lab.kubeconfig, desk.described = "kubeconfig", SimpleNamespace(public_roots="roots")
     desk.lab.inventory.write_text('[cluster]\ncanaries = "automatic"')

@@ -9,7 +9,7 @@ from tests.integration.bench.test_commits import rendered
 SERIES = series.load()
 
 
-def test_each_push_has_its_expected_faults_and_reverts_are_judged_in_a_clone(tmp_path):
+def test_each_push_has_its_expected_faults_and_each_revert_is_evaluated(tmp_path):
     shop = repositories.Branch(
         cases.SHOP, SimpleNamespace(folder=tmp_path, lab=SimpleNamespace(inventory=None)), tmp_path
     )
@@ -31,7 +31,7 @@ def test_each_push_has_its_expected_faults_and_reverts_are_judged_in_a_clone(tmp
     assert [harm.partition(": ")[2] for harm in harms.values() if harm] == ["it brings back required secret"]
 
 
-def test_each_fault_has_witnesses_that_exist():
+def test_each_fault_has_witness_scripts_that_exist():
     script = workstation.JOURNEYS.read_text(encoding="utf-8")
     assert {name for fault in SERIES["faults"].values() for name in fault["witnesses"]} == {*series.WITNESSES}
     assert all(f"\n{name}()" in script for name in series.WITNESSES)

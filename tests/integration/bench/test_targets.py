@@ -31,7 +31,9 @@ def test_a_cold_run_gets_an_empty_cache(tmp_path: Path) -> None:
     assert (made / "found").read_text() == ""
 
 
-def test_a_red_run_has_no_figure(tmp_path: Path, monkeypatch, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_failed_run_prints_no_timing(
+    tmp_path: Path, monkeypatch, capsys: pytest.CaptureFixture[str]
+) -> None:
     monkeypatch.setattr(targets.paths, "ROOT", checkout(tmp_path / "one", "false"))
     monkeypatch.setattr(targets.sys, "stderr", targets.sys.__stderr__)
     assert targets.main([str(checkout(tmp_path / "two", "true")), "cold"]) == 1

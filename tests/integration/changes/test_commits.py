@@ -102,7 +102,7 @@ def test_the_commit_is_found_among_harmless_ones_and_its_command_reverts_it(repo
 
 
 @pytest.mark.parametrize(("resources", "is_named"), [(["blog.yaml"], True), (["../base/web.yaml"], False)])
-def test_a_pruned_object_is_laid_on_the_commit_that_no_longer_lists_it(repository, resources, is_named):
+def test_a_pruned_object_is_attributed_to_the_commit_that_unlisted_it(repository, resources, is_named):
     repository.harmless(1)
     unlisting = repository.commit("Tidy", {"apps/kustomization.yaml": kustomization(resources=resources)})
     repository.commit("Explain", {"apps/README.md": "more"})
@@ -113,7 +113,7 @@ def test_a_pruned_object_is_laid_on_the_commit_that_no_longer_lists_it(repositor
     assert (found.commit and found.commit.id) == (unlisting if is_named else None)
 
 
-def test_the_file_of_a_generator_makes_its_configmap(repository):
+def test_generated_configmap_change_is_attributed_to_the_commit_of_its_source_file(repository):
     bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
     repository.harmless(1)
     after = shop(repository.git("rev-parse", "HEAD"))
@@ -125,7 +125,7 @@ def test_the_file_of_a_generator_makes_its_configmap(repository):
 
 
 @pytest.mark.parametrize(("also", "is_named"), [({}, True), ({"apps/app.ini": "workers = 6"}, False)])
-def test_a_commit_that_only_sets_a_label_is_no_rival_of_a_generator(repository, also, is_named):
+def test_label_only_commit_does_not_compete_with_a_generator_change(repository, also, is_named):
     labelled = {**yaml.safe_load(deployment("web")), "metadata": {"name": "web", "labels": {"team": "shop"}}}
     repository.commit("Name a team", {"base/web.yaml": yaml.safe_dump(labelled), **also})
     bad = repository.commit("More workers", {"apps/app.ini": "workers = 5"})
@@ -137,7 +137,7 @@ def test_a_commit_that_only_sets_a_label_is_no_rival_of_a_generator(repository, 
     assert (found.commit and found.commit.id) == (bad if is_named else None)
 
 
-def test_of_two_commits_to_one_manifest_the_one_that_only_sets_a_label_is_not_named(repository):
+def test_label_only_commit_to_the_same_manifest_is_not_blamed(repository):
     bad = repository.commit("Update the shop", {"base/web.yaml": deployment("web", "app:2")})
     labelled = {
         **yaml.safe_load(deployment("web", "app:2")),
@@ -149,7 +149,7 @@ def test_of_two_commits_to_one_manifest_the_one_that_only_sets_a_label_is_not_na
     assert origin.blame_changes([changed], changes.Checkout(repository.folder)).commit.id == bad
 
 
-def test_what_a_chart_renders_is_laid_on_the_commit_of_its_release(repository):
+def test_change_in_a_rendered_chart_is_attributed_to_the_helm_release_commit(repository):
     def cluster(commit):
         found = shop(commit) | by_name([made("HelmRelease shop/store", spec={})])
         own = {"helm.toolkit.fluxcd.io/name": "store", "helm.toolkit.fluxcd.io/namespace": "shop"}
@@ -201,13 +201,13 @@ def test_without_a_checkout_that_has_the_revisions_only_the_range_is_known(repos
         assert (str(found), found.revert) == (f"within {revisions}", "")
 
 
-def test_an_edit_by_hand_is_laid_on_no_commit(repository):
+def test_a_manual_edit_is_attributed_to_no_commit(repository):
     repository.commit("Update", {"base/web.yaml": deployment("web", "a")})
     found = changes.blame_change(repository.new_image("kubectl-set"), repository.folder)
     assert (str(found), found.revert) == ("", "kubectl -n shop rollout undo deployment/web --to-revision=3")
 
 
-def test_a_secret_in_a_subject_is_not_repeated(tmp_path):
+def test_a_secret_in_a_commit_subject_is_redacted(tmp_path):
     repository = Repository(tmp_path)
     repository.commit("Update web, token=CANARY", {"base/web.yaml": deployment("web", "app:2.0")})
     assert str(changes.blame_change(repository.new_image(), tmp_path)).endswith(

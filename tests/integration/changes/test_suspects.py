@@ -12,7 +12,7 @@ from tests.unit.changes.test_suspects import CRASH, PASSES, edited, failing_by, 
 __all__ = ["night"]
 
 
-def test_a_cause_keeps_its_place_and_gets_the_change_with_its_commit(night, tmp_path):
+def test_root_cause_is_kept_and_annotated_with_the_change_and_its_commit(night, tmp_path):
     (tmp_path / "git").mkdir()
     repository = Repository(tmp_path / "git")
     night.checkouts = [tmp_path, repository.folder]

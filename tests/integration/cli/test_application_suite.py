@@ -119,7 +119,7 @@ def test_without_a_kubeconfig_only_scenarios_with_a_cluster_step_do_not_run(suit
     assert "needs a cluster" in output
 
 
-def test_a_canary_is_recorded_locally_and_its_loss_names_no_cluster(suite):
+def test_a_canary_is_recorded_locally_and_its_failure_mentions_no_cluster(suite):
     suite.write_feature(
         "kept",
         'Given the canary is created once; When the client sends POST to "{extra.app.url}/{unique}"; '

@@ -18,7 +18,7 @@ def runs(line):
 
 
 @pytest.mark.usefixtures("own")
-def test_a_cluster_that_is_down_is_unknown_for_the_run_and_for_its_report(ask):
+def test_an_unreachable_cluster_gives_status_2_for_the_run_and_its_report(ask):
     answer = runs("features/wiki.feature")
     assert (answer["exit_status"], answer["counts"]["not-run"]) == (2, 1), answer["said"]
     assert Path(answer["report"]).is_relative_to(Path.cwd() / "reports/out")
@@ -40,7 +40,7 @@ def test_a_cluster_that_is_down_is_unknown_for_the_run_and_for_its_report(ask):
         ("features/wiki.feature", b"Only prose.", "cannot be read as Gherkin"),
     ],
 )
-def test_a_run_that_cannot_be_right_does_not_begin(line, content, said):
+def test_invalid_run_arguments_or_features_are_usage_errors(line, content, said):
     if content:
         Path("features/wiki.feature").write_bytes(content)
     answer = runs(f"{line} --no-report")
@@ -49,7 +49,7 @@ def test_a_run_that_cannot_be_right_does_not_begin(line, content, said):
 
 @pytest.mark.usefixtures("own")
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_a_feature_as_windows_saves_it_is_read(encoding):
+def test_a_feature_with_a_windows_encoding_and_line_endings_is_read(encoding):
     Path("features/wiki.feature").write_text(FEATURE.format(name="a"), encoding=encoding, newline="\r\n")
     answer = runs("features/wiki.feature --no-report")
     assert [each["id"] for each in answer.get("scenarios", ())] == ["a"], answer["said"]

@@ -46,7 +46,7 @@ def test_help_imports_no_library(tmp_path):
         ("clusterspec explain axfr-com", {"axfr-complete"}),
     ],
 )
-def test_completion(line, offered, tmp_path):
+def test_shell_completion_offers_commands_options_and_scenarios(line, offered, tmp_path):
     asked = {"_ARGCOMPLETE": "1", "COMP_LINE": line, "COMP_POINT": str(len(line))}
     asked["_ARGCOMPLETE_STDOUT_FILENAME"] = str(tmp_path / "offered")
     subprocess.run(

@@ -4,7 +4,7 @@ import subprocess
 import sys
 
 
-def test_the_options_of_a_check_load_no_step_and_no_probe_of_a_product():
+def test_validating_finding_reasons_imports_no_steps_or_product_probes():
     program = """
 import sys
 from clusterspec.cli.user_settings import known_reasons

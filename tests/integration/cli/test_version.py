@@ -57,7 +57,7 @@ def checkout(tmp_path, monkeypatch):
     return folder
 
 
-def test_a_checkout_names_its_commit_also_with_a_tag_in_a_hook_and_when_changed(checkout, monkeypatch):
+def test_checkout_version_has_the_commit_despite_tags_and_git_dir_and_marks_edits(checkout, monkeypatch):
     commit = git(checkout, "rev-parse", "--short=10", "HEAD")
     git(checkout, "tag", "-a", "-m", "A release", "v9")
     monkeypatch.setenv("GIT_DIR", "/nowhere")
@@ -66,7 +66,7 @@ def test_a_checkout_names_its_commit_also_with_a_tag_in_a_hook_and_when_changed(
     assert commit_of(checkout) == f"{commit}.dirty"
 
 
-def test_a_wheel_has_it_also_by_way_of_a_source_distribution(checkout, tmp_path):
+def test_wheel_has_the_commit_even_if_built_from_a_source_distribution(checkout, tmp_path):
     commit = git(checkout, "rev-parse", "--short=10", "HEAD")
     (source,) = SdistBuilder(str(checkout)).build(directory=str(tmp_path))
     (sources,) = unpacked(source, tmp_path / "source").iterdir()
@@ -76,21 +76,21 @@ def test_a_wheel_has_it_also_by_way_of_a_source_distribution(checkout, tmp_path)
     assert git(checkout, "status", "--porcelain", "--untracked-files=no") == ""
 
 
-def test_an_archive_of_git_has_it(checkout, tmp_path):
+def test_git_archive_has_the_commit(checkout, tmp_path):
     git(checkout, "archive", f"--output={tmp_path}/archive.tar", "HEAD")
     assert commit_of(unpacked(tmp_path / "archive.tar", tmp_path / "files")) == git(
         checkout, "rev-parse", "--short", "HEAD"
     )
 
 
-def test_a_copy_within_another_repository_has_none(checkout):
+def test_a_copy_inside_another_repository_has_no_commit(checkout):
     copy = shutil.copytree(
         checkout, checkout / "copy", symlinks=True, ignore=shutil.ignore_patterns(".git", "copy")
     )
     assert commit_of(copy) == ""
 
 
-def test_the_newest_release_in_the_changelog_is_this_one():
+def test_newest_changelog_release_matches_the_package_version():
     release = tomllib.loads((paths.ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
     assert paths.version().partition("+")[0] == release
     changelog = (

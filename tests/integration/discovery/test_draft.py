@@ -32,7 +32,7 @@ def made(cluster: Stranger) -> Draft:
     return build_draft(cluster.sources)
 
 
-def test_most_keys_are_right_and_almost_none_is_wrong(cluster: Stranger, made: Draft) -> None:
+def test_draft_has_mostly_correct_keys_and_few_wrong_ones(cluster: Stranger, made: Draft) -> None:
     assert (made.missing, made.notes) == ((), ())
     found = measure(confirmed(cluster.sources), cluster.truth)
     right, wrong = found.shares
@@ -64,7 +64,7 @@ def test_the_api_alone_is_enough_for_a_draft(cluster: Stranger) -> None:
     assert "# [vps]: not found. Where to look: --ssh=USER@HOST finds it." in made.text
 
 
-def test_what_may_not_be_read_is_noted(cluster: Stranger) -> None:
+def test_unreadable_kinds_are_noted_in_the_draft(cluster: Stranger) -> None:
     cluster.objects.denied = frozenset({("list", "secrets"), ("list", "cronjobs")})
     try:
         made = build_draft(cluster.sources)
@@ -79,7 +79,7 @@ def test_what_may_not_be_read_is_noted(cluster: Stranger) -> None:
     assert 'name = "gitea-oauth-client-secret", key = "secret"' in made.text
 
 
-def test_what_is_wrong_or_incomplete_becomes_a_comment(tmp_path: Path) -> None:
+def test_invalid_or_incomplete_values_become_comments(tmp_path: Path) -> None:
     facts = [
         Fact("cluster.domain", "example,org", "a typo"),
         Fact("storage.class_name", "fast", "the cluster"),

@@ -6,7 +6,7 @@ from clusterspec.discovery import reach
 from clusterspec.probes.vantage import LocalVantage
 
 
-def test_ports_and_programs_are_tried_on_the_workstation(tmp_path):
+def test_workstation_detects_open_ports_and_installed_programs(tmp_path):
     workstation = reach.Workstation(LocalVantage("here"), tmp_path / "kubeconfig")
     with socket.socket() as server:
         server.bind(("127.0.0.1", 0))

@@ -13,7 +13,7 @@ from tests.unit.discovery.test_sources import values
 
 
 @pytest.mark.parametrize(("within", "route"), [("10.0.3.2/32", "10.0.3.0/27"), ("192.168.1.1/32", None)])
-def test_a_repository_has_the_mirrors_and_the_advertised_route(
+def test_mirrors_and_the_advertised_route_are_discovered_from_the_repository(
     tmp_path: Path, within: str, route: str | None
 ) -> None:
     machine = {

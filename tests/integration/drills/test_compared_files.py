@@ -194,14 +194,14 @@ def state(folder):
 
 
 @pytest.mark.parametrize("name", OF_FILES)
-def test_files(made, name):
+def test_file_comparison_gives_the_expected_result(made, name):
     folder, case = made[1][name], OF_FILES[name]
     original = sides.original(folder / "original", made[0])
     require(case, files.compare(original, sides.restored(folder / "copy"), original.shell, case.scope))
 
 
 @pytest.mark.parametrize("name", OF_SQLITE)
-def test_rows_of_sqlite(made, name):
+def test_sqlite_row_comparison_gives_the_expected_result_and_leaves_the_original(made, name):
     folder, case = made[2][name], OF_SQLITE[name]
     original, before = sides.original(folder / "original", made[0]), state(folder / "original")
     both = trees.list_trees(original, sides.restored(folder / "copy"), original.shell, case.scope)
@@ -209,7 +209,7 @@ def test_rows_of_sqlite(made, name):
     assert state(folder / "original") == before
 
 
-def test_the_bytes_of_a_database_are_no_loss_of_files(made):
+def test_differing_database_bytes_are_not_reported_as_file_loss(made):
     folder = made[2]["whole"]
     original = sides.original(folder / "original", made[0])
     result = files.compare(original, sides.restored(folder / "copy"), original.shell, ComparisonScope())
@@ -217,7 +217,7 @@ def test_the_bytes_of_a_database_are_no_loss_of_files(made):
     assert "only be compared by rows" in str(result)
 
 
-def test_a_log_is_read_as_sqlite_reads_it(tmp_path):
+def test_write_ahead_log_is_applied_as_sqlite_applies_it(tmp_path):
     """It has been restarted, so that old frames follow the new ones, and ends amid a transaction."""
     database = sqlite3.connect(tmp_path / "db", isolation_level=None)
     database.executescript("pragma journal_mode = wal; pragma synchronous = off; create table t (a)")

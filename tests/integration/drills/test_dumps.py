@@ -33,7 +33,7 @@ def whole(folder, content):
     ],
     ids=["mariadb", "gzip", "dumpall"],
 )
-def test_a_whole_dump(tmp_path, content, expected):
+def test_complete_dump_is_recognized_with_its_engine_and_compression(tmp_path, content, expected):
     dump = whole(tmp_path, content)
     assert (dump.engine, dump.database, dump.unpack) == expected
 
@@ -48,17 +48,17 @@ def test_a_whole_dump(tmp_path, content, expected):
         pytest.param(gzip.compress(b""), "BackupEmpty", id="nothing was packed"),
     ],
 )
-def test_a_dump_that_is_cut_short(tmp_path, content, reason):
+def test_truncated_dump_is_a_finding(tmp_path, content, reason):
     with pytest.raises(Found, match=f"CronJob shop/dump: {reason}"):
         whole(tmp_path, content)
 
 
-def test_a_dump_without_marks_is_never_green(tmp_path):
+def test_a_dump_without_completion_markers_cannot_be_tested(tmp_path):
     with pytest.raises(CannotDrill):
         whole(tmp_path, ROWS)
 
 
-def test_the_newest_dump_of_a_folder(tmp_path):
+def test_the_newest_dump_in_a_folder_is_selected(tmp_path):
     for seconds, name in enumerate(("wiki 1.sql.gz", "wiki 2.sql.gz", "shop.sql", "log.txt"), 1):
         (tmp_path / name).write_text("x")
         os.utime(tmp_path / name, (seconds, seconds))

@@ -77,7 +77,7 @@ SETUP_STEPS = [
 
 
 @pytest.mark.parametrize(("text", "damage"), SETUP_STEPS)
-def test_setup_step(shop, text, damage):
+def test_setup_step_passes_on_healthy_data_and_fails_on_damaged_data(shop, text, damage):
     with_restic(shop)
     healthy, damaged = (Paper(shop, restic(), without_isolation=("*",)) for _ in range(2))
     if "started" in text:
@@ -181,13 +181,13 @@ CHECK_STEPS = [
 
 
 @pytest.mark.parametrize(("text", "damage", "error"), CHECK_STEPS)
-def test_check_step(restored, text, damage, error):
+def test_check_step_passes_on_healthy_data_and_fails_on_damaged_data(restored, text, damage, error):
     run_step(restored.drill, text)
     damage(restored)
     with pytest.raises(error):
         run_step(restored.drill, text)
 
 
-def test_text_in_a_binary_file_may_touch_other_letters(restored):
+def test_text_in_a_binary_file_is_found_without_word_boundaries(restored):
     (restored.copy / "status").write_bytes(b"\0Khealthy7")
     assert questions.check_file(restored.drill, "status", "healthy") == []

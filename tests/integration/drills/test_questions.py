@@ -12,7 +12,7 @@ from tests.unit.drills.sides import restored
 
 
 @pytest.mark.parametrize(("text", "is_found"), [("https://git.example", True), ("https://wiki", False)])
-def test_busybox_finds_a_text_behind_a_nul(tmp_path, text, is_found):
+def test_busybox_finds_text_after_a_nul_byte(tmp_path, text, is_found):
     for program in ("sh", "grep", "tr"):
         (tmp_path / program).symlink_to(shutil.which("busybox"))
     (tmp_path / "database").write_bytes(b"H:2\0\0https://git.example/callback\0\n")

@@ -25,23 +25,23 @@ def shell(script):
         (shell('if restic backup "/my data" --tag "$(date +%F)"; then :; fi'), ("", ("\0",), ("/my data",))),
     ],
 )
-def test_host_tags_and_paths(command, expected):
+def test_restic_host_tags_and_paths_are_parsed_from_the_command(command, expected):
     assert [(call.host, call.tags, call.paths) for call in scripts.find_restic_calls(command)] == [expected]
 
 
 @pytest.mark.parametrize(
     "script", ["restic forget --tag backup", "# restic backup /data", "borg create backup"]
 )
-def test_other_commands_are_no_backup(script):
+def test_other_commands_are_not_parsed_as_restic_backups(script):
     assert scripts.find_restic_calls(shell(script)) == []
 
 
-def test_the_arguments_of_an_image_whose_entry_point_is_restic():
+def test_arguments_are_parsed_if_restic_is_the_entry_point():
     (call,) = scripts.find_restic_calls(["-r", "/repo", "backup", "/data"], is_restic=True)
     assert (call.connection, call.paths) == (("-r", "/repo"), ("/data",))
 
 
-def test_a_word_reads_its_variables_and_files_and_runs_nothing(tmp_path):
+def test_quoted_argument_expands_variables_and_files_but_runs_no_command(tmp_path):
     (tmp_path / "password").write_text("it's secret\n")
     script = 'export P="$(cat /proc/self/cwd/password)" Q=$(touch x); restic -r "s3:${B:-b}/$A; \'x\'" backup /data'
     (call,) = scripts.find_restic_calls(shell(script))

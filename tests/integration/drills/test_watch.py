@@ -67,7 +67,7 @@ def pod(tmp_path):
     [(15_100, 14_999, 15_000), (50_000, 15_900, 15_000), (10_000, 9_899, 9_900)],
     ids=["at the reserve", "fast towards it", "on a disk without it"],
 )
-def test_it_cuts_the_files_and_asks_for_its_eviction(pod, at_first, then, reserved):
+def test_disk_watcher_truncates_files_and_signals_eviction_when_space_is_low(pod, at_first, then, reserved):
     with pod.watched(at_first) as process:
         pod.has_free(then)
         wait((pod.state / "full").exists)
@@ -77,7 +77,7 @@ def test_it_cuts_the_files_and_asks_for_its_eviction(pod, at_first, then, reserv
         wait(lambda: not pod.file.read_text())
 
 
-def test_with_room_it_leaves_the_files_until_its_pod_ends(pod):
+def test_disk_watcher_keeps_files_until_the_pod_exits_if_space_remains(pod):
     with pod.watched(50_000):
         pod.has_free(16_100)
         pod.looks_again()
@@ -85,7 +85,7 @@ def test_with_room_it_leaves_the_files_until_its_pod_ends(pod):
     assert list(pod.volume.iterdir()) == []
 
 
-def test_unarmed_it_touches_nothing(pod):
+def test_unarmed_disk_watcher_changes_nothing(pod):
     with pod.watched(50_000, armed=""):
         pod.has_free(1)
         pod.looks_again()

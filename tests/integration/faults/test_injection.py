@@ -41,7 +41,7 @@ def left(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return folder
 
 
-def test_what_a_killed_run_left_is_mended_by_the_next(
+def test_fault_left_by_a_killed_run_is_reverted_by_the_next_run(
     tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shutil.copytree(left / "known", tmp_path, dirs_exist_ok=True)
@@ -53,7 +53,7 @@ def test_what_a_killed_run_left_is_mended_by_the_next(
 
 
 @pytest.mark.parametrize("lasting", [False, True])
-def test_of_a_target_that_was_built_anew_only_layer_00_is_mended(
+def test_after_a_rebuild_only_faults_that_outlive_it_are_reverted(
     tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch, *, lasting: bool
 ) -> None:
     shutil.copytree(left / "rebuilt", tmp_path, dirs_exist_ok=True)
@@ -64,7 +64,7 @@ def test_of_a_target_that_was_built_anew_only_layer_00_is_mended(
     assert list(tmp_path.glob("*.json")) == []
 
 
-def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
+def test_leftover_fault_that_cannot_be_reverted_is_reported_and_kept(
     tmp_path: Path, left: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shutil.copytree(left / "known", tmp_path, dirs_exist_ok=True)
@@ -75,7 +75,7 @@ def test_a_leftover_that_cannot_be_mended_is_said_in_words_and_kept(
     assert (tmp_path / "something_broken.json").exists()
 
 
-def test_a_fault_that_nobody_knows_is_said_and_kept(tmp_path: Path, left: Path) -> None:
+def test_unknown_leftover_fault_is_reported_and_kept(tmp_path: Path, left: Path) -> None:
     shutil.copytree(left / "unknown", tmp_path, dirs_exist_ok=True)
     with pytest.raises(CannotInject, match=r"of_another_checkout\.json"):
         revert_leftovers(target(), tmp_path)

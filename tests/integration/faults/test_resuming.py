@@ -27,7 +27,7 @@ def test_run(run):
 """
 
 
-def test_a_resumed_matrix_repeats_what_failed_was_killed_or_never_began(tmp_path):
+def test_resumed_run_repeats_only_failed_killed_and_unstarted_tests(tmp_path):
     said = []
 
     def run(resume):

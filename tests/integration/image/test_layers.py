@@ -46,7 +46,7 @@ def names(lock: str) -> list[str]:
     return [line.partition("==")[0] for line in lock.splitlines() if "==" in line and line[0] not in " #"]
 
 
-def test_what_only_an_omitted_package_needs_is_omitted() -> None:
+def test_dependencies_of_only_an_omitted_package_are_omitted_too() -> None:
     assert names(layers.remove_from_lock(LOCK, {"linter"})) == ["parser", "template"]
     assert layers.remove_from_lock(LOCK, {"linter"}) in LOCK
     assert layers.remove_from_lock(LOCK, {"linter", "template"}) == ""
@@ -155,13 +155,13 @@ def test_equal_inputs_give_an_equal_image(tmp_path: Path) -> None:
     assert len(inodes(first)) == 2
 
 
-def test_a_change_leaves_the_layers_below_as_they_are(tmp_path: Path) -> None:
+def test_changing_a_layer_reuses_the_layers_below(tmp_path: Path) -> None:
     before, after = (stacked(tmp_path, low="one", high=text) for text in ("two", "three"))
     assert before.digest != after.digest
     assert len(inodes(before).items() & inodes(after).items()) == 1  # the same file, not a copy
 
 
-def test_key_changes_with_each_input(tmp_path: Path) -> None:
+def test_cache_key_changes_with_each_input(tmp_path: Path) -> None:
     made = layer("only", "text")
     changed = replace(made, inputs={"text": b"text", "more": b""})
     place = CacheLayout(tmp_path)

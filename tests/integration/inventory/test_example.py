@@ -11,7 +11,7 @@ from tests.unit.inventory.test_example import EXAMPLE
 
 
 @pytest.mark.parametrize("lines", [[], ["## Registration ##", ""]])
-def test_the_registration_secret_is_one_line_of_the_settings(tmp_path: Path, monkeypatch, lines):
+def test_registration_secret_is_extracted_from_its_line_in_the_settings(tmp_path: Path, monkeypatch, lines):
     settings = "\n".join(
         [*lines, 'registration_shared_secret: "Zq7word"', "database:", '  password: "other"']
     )

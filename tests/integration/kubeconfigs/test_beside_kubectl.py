@@ -175,7 +175,9 @@ CLIENTS = (list_with_kubectl, list_with_api, list_with_official_client, forward_
         ("HTTPS_PROXY={proxy} NO_PROXY=0.0.0.0:1 no_proxy=*", True),
     ],
 )
-def test_proxy_variables(config, server, proxy, monkeypatch, variables, is_proxied):
+def test_proxy_variables_are_interpreted_as_by_kubectl(
+    config, server, proxy, monkeypatch, variables, is_proxied
+):
     for assignment in variables.format(proxy=f"127.0.0.1:{proxy.port}", port=server.port).split():
         monkeypatch.setenv(*assignment.split("="))
     for connect in CLIENTS:
@@ -197,7 +199,7 @@ def test_only_the_proxy_receives_its_password(config, server, proxy, monkeypatch
 
 
 @pytest.mark.parametrize("scheme", ["socks5", "socks5h"])
-def test_socks_proxy(config, monkeypatch, scheme):
+def test_socks_proxy_is_used_with_its_credentials(config, monkeypatch, scheme):
     received = []
     with serve_simple_proxy(scheme, received) as url:
         monkeypatch.setenv("HTTPS_PROXY", url)
@@ -216,7 +218,7 @@ def test_proxy_url_overrides_the_variables(home, server, proxy, monkeypatch):
         assert proxy.asked
 
 
-def test_exempt_cluster_is_direct_at_every_address(home, server, proxy, monkeypatch):
+def test_cluster_exempt_from_the_proxy_is_reached_directly_at_every_address(home, server, proxy, monkeypatch):
     monkeypatch.setenv("HTTPS_PROXY", proxy.url)
     config = write(home / "config", server, server=f"https://127.0.0.1:{server.port}")
     for connect in CLIENTS:
@@ -238,7 +240,7 @@ def test_refusing_proxy_is_named_without_its_password(config, proxy, monkeypatch
 @pytest.mark.parametrize(
     "url", ["ftp://me:hush@127.0.0.1", "me:hush/@127.0.0.1", "me:1#hush@127.0.0.1", "http://"]
 )
-def test_invalid_proxy_is_one_error(config, monkeypatch, url):
+def test_invalid_proxy_url_is_an_error_that_hides_the_password(config, monkeypatch, url):
     monkeypatch.setenv("HTTPS_PROXY", url)
     with pytest.raises(CannotObserve, match=r"HTTPS_PROXY (is not a valid URL|has no known scheme)") as error:
         Api(config, HERE)
@@ -286,7 +288,9 @@ def test_intermediate_ca_is_trusted_but_its_sibling_is_not(home):
     ("status", "retry_after", "error_count", "request_count"),
     [(429, "0", 2, 3), (503, "1", 1, 2), (500, "0", 20, 11), (503, "soon", 1, 1), (403, "0", 1, 1)],
 )
-def test_retry_after(config, server, status, retry_after, error_count, request_count):
+def test_retry_after_is_honored_as_by_kubectl(
+    config, server, status, retry_after, error_count, request_count
+):
     for connect in CLIENTS[:2]:
         server.asked, server.first = [], [(status, {"Retry-After": retry_after})] * error_count
         with contextlib.nullcontext() if request_count > error_count else pytest.raises(CannotObserve):
@@ -295,7 +299,7 @@ def test_retry_after(config, server, status, retry_after, error_count, request_c
 
 
 @pytest.mark.parametrize("is_disabled", [False, True])
-def test_compression(home, server, is_disabled):
+def test_gzip_is_requested_unless_the_kubeconfig_disables_compression(home, server, is_disabled):
     for connect in CLIENTS[:3]:
         connect(write(home / "config", server, disable_compression=is_disabled))
         assert (server.asked[-1][1]["Accept-Encoding"] != "gzip") == is_disabled, connect
@@ -306,7 +310,7 @@ def test_range_request_is_not_compressed(config, server):
     assert server.asked[-1][1]["Accept-Encoding"] == "identity"
 
 
-def test_user_agent(config, server):
+def test_user_agent_names_clusterspec_and_its_version(config, server):
     for connect in CLIENTS:
         connect(config)
     products = [headers["User-Agent"].split()[0] for _, headers in server.asked]
@@ -322,7 +326,7 @@ def test_slow_list_succeeds_by_default(config, server):
 
 
 @pytest.mark.parametrize("timeout", ["0", "90", "1m30s"])
-def test_request_timeout_formats(config, server, timeout):
+def test_request_timeout_accepts_the_same_formats_as_kubectl(config, server, timeout):
     server.delay_seconds = 0.2
     list_with_kubectl(config, f"--request-timeout={timeout}")
     with request_timeout.override_timeout(timeout):
@@ -334,7 +338,7 @@ def test_request_timeout_formats(config, server, timeout):
 @pytest.mark.parametrize(
     ("timeout", "status", "message"), [("1s", 2, "no answer within 1"), ("soon", 4, "not a time")]
 )
-def test_expired_or_invalid_request_timeout(
+def test_expired_or_invalid_request_timeout_is_reported(
     config, server, home, capfd, monkeypatch, timeout, status, message
 ):
     monkeypatch.chdir(home)
@@ -354,5 +358,5 @@ def test_expired_or_invalid_request_timeout(
         ("nodes/a/proxy/stats", 10),
     ],
 )
-def test_requests_to_nodes_keep_a_short_limit(path, seconds):
+def test_requests_to_nodes_keep_a_short_timeout(path, seconds):
     assert request_timeout.choose_default_limits("GET", f"/api/v1/{path}").read == seconds

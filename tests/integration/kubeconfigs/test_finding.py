@@ -24,7 +24,7 @@ def by_kubectl(path):
 
 
 @pytest.mark.usefixtures("system")
-def test_a_target_stays_with_its_cluster_whatever_happens_to_the_file(home, staging, production):
+def test_attached_target_keeps_its_cluster_when_the_kubeconfig_changes(home, staging, production):
     file = write(home / "config", staging, production)
     target = ExistingProvider(inventory_of(file)).attach()
     subprocess.run(["kubectl", f"--kubeconfig={file}", "config", "use-context", "production"], check=True)
@@ -38,7 +38,7 @@ def test_a_target_stays_with_its_cluster_whatever_happens_to_the_file(home, stag
 
 
 @pytest.mark.usefixtures("system")
-def test_several_programs_read_the_copy_at_once(home, staging):
+def test_several_programs_can_read_the_kubeconfig_copy_concurrently(home, staging):
     path = kubeconfig.find(write(home / "config", staging)).path
     with ThreadPoolExecutor(4) as pool:
         read = set(pool.map(lambda _: HERE.run(("cat", str(path), str(path))).stdout, range(12)))
@@ -46,7 +46,7 @@ def test_several_programs_read_the_copy_at_once(home, staging):
 
 
 @pytest.mark.usefixtures("system")
-def test_renewed_credentials_of_the_same_context_are_taken_over(home, staging):
+def test_renewed_credentials_of_the_same_context_are_picked_up(home, staging):
     path = kubeconfig.find(write(home / "config", staging)).path
     write(home / "config", staging, user={"token": "a-later-token"})
     assert identity(Api(path, HERE)) == by_kubectl(path)
@@ -55,7 +55,7 @@ def test_renewed_credentials_of_the_same_context_are_taken_over(home, staging):
     assert staging.tokens == ["a-later-token"] * 3
 
 
-def test_a_list_is_merged_as_by_kubectl(home, staging, production, monkeypatch):
+def test_kubeconfig_path_list_is_merged_as_by_kubectl(home, staging, production, monkeypatch):
     write(home / "a/config", staging, user={"tokenFile": "token"})
     (home / "a/token").write_text("beside-the-first\n")
     write(home / "b/config", production, replace(production, name="staging"))
@@ -70,7 +70,7 @@ def test_a_list_is_merged_as_by_kubectl(home, staging, production, monkeypatch):
     assert identity(Api(kubeconfig.find(context="production").path, HERE)) == "production"
 
 
-def test_names_in_any_script_reach_kubectl(home, staging):
+def test_non_ascii_context_names_work_with_kubectl(home, staging):
     assert (
         by_kubectl(
             kubeconfig.find(
@@ -82,7 +82,7 @@ def test_names_in_any_script_reach_kubectl(home, staging):
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-be"])
-def test_a_file_from_windows_works_also_for_kubectl(home, staging, encoding):
+def test_kubeconfig_with_a_windows_encoding_works_with_kubectl(home, staging, encoding):
     file = write(home / "config", staging)
     file.write_text(file.read_text(), encoding=encoding, newline="\r\n")
     assert by_kubectl(kubeconfig.find(file).path) == "staging"

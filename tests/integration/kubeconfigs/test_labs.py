@@ -33,7 +33,7 @@ __all__ = ["file", "machine", "port"]
         "faults revert --inventory=home.toml",
     ],
 )
-def test_a_command_is_refused_before_it_connects(words, file, production, tmp_path):
+def test_command_outside_the_lab_network_is_refused_before_it_connects(words, file, production, tmp_path):
     (tmp_path / "home.toml").write_text(
         'schema = 1\n[cluster]\nname = "home"\nkubeconfig = "kubeconfig"\n'
         '[credentials]\nkubeconfig.environment = "KUBECONFIG"\n'

@@ -86,14 +86,14 @@ def test_a_refused_token_is_renewed(home, staging, monkeypatch):
     ],
     ids=["fails", "garbage", "missing", "interactive"],
 )
-def test_without_a_credential_nothing_is_sent(home, staging, script, more, said):
+def test_failing_credential_plugin_is_reported_and_no_request_is_sent(home, staging, script, more, said):
     with pytest.raises(CannotObserve, match=f"the credential plugin .* {said}") as raised:
         identity(Api(write(home / "config", staging, user=plugin(home, script, **more)), HERE))
     assert "hush" not in str(raised.value)
     assert staging.asked == []
 
 
-def test_a_plugin_that_waits_holds_no_probe_and_is_not_started_again(home, staging):
+def test_slow_credential_plugin_times_out_the_request_and_is_not_restarted(home, staging):
     os.mkfifo(home / "browser")
     file = write(home / "config", staging, user=plugin(home, f"cat '{home}/browser'\n{token_for(300)}"))
     for _ in range(2):
@@ -104,7 +104,7 @@ def test_a_plugin_that_waits_holds_no_probe_and_is_not_started_again(home, stagi
     assert staging.tokens == ["token-1"]
 
 
-def test_a_plugin_that_never_answers_is_ended(home, staging, monkeypatch):
+def test_hanging_credential_plugin_times_out(home, staging, monkeypatch):
     monkeypatch.setattr(kubeauth, "PLUGIN_TIMEOUT_SECONDS", 0.1)
     with pytest.raises(CannotObserve, match=r"timed out after 0\.1 s"):
         Api(write(home / "config", staging, user=plugin(home, "sleep 600")), HERE)
@@ -216,7 +216,7 @@ def test_the_proxy_of_a_kubeconfig_is_used(home, staging, scheme, login, monkeyp
         identity(api)
 
 
-def test_a_busy_server_is_asked_again_when_it_says(home, staging, monkeypatch):
+def test_throttled_request_is_retried_after_the_retry_after_delay(home, staging, monkeypatch):
     paused = []
     monkeypatch.setattr(kubeapi, "pause", paused.append)
     api = Api(write(home / "config", staging), HERE)
@@ -229,7 +229,7 @@ def test_a_busy_server_is_asked_again_when_it_says(home, staging, monkeypatch):
     assert paused == [1, 4]
 
 
-def test_a_list_whose_page_has_expired_is_begun_again(home, staging):
+def test_list_restarts_when_its_continue_token_expires(home, staging):
     def page(name, resume=""):
         return 200, {}, {"metadata": {"continue": resume}, "items": [{"name": name}]}
 
@@ -241,14 +241,14 @@ def test_a_list_whose_page_has_expired_is_begun_again(home, staging):
 
 
 @pytest.mark.usefixtures("system")
-def test_a_relay_connects(home, staging):
+def test_api_is_reachable_through_an_exec_relay(home, staging):
     for name in ("nc", "sh", "grep", "true"):
         (home / name).symlink_to(shutil.which("busybox"))
     relayed = ExecVantage("there", ("env", f"PATH={home}"))
     assert identity(Api(kubeconfig.find(write(home / "config", staging)).path, relayed)) == "staging"
 
 
-def test_without_files_in_memory_a_killed_process_leaves_no_secret_and_the_next_removes_the_rest(home):
+def test_without_memfd_a_killed_process_leaves_no_secret_and_the_next_cleans_up(home):
     script = (
         "import os, sys; del os.memfd_create; from clusterspec.probes import memory; "
         "print(memory.File('it', b'hush').path.read_text(), flush=True); eval(sys.argv[1])"

@@ -58,9 +58,7 @@ def staging(api, target, workstation):
 """
 
 
-def test_workers_that_attach_after_the_file_was_replaced_stay_with_the_cluster(
-    home, staging, production, system
-):
+def test_workers_keep_the_cluster_after_the_kubeconfig_is_replaced(home, staging, production, system):
     files = {
         "conftest.py": CONFTEST,
         "pyproject.toml": (ROOT / "pyproject.toml").read_text(),

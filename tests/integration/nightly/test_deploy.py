@@ -74,7 +74,7 @@ def test_systemd_accepts_the_units(units: Path) -> None:
     assert [file.name for file in units.rglob("*.conf")] == ["lab.conf"]
 
 
-def test_the_service_is_confined(units: Path) -> None:
+def test_systemd_service_stays_below_the_exposure_threshold(units: Path) -> None:
     service = units / "clusterspec-nightly@.service"
     assert "Overall exposure" in analyze("security", "--offline=true", f"--threshold={EXPOSED}", service)
 
@@ -114,11 +114,11 @@ def test_a_checkout_that_the_service_could_not_start_is_refused(
     assert not (tmp_path / "etc/systemd").exists()
 
 
-def test_the_service_of_a_lab_can_read_a_home(tmp_path: Path) -> None:
+def test_lab_service_can_be_installed_from_a_home_directory(tmp_path: Path) -> None:
     assert install(tmp_path, "lab", "lab", "home/ada/my code").returncode == 0
 
 
-def test_the_rules_read_figures_that_are_written(tmp_path: Path) -> None:
+def test_alerting_rules_use_only_exported_metrics(tmp_path: Path) -> None:
     known = memory.NightlyState().after(RED).with_delivery("issues", 1.0)
     metrics.write(tmp_path, "core", "smoke", known, Budgets(run=1.0), replace(RED, phases={"run": 2.0}))
     (file,) = tmp_path.glob("*.prom")
@@ -149,7 +149,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     assert job["template"]["spec"]["terminationGracePeriodSeconds"] > session.GRACE_SECONDS
 
 
-def test_the_index_of_a_pod_chooses_inventory_and_shard() -> None:
+def test_pod_index_selects_the_inventory_and_shard() -> None:
     words = "--inventory=a.toml --inventory=b.toml --run-dir=out --shard={}/2@n"
     given = [__main__._parse_arguments(ROOT, words.format(index).split()) for index in range(6)]
     assert [(str(each.inventory), str(each.run_dir), each.shard.number) for each in given] == [
@@ -165,7 +165,7 @@ def test_the_index_of_a_pod_chooses_inventory_and_shard() -> None:
         ("--inventory=b/a.toml --shard=0/1@n", "two files have the same name"),
     ],
 )
-def test_an_index_without_one_inventory_is_refused(
+def test_ambiguous_inventory_or_out_of_range_shard_index_is_refused(
     words: str, error: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     with pytest.raises(SystemExit, match="2"):
@@ -173,7 +173,9 @@ def test_an_index_without_one_inventory_is_refused(
     assert error in capsys.readouterr().err
 
 
-def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_files_of_a_secret_volume_are_exported_as_environment_variables(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     data = tmp_path / "..2026_12_22"
     data.mkdir()
     for name, text in {"MADE_UP_TOKEN": "\ufeffa\r\n", "MADE_UP_CONFIG": "b", "id_ed25519": "c"}.items():
@@ -189,7 +191,7 @@ def test_a_secret_as_a_volume_gives_the_variables(tmp_path: Path, monkeypatch: p
     }
 
 
-def test_the_recipe_of_the_lab_starts_a_command_that_exists() -> None:
+def test_lab_ci_workflow_runs_a_valid_nightly_command() -> None:
     steps = yaml.safe_load((CI / "lab.yaml").read_text())["jobs"]["lab"]["steps"]
     (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
     assert line.startswith(".venv/bin/python -m nightly ")

@@ -17,7 +17,7 @@ from clusterspec import paths
         ("true", {"GATE_DEADLINE": "1h"}, "whole numbers of seconds"),
     ],
 )
-def test_what_cannot_be_known_is_status_2(tmp_path, get_job, variables, error):
+def test_gate_exits_with_status_2_if_the_job_result_is_unknown(tmp_path, get_job, variables, error):
     (tmp_path / "kubectl").write_text(f'#!/bin/sh\ncase "$3 $4" in "get job") {get_job} ;; esac\n')
     (tmp_path / "kubectl").chmod(0o755)
     environment = {"PATH": f"{tmp_path}:/usr/bin:/bin", **variables}

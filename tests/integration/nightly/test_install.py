@@ -13,7 +13,7 @@ from tests.unit.nightly.test_install import UNIT, described, only_a_channel, wri
 __all__ = ["write"]
 
 
-def test_systemd_accepts_the_units_and_they_start_this_package(write, tmp_path):
+def test_systemd_accepts_the_units_and_they_run_the_installed_package(write, tmp_path):
     file = described(tmp_path / 'my "100%" $cluster')
     status, said = write(
         file, "--at=3:30", "--time-zone=Europe/Berlin", "--tier=all", "--confirm-target=core"
@@ -37,7 +37,7 @@ def test_systemd_accepts_the_units_and_they_start_this_package(write, tmp_path):
 
 
 @pytest.mark.parametrize(("every", "minutes"), [("5m", 5), ("6h", 360)])
-def test_a_channel_is_enough_for_a_frequent_timer(write, tmp_path, every, minutes):
+def test_frequent_timer_can_be_installed_with_only_a_notification_channel(write, tmp_path, every, minutes):
     status, said = write(only_a_channel(tmp_path), "--profile=readonly", f"--every={every}")
     assert (status, "no message tells you when the nightly runs stop" in said) == (0, True), said
     assert " --context=admin " in (tmp_path / "out/clusterspec-nightly@home.service").read_text()

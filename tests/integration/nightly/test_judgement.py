@@ -10,7 +10,7 @@ import pytest
 from clusterspec.nightly import session
 
 
-def test_a_deadline_ends_a_run_with_all_that_it_started(
+def test_a_run_that_ignores_sigterm_is_killed_after_the_deadline(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(session, "GRACE_SECONDS", 0.2)

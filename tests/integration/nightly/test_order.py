@@ -43,21 +43,21 @@ def order(folder: Path, document: dict[str, Any], tier: str = "conformance", **m
     return NightlyConfig(inventory, file, tier, folder, folder, ExistingProvider(inventory), **more)
 
 
-def test_another_cluster_is_refused(cluster: dict[str, Any], tmp_path: Path) -> None:
+def test_cluster_with_a_different_identity_is_refused(cluster: dict[str, Any], tmp_path: Path) -> None:
     other = {**cluster, "cluster": cluster["cluster"] | {"identity": OTHER}}
     with pytest.raises(Refused, match=f"leads to the cluster {paper.IDENTITY}"):
         order(tmp_path, other).preflight()
 
 
 @pytest.mark.parametrize(("tier", "nightly"), [("all", {}), ("conformance", {"plant_faults": True})])
-def test_what_disrupts_needs_the_name_of_the_cluster(
+def test_disruptive_nightly_run_requires_confirm_target(
     cluster: dict[str, Any], tmp_path: Path, tier: str, nightly: dict[str, Any]
 ) -> None:
     with pytest.raises(Refused, match="--confirm-target="):
         order(tmp_path, {**cluster, "nightly": nightly}, tier).preflight()
 
 
-def test_what_is_missing_is_named(
+def test_preflight_names_a_missing_credential(
     cluster: dict[str, Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     class Collected:
@@ -79,7 +79,7 @@ def test_what_is_missing_is_named(
     )
 
 
-def test_a_cluster_that_does_not_answer_is_a_finding_of_the_run(
+def test_unreachable_cluster_is_reported_by_preflight_and_not_refused(
     cluster: dict[str, Any], tmp_path: Path
 ) -> None:
     nowhere = tmp_path / "kubeconfig"

@@ -70,7 +70,9 @@ def denied(cluster: tuple[Path, paper.Objects]) -> Iterator[None]:
     cluster[1].denied = frozenset()
 
 
-def test_unsupported_scenarios_are_those_of_a_run(cluster: tuple[Path, paper.Objects]) -> None:
+def test_specification_lists_unsupported_scenarios_with_their_reasons(
+    cluster: tuple[Path, paper.Objects],
+) -> None:
     inventory = load(cluster[0])
     specification = Specification(inventory, SCENARIOS)
     assert specification.unsupported == {
@@ -86,7 +88,7 @@ def test_unsupported_scenarios_are_those_of_a_run(cluster: tuple[Path, paper.Obj
     )
 
 
-def test_everything_works_on_a_cluster_that_has_it(cluster: tuple[Path, paper.Objects]) -> None:
+def test_all_preflight_checks_pass_on_a_complete_cluster(cluster: tuple[Path, paper.Objects]) -> None:
     inventory = load(cluster[0])
     results = table.filter_relevant(checks.run(inventory), Specification(inventory, SCENARIOS))
     assert [f"{one.check.name}: {one.wrong}" for one in results if one.wrong] == []
@@ -99,7 +101,9 @@ def test_everything_works_on_a_cluster_that_has_it(cluster: tuple[Path, paper.Ob
 
 
 @pytest.mark.usefixtures("denied")
-def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.Objects]) -> None:
+def test_missing_prerequisites_are_listed_with_affected_scenarios_and_a_fix(
+    cluster: tuple[Path, paper.Objects],
+) -> None:
     document = tomllib.loads(cluster[0].read_text())
     # Nothing listens on port 1 of loopback, to which this ssh client connects.
     document["vantages"]["vps"] = {"kind": "ssh", "host": "127.0.0.1", "user": "root"}
@@ -125,7 +129,7 @@ def test_what_is_missing_is_named_with_what_it_costs(cluster: tuple[Path, paper.
     assert max(map(len, shown)) <= 80
 
 
-def test_a_cluster_that_does_not_answer_is_one_line(cluster: tuple[Path, paper.Objects]) -> None:
+def test_unreachable_cluster_fails_only_the_api_check(cluster: tuple[Path, paper.Objects]) -> None:
     kubeconfig = json.loads(cluster[0].with_name("kubeconfig").read_text())
     kubeconfig["clusters"][0]["cluster"]["server"] = "http://127.0.0.1:1"
     other = cluster[0].with_name("elsewhere")
@@ -139,7 +143,7 @@ def test_a_cluster_that_does_not_answer_is_one_line(cluster: tuple[Path, paper.O
     assert "refused" in wrong[0].wrong
 
 
-def test_the_command_knows_all_scenarios_and_what_they_use(
+def test_preflight_command_collects_the_scenarios_and_their_prerequisites(
     cluster: tuple[Path, paper.Objects], monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     found: list[Specification] = []
@@ -160,7 +164,7 @@ def test_the_command_knows_all_scenarios_and_what_they_use(
     assert {use for one in REQUIRED_PROGRAMS for use in one.uses} - used == set()
 
 
-def test_the_least_roles_are_printed_with_the_secrets_of_the_inventory(
+def test_minimal_roles_are_printed_with_the_secret_names_from_the_inventory(
     cluster: tuple[Path, paper.Objects], capsys: pytest.CaptureFixture[str]
 ) -> None:
     needed = ("get secrets in credentials.vault-root", "list nodes")
@@ -182,7 +186,9 @@ def test_an_invalid_inventory_is_reported_with_all_its_errors(
 
 
 @pytest.mark.parametrize("roots", [None, Path("staging.pem")])
-def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Path | None) -> None:
+def test_acme_staging_environment_requires_its_root_certificates(
+    cluster: tuple[Path, paper.Objects], roots: Path | None
+) -> None:
     acme = Acme("letsencrypt", "staging")
     acme = replace(acme, staging=replace(acme.staging, roots=roots))
     inventory = replace(load(cluster[0]), acme=acme)
@@ -193,7 +199,7 @@ def test_staging_needs_its_roots(cluster: tuple[Path, paper.Objects], roots: Pat
     )
 
 
-def test_a_scenario_that_judges_only_what_it_may_list_does_not_need_every_kind(tmp_path: Path) -> None:
+def test_a_scenario_that_checks_only_listable_kinds_does_not_need_every_kind(tmp_path: Path) -> None:
     needed = {
         "objects-ready": (LIST_ALL_PERMISSION, "get nodes"),
         "no-object-holds-secret": (LIST_ALL_PERMISSION,),

@@ -75,13 +75,13 @@ def accepting(port: int, roots: Path | None = None) -> set[bool]:
     return {*(not isinstance(each, Untrusted) for each in answers), shaken.verified, not listed.returncode}
 
 
-def test_an_unknown_authority_is_refused_by_all(port):
+def test_an_unknown_ca_is_refused_by_all_clients(port):
     assert accepting(port) == {False}
     assert authorities.read_extra_cas() == b""
 
 
 @pytest.mark.parametrize("place", ["option", "file of the machine", "folder of the machine"])
-def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tmp_path):
+def test_a_private_ca_is_trusted_by_all_clients(place, port, own, monkeypatch, tmp_path):
     with contextlib.ExitStack() as stack:
         if place == "option":
             stack.enter_context(
@@ -96,7 +96,7 @@ def test_a_private_authority_is_trusted_by_all(place, port, own, monkeypatch, tm
         assert authorities.read_extra_cas() == own.file.read_bytes()
 
 
-def test_the_option_keeps_the_authorities_of_the_machine_and_ends(port, own, monkeypatch, tmp_path):
+def test_ca_file_option_adds_to_the_system_cas_and_is_undone_afterwards(port, own, monkeypatch, tmp_path):
     other, before = Authority.made(tmp_path, "other"), dict(os.environ)
     with bundles.merge_with_system_cas(own.file) as both, authorities.use_ca_file(both):
         assert os.environ["SSL_CERT_FILE"] == certifi.where()
@@ -106,18 +106,18 @@ def test_the_option_keeps_the_authorities_of_the_machine_and_ends(port, own, mon
         assert accepting(port) == {True}
 
 
-def test_named_roots_are_the_only_ones(port, own, tmp_path):
+def test_explicit_roots_replace_all_other_cas(port, own, tmp_path):
     assert accepting(port, own.file) == {True}
     with authorities.use_ca_file(own.file):
         assert accepting(port, Authority.made(tmp_path, "other").file) == {False}
 
 
-def test_a_machine_without_authorities_has_the_public_ones(monkeypatch, tmp_path):
+def test_a_machine_without_system_cas_falls_back_to_certifi(monkeypatch, tmp_path):
     monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "absent.pem"))
     assert authorities.trusted_ca_file() == Path(certifi.where())
 
 
-def test_git_keeps_its_own_setting_unless_an_authority_is_named(port, own, monkeypatch, tmp_path):
+def test_git_keeps_its_own_ca_setting_if_no_ca_is_configured(port, own, monkeypatch, tmp_path):
     monkeypatch.delenv("SSL_CERT_FILE")
     monkeypatch.delenv("SSL_CERT_DIR")
     monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "gitconfig"))
@@ -125,7 +125,7 @@ def test_git_keeps_its_own_setting_unless_an_authority_is_named(port, own, monke
     assert git.read_branch_heads(HERE, git.Remote(f"https://127.0.0.1:{port}")) == {}
 
 
-def test_a_browser_that_cannot_be_given_the_authorities_observes_nothing(own, monkeypatch, tmp_path):
+def test_private_ca_in_the_browser_requires_certutil(own, monkeypatch, tmp_path):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(trust, "_find_certutil", trust._find_certutil.__wrapped__)
     trust.require_private_cas()

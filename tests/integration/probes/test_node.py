@@ -29,7 +29,9 @@ def kubectl(tmp_path: Path) -> Path:
     return file
 
 
-def test_goes_through_kubectl(here: LocalVantage, kubectl: Path, tmp_path: Path) -> None:
+def test_pod_host_runs_commands_through_kubectl_exec(
+    here: LocalVantage, kubectl: Path, tmp_path: Path
+) -> None:
     host = node.pod_host(
         here, Path("/a b/kubeconfig"), "probes", "probe-x", kubectl=str(kubectl), container="c"
     )
@@ -50,7 +52,7 @@ def test_goes_through_kubectl(here: LocalVantage, kubectl: Path, tmp_path: Path)
     ],
     ids=["no pod", "cut off", "hangs"],
 )
-def test_what_kubectl_could_not_ask_is_unknown(
+def test_failed_kubectl_exec_is_unknown(
     here: LocalVantage, tmp_path: Path, script: str, because: str, timeout: float
 ) -> None:
     file = tmp_path / "kubectl"
@@ -61,7 +63,7 @@ def test_what_kubectl_could_not_ask_is_unknown(
         node.list_interfaces(host)
 
 
-def test_the_reason_of_an_unreachable_kubelet_is_not_behind_the_script(here, tmp_path):
+def test_unreachable_kubelet_error_omits_the_encoded_script(here, tmp_path):
     program, url = tmp_path / "kubectl", f"https://node:10250/exec/a/b/c?command={'x%2F' * 200}&error=1"
     program.write_text(f"#!/bin/sh\necho 'Post \"{url}\": connection refused' >&2; exit 1")
     program.chmod(0o755)

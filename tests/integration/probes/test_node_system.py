@@ -31,7 +31,7 @@ def create_talos(files):
     return TalosSystem("worker", Talosctl(files), "192.0.2.1", None)
 
 
-def test_a_path_stays_data(tmp_path):
+def test_shell_metacharacters_in_a_path_are_not_interpreted(tmp_path):
     file = tmp_path / "a b'; echo $(id) %s"
     assert (SHELL.has_path(str(file)), SHELL.read_file(str(file))) == (False, None)
     file.write_text("text\n")
@@ -45,7 +45,7 @@ def test_a_directory_and_a_truncated_file_are_not_compared(tmp_path):
             SHELL.read_file(str(path))
 
 
-def test_systemd_must_answer(tmp_path, monkeypatch):
+def test_service_state_is_read_from_systemd_and_a_bus_error_is_unknown(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     (tmp_path / "systemctl").touch(0o755)
 
@@ -118,7 +118,7 @@ def test_only_the_topmost_mount_at_the_exact_path_counts():
         create_talos({}).read_mount("/data")
 
 
-def test_a_module_is_loaded_or_built_in():
+def test_a_loaded_or_built_in_kernel_module_is_found():
     system = create_talos(
         {
             "/sys/module/iscsi_tcp/refcnt": "0",

@@ -27,20 +27,20 @@ def programs(tmp_path, monkeypatch):
     return put
 
 
-def test_a_resolved_name_is_a_leak_and_the_name_of_the_server_is_none(programs):
+def test_egress_probe_counts_a_resolved_name_but_not_the_dns_server_line(programs):
     programs(wget="exit 1", nslookup="echo 'Server: 10.0.0.1'; echo \"Name: $2\"")
     assert probe_egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=False, lookup=True)
     programs(wget="exit 0", nslookup="echo 'Server: 10.0.0.1'")
     assert probe_egress(HERE, "http://127.0.0.1/", "a.example") == Egress(request=True, lookup=False)
 
 
-def test_a_tunnel_that_is_up_again_proves_nothing(programs):
+def test_egress_probe_is_unknown_if_the_tunnel_comes_back_up(programs):
     programs(wget="exit 0", nslookup="exit 1", cat="echo 0x1091")
     with pytest.raises(CannotObserve, match="tun0 came back up"):
         probe_egress(HERE, "http://127.0.0.1/", "a.example", without="tun0")
 
 
-def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
+def test_the_next_run_stops_the_remote_program_of_a_killed_run(tmp_path, monkeypatch):
     monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     guest = RemotePrograms(HERE, RunIdentity("a-0000aa")).make("sleep")
     guest.start("600")
@@ -53,7 +53,7 @@ def test_the_next_run_ends_the_program_of_a_killed_one(tmp_path, monkeypatch):
     assert list(tmp_path.iterdir()) == []
 
 
-def test_a_program_that_the_machine_lacks_is_named(tmp_path, monkeypatch):
+def test_a_missing_remote_program_is_named(tmp_path, monkeypatch):
     monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     with pytest.raises(CannotObserve, match=r"no-such-program.*not installed"):
         RemotePrograms(HERE, RunIdentity("a-0000aa")).make("no-such-program")

@@ -74,7 +74,7 @@ def test_a_missing_zone_or_server_cannot_be_observed(inside: Inside, tmp_path: P
         probe.read_settings(Inside(tmp_path))
 
 
-def test_returns_counters(here: LocalVantage, server: PowerDns) -> None:
+def test_counters_increase_with_each_query(here: LocalVantage, server: PowerDns) -> None:
     before = probe.read_counters(here, server.web)
     assert isinstance(dns_probe.query(here, "127.0.0.1", ZONE, "SOA", port=server.port), Answer)
     after = probe.read_counters(here, server.web)
@@ -90,7 +90,7 @@ def test_reads_a_sysctl(inside: Inside) -> None:
         probe.read_sysctl(inside, "net.ipv4.there_is_no_such_thing")
 
 
-def test_an_unsigned_update_is_refused_or_would_be_accepted(
+def test_unsigned_update_probe_detects_an_open_server_without_changing_the_zone(
     here: LocalVantage, server: PowerDns, tmp_path: Path
 ) -> None:
     def rcode(port: int) -> str:
@@ -203,6 +203,6 @@ def test_returns_the_pod_security_level(api: Api, web: WebServer) -> None:
     assert probe.pod_security_level(api, "other") == ""
 
 
-def test_an_address_in_a_setting_is_a_network() -> None:
+def test_a_plain_address_in_a_setting_is_parsed_as_a_host_network() -> None:
     found = probe.parse_networks("10.0.0.0/8, 100.64.0.3,::1")
     assert found == {"10.0.0.0/8", "100.64.0.3/32", "::1/128"}

@@ -7,6 +7,6 @@ from clusterspec.probes.network.routes import Hop
 from clusterspec.probes.vantage import LocalVantage
 
 
-def test_the_kernel_of_this_machine_tells_its_first_hops() -> None:
+def test_first_hops_are_read_from_the_local_routing_table() -> None:
     found = routes.get_first_hops(LocalVantage("here"), ["127.0.0.1", "127.0.0.2"])
     assert found == {"127.0.0.1": Hop("lo", None), "127.0.0.2": Hop("lo", None)}

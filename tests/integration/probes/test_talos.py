@@ -67,17 +67,17 @@ def test_members_and_alarms_are_listed(prints: Prints, here: LocalVantage) -> No
     assert talos.etcd_alarms(here, NODE, None) == (Alarm(FIRST, "NOSPACE"),)
 
 
-def test_no_alarm_is_no_table() -> None:
+def test_empty_alarm_output_is_parsed_as_no_rows() -> None:
     assert talos.parse_table("", ("MEMBER", "ALARM")) == ()
 
 
-def test_an_etcd_that_does_not_answer_refuses(prints: Prints, here: LocalVantage) -> None:
+def test_etcd_timeout_is_reported_as_a_refusal(prints: Prints, here: LocalVantage) -> None:
     prints("etcd status, refused")
     why = "failed to query etcd status: context deadline exceeded"
     assert talos.etcd_status(here, NODE, None) == EtcdRefused(1, why)
 
 
-def test_another_table_is_not_understood(prints: Prints, here: LocalVantage) -> None:
+def test_unexpected_table_is_reported_as_malformed(prints: Prints, here: LocalVantage) -> None:
     prints("etcd members")
     assert isinstance(talos.etcd_status(here, NODE, None), Malformed)
 
@@ -95,7 +95,7 @@ def test_a_node_that_is_off_is_a_network_failure(here: LocalVantage, monkeypatch
         'rpc error: code = Unavailable desc = connection error: desc = "tls: unknown certificate authority"',
     ],
 )
-def test_a_talosctl_without_a_right_observes_nothing(
+def test_talosctl_configuration_or_authorization_error_is_unknown(
     prints: Prints, here: LocalVantage, tmp_path: Path, why: str
 ) -> None:
     prints("etcd status, refused")

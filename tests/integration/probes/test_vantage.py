@@ -30,9 +30,7 @@ from clusterspec.probes.vantage import (
     ],
     ids=["no kubectl", "no pod", "no way to the host", "no nc"],
 )
-def test_a_prefix_that_does_not_get_there_cannot_observe(
-    prefix: tuple[str, ...], because: str, tmp_path: Path
-) -> None:
+def test_failing_exec_prefix_is_unknown(prefix: tuple[str, ...], because: str, tmp_path: Path) -> None:
     (tmp_path / "sh").symlink_to("/bin/dash")
     prefix = tuple(word.replace("BARE", str(tmp_path)) for word in prefix)
     place = ExecVantage("a pod", prefix)
@@ -42,7 +40,7 @@ def test_a_prefix_that_does_not_get_there_cannot_observe(
         place.run(("nc",))
 
 
-def test_a_program_gets_its_input_and_a_deadline_holds_for_its_children_too(here: LocalVantage) -> None:
+def test_a_program_gets_its_input_and_the_timeout_covers_its_children(here: LocalVantage) -> None:
     assert here.run(("cat",), stdin=b"abc").stdout == "abc"
     began = time.monotonic()
     with pytest.raises(CannotObserve, match=r"it timed out after 0\.3 s"):
@@ -53,11 +51,11 @@ def test_a_program_gets_its_input_and_a_deadline_holds_for_its_children_too(here
 
 
 @pytest.mark.parametrize(("limit", "asked"), [(0.2, 60.0), (60.0, 0.2)])
-def test_the_shorter_of_two_limits_ends_a_program(here: LocalVantage, limit: float, asked: float) -> None:
+def test_the_shorter_of_two_timeouts_applies(here: LocalVantage, limit: float, asked: float) -> None:
     with pytest.raises(CannotObserve, match=r"timed out after 0\.2 s"):
         Limited(here, limit).run(("sleep", "60"), timeout=asked)
 
 
-def test_ssh_gets_one_quoted_word() -> None:
+def test_arguments_for_ssh_are_joined_and_quoted() -> None:
     through_shell = ExecVantage("the VPS", ("sh", "-c"), joined=True)
     assert through_shell.run(("echo", "a  b", "$HOME")).stdout == "a  b $HOME\n"

@@ -64,7 +64,7 @@ def test_a_token_needs_only_permission_to_read_the_secret(settings, tmp_path):
     assert vault.read_filled_keys(reader, "secret/other") == VaultRefused(403)
 
 
-def test_values_that_the_client_reads_are_announced_for_redaction(settings):
+def test_values_that_the_client_reads_are_registered_for_redaction(settings):
     announced = []
     with notify_of_secrets(lambda _name, value: announced.append(value)), VaultSession(settings) as client:
         client.secrets.kv.v2.read_secret_version("a/b", raise_on_deleted_version=True)

@@ -28,7 +28,7 @@ def git(tmp_path, monkeypatch):
     return run
 
 
-def test_every_kind_of_change_counts(git, tmp_path):
+def test_committed_staged_unstaged_and_untracked_changes_are_listed(git, tmp_path):
     for name in ("committed", "staged", "unstaged", "ignored", "un tracked é"):
         (tmp_path / name).write_text("new")
     git("commit", "--message=second", "committed")
@@ -50,7 +50,7 @@ def test_every_kind_of_change_counts(git, tmp_path):
     ]
 
 
-def test_what_main_has_gained_since_is_no_change(git, tmp_path):
+def test_later_commits_on_the_base_branch_are_not_listed_as_changes(git, tmp_path):
     git("switch", "main")
     (tmp_path / "same").write_text("later")
     git("commit", "--all", "--message=later")

@@ -60,7 +60,7 @@ def test_documents_comments_and_other_tests_select_nothing(placing):
     ],
     ids=lambda change: change.path,
 )
-def test_what_cannot_be_placed_selects_all(placing, change):
+def test_a_change_that_cannot_be_mapped_selects_all_tests(placing, change):
     (own, environment), (variants, _) = select([change], placing).commands()
     assert environment == {VARIABLE: "all"}
     assert {MATRIX, "tests/proof/test_blinding.py"} <= set(own)
@@ -74,7 +74,7 @@ def test_a_fault_selects_itself_and_says_why(placing):
     assert (words[-1], environment) == (MATRIX, {VARIABLE: "refresh_of_three_hours"})
 
 
-def test_a_kind_selects_its_faults(placing):
+def test_a_changed_fault_kind_selects_its_faults(placing):
     found = select(
         [Change("clusterspec/faults/kinds/zones.py", "SerialReset = 1", "SerialReset = 2")], placing
     )
@@ -95,7 +95,7 @@ def test_scenarios_select_the_faults_that_turn_them_red(placing, change):
     assert found.faults == ["large_pod_packets_lost", "pods_not_masqueraded", "wildcard_searched"]
 
 
-def test_a_witness_selects_every_fault_of_the_lab(placing):
+def test_a_feature_that_every_fault_checks_selects_all_lab_faults(placing):
     found = _changed(placing, "features/secrets/sealing_key.feature")
     assert found.faults == [slug for slug, fault in FAULTS.items() if not fault.variant]
 
@@ -113,7 +113,7 @@ def test_a_rule_selects_the_faults_with_its_cause(placing):
         ("clusterspec/probes/pki/accounts.py", "AccountNotRegistered"),
     ],
 )
-def test_so_does_a_shared_rule_and_that_of_a_probe(placing, path, reason):
+def test_a_shared_rule_or_probe_rule_selects_the_faults_with_its_cause(placing, path, reason):
     found = _changed(placing, path, f'"{reason}"', '"Other"')
     assert {slug for slug, fault in FAULTS.items() if fault.cause == reason} <= set(found.faults)
     assert "client_public" not in found.faults
@@ -170,7 +170,7 @@ def test_a_shared_step_selects_the_faults_of_its_scenarios(placing):
     assert "client_public" not in found.faults
 
 
-def test_a_regrouped_run_selects_its_faults(placing):
+def test_a_changed_batch_selects_the_regrouped_faults(placing):
     found = select(
         [Change("tests/proof/batches.txt", "glue_missing\n\nlogin_missing", "# Why.\nglue_missing")], placing
     )

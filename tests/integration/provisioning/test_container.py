@@ -119,7 +119,7 @@ def test_a_user_is_warned_and_the_target_runs_in_a_container(user: Workstation, 
         (("CONTAINER=1",), {"USER_ID": "0"}, True),
     ],
 )
-def test_root_uses_a_container_only_on_request(
+def test_make_as_root_uses_a_container_only_on_request(
     user: Workstation, arguments: tuple[str, ...], environment: dict[str, str], *, in_container: bool
 ) -> None:
     _, output = user.make("--dry-run", "quickstart", *arguments, **environment)
@@ -195,7 +195,7 @@ def test_purge_removes_the_volume_and_only_our_images(user: Workstation) -> None
     assert user.list_calls("docker", "rmi") == [["docker", "rmi", "clusterspec-lab:1"]]
 
 
-def test_a_run_blocks_others_and_ctrl_c_waits_for_its_clean_up(user: Workstation) -> None:
+def test_a_running_launcher_blocks_others_and_ctrl_c_waits_for_its_cleanup(user: Workstation) -> None:
     with user.start("quickstart", "OPTIONS=wait") as first:
         assert first.stdout
         assert "started\n" in iter(first.stdout.readline, "")

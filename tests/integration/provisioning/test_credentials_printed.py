@@ -15,7 +15,7 @@ from tests.unit.provisioning.test_credentials import MINIMAL, VALUE, resolve, wi
 from tests.unit.provisioning.test_existing import kubeconfig
 
 
-def test_it_is_read_anew_without_its_line_end_and_the_redactor_learns_it(tmp_path):
+def test_credential_command_is_rerun_and_its_trimmed_output_is_redacted(tmp_path):
     inventory, heard = with_credential(command=("cat", str(tmp_path / "it"))), []
     with notify_of_secrets(lambda _, value: heard.append(value)):
         for value in (VALUE, "rotated"):
@@ -42,14 +42,14 @@ def test_a_command_that_fails_is_named_without_its_output(command, said, monkeyp
     assert VALUE not in str(failed.value)
 
 
-def test_a_kubeconfig(tmp_path):
+def test_kubeconfig_can_come_from_a_credential_command(tmp_path):
     (tmp_path / "it").write_text(kubeconfig(6443))
     inventory = with_credential(command=("cat", str(tmp_path / "it")))
     assert credentials.load_kube_context(inventory).server.endswith(":6443")
     assert "6443" in credentials.kubeconfig(inventory).read_text()
 
 
-def test_a_key_reaches_a_program_with_its_last_line_end_and_no_disk():
+def test_key_from_a_command_keeps_its_final_newline_and_is_not_written_to_disk():
     inventory = with_credential(command=("printf", r"BEGIN\nkey\nEND\n"))
     with ExitStack() as stack:
         file = credential_files.provide_file(inventory, SimpleNamespace(), "kubeconfig", stack)
@@ -63,7 +63,7 @@ def described(folder, command):
     return load(file)
 
 
-def test_paths_start_at_the_inventory(tmp_path, monkeypatch):
+def test_credential_command_paths_are_relative_to_the_inventory(tmp_path, monkeypatch):
     (tmp_path / "it").write_text(VALUE)
     inventory = described(tmp_path, '["cat", "./it"]')
     monkeypatch.chdir("/")
@@ -71,6 +71,6 @@ def test_paths_start_at_the_inventory(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("command", ["[]", '"pass show key"', "[1]"])
-def test_what_is_no_command_is_refused(tmp_path, command):
+def test_malformed_credential_command_is_refused(tmp_path, command):
     with pytest.raises(InventoryErrors, match=r"credentials\.key\.command"):
         described(tmp_path, command)

@@ -131,7 +131,7 @@ def test_a_public_repository_needs_no_credential() -> None:
         assert git_repository.prepare_remote(inventory, None, stack) == Remote(url)
 
 
-def test_the_inventory_s_login_is_used(remote: Remote) -> None:
+def test_git_remote_uses_the_credentials_from_the_inventory(remote: Remote) -> None:
     api: object = None
     files = {"git-key": Credential(file=remote.key), "git-known-hosts": Credential(file=remote.known_hosts)}
     inventory = replace(load(GOOD), gitops=Gitops("main", url=remote.url), credentials=files)

@@ -5,7 +5,7 @@ import subprocess
 from tests.unit.provisioning.test_identity import configured
 
 
-def test_gitea_is_configured_by_a_script_that_a_shell_reads() -> None:
+def test_gitea_configuration_script_is_valid_shell() -> None:
     script = configured("gitea", "configure.sh")
     assert subprocess.run(["sh", "-n"], input=script, text=True, check=False).returncode == 0
     # The last set: everything from there to the end of its lines is one command.

@@ -46,7 +46,7 @@ USERS: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("user", USERS.values(), ids=USERS)
-def test_an_answer_that_repeats_the_credential_is_redacted(
+def test_a_response_that_echoes_the_credential_is_redacted(
     user: dict[str, Any], echo: str, tmp_path: Path, known: Redactor
 ) -> None:
     api = Api(written(tmp_path, user, echo), LocalVantage("here"))

@@ -10,7 +10,7 @@ from clusterspec.provisioning.power import CommandPower
 from tests.unit.provisioning.test_places import switch
 
 
-def test_nodes_are_switched_one_by_one(tmp_path: Path) -> None:
+def test_power_commands_switch_each_node_separately(tmp_path: Path) -> None:
     power = switch(tmp_path)
     assert power.hosts() == ("controlplane0", "worker0")
     power.on("worker0")
@@ -23,13 +23,13 @@ def test_nodes_are_switched_one_by_one(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "command", [("sh", "-c", "echo No such VM >&2; exit 1"), ("/no/such/command",)], ids=len
 )
-def test_a_command_that_fails_leaves_nothing_known(verb: str, command: tuple[str, ...]) -> None:
+def test_a_failing_power_command_is_an_error(verb: str, command: tuple[str, ...]) -> None:
     power = CommandPower(PowerCommands(command, command, command), ("worker0",))
     with pytest.raises(UserError, match="No such"):
         getattr(power, verb)("worker0")
 
 
-def test_a_status_that_says_neither_is_no_state() -> None:
+def test_power_status_that_is_neither_on_nor_off_is_an_error() -> None:
     echo = ("echo", "{node} is fine")
     with pytest.raises(UserError, match="worker0 is fine, and printed neither on nor off"):
         CommandPower(PowerCommands(echo, echo, echo), ("worker0",)).is_on("worker0")

@@ -11,7 +11,7 @@ from clusterspec.provisioning.rebuild.watch import TimeLimits
 from tests.unit.provisioning.test_rebuild_streams import ONE, TWO
 
 
-def test_an_apply_that_truncates_the_file_does_not_remove_the_stream_before(tmp_path: Path) -> None:
+def test_second_apply_that_truncates_the_file_keeps_the_first_stream(tmp_path: Path) -> None:
     """`-json-into` opens its file as the shell's `>` does, and writes to it for as long as the command takes."""
     found = StreamCollector(tmp_path)
     found.into.write_text("left by a run that was killed")

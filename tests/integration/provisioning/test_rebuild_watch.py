@@ -90,7 +90,7 @@ def test_a_command_that_ignores_the_interrupt_is_left_alone(tmp_path: Path) -> N
     assert not watch.is_group_running(groups[0])
 
 
-def test_output_and_streams_are_signs_of_life(tmp_path: Path) -> None:
+def test_stream_activity_resets_the_silence_timeout(tmp_path: Path) -> None:
     ticks = iter(range(10_000))
     limits = TimeLimits(60, silence=0.5)
     assert (

@@ -102,7 +102,7 @@ def test_the_environment_needs_neither_root_nor_debian_and_is_made_once(machine:
     assert len(machine.calls("uv")) == 1
 
 
-def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: Machine) -> None:
+def test_setup_falls_back_to_pip_and_does_not_mark_a_failure_as_ready(machine: Machine) -> None:
     assert machine.setup("python", UV_STATUS="2", PIP_STATUS="1").returncode == 1
     assert not (machine.top / "venv/.ready").exists()
     assert machine.setup("python", UV_STATUS="2").returncode == 0
@@ -124,7 +124,7 @@ def test_pip_is_the_way_out_and_a_failure_is_not_remembered_as_success(machine: 
         (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.13-venv"]),
     ],
 )
-def test_a_level_gets_its_missing_packages(
+def test_each_setup_level_installs_its_missing_packages(
     machine: Machine, level: tuple[str, ...], environment: dict[str, str], expected: list[str]
 ) -> None:
     done = machine.setup(*level, **environment)
@@ -151,7 +151,7 @@ def count_installations(machine: Machine, level: str) -> int:
     return len(machine.calls("uv"))
 
 
-def test_levels_add_to_one_environment(machine: Machine) -> None:
+def test_setup_levels_share_one_environment_without_reinstalling(machine: Machine) -> None:
     levels = ("minimal", "minimal", "python", "unit", "minimal")
     assert [count_installations(machine, level) for level in levels] == [1, 0, 1, 0, 0]
 
@@ -162,13 +162,13 @@ def test_a_subset_of_another_lock_invalidates_the_full_environment(machine: Mach
         assert count_installations(machine, level) == 1
 
 
-def test_an_unfit_machine_is_refused_before_anything_is_installed(machine: Machine) -> None:
+def test_an_unsuitable_machine_is_refused_before_anything_is_installed(machine: Machine) -> None:
     done = machine.setup("lab", UNFIT="this is WSL 1")
     assert (done.returncode, done.stderr, machine.calls("")) == (1, "this is WSL 1\n", [])
     assert not (machine.top / "venv").exists()
 
 
-def test_a_user_is_told_the_one_command_which_leaves_no_files_of_root(machine: Machine) -> None:
+def test_non_root_user_gets_one_sudo_command_that_creates_no_environment(machine: Machine) -> None:
     top = str(machine.top).replace(" ", "\\ ")
     done = machine.setup("test", USER_ID="1000")
     assert done.returncode == 1
@@ -196,7 +196,7 @@ def test_no_daemon_starts_now_or_at_boot_and_nothing_is_removed(machine: Machine
     assert machine.calls("systemctl") == ["systemctl --quiet disable nginx.service"]
 
 
-def test_the_policy_of_a_killed_run_is_removed_and_the_machines_own_is_kept(machine: Machine) -> None:
+def test_policy_rc_d_of_a_killed_run_is_removed_but_the_hosts_own_is_kept(machine: Machine) -> None:
     policy = machine.top / "usr/sbin/policy-rc.d"
     machine.setup("lab")
     shutil.copy(machine.top / "policy-then", policy)
@@ -208,7 +208,7 @@ def test_the_policy_of_a_killed_run_is_removed_and_the_machines_own_is_kept(mach
 
 
 @pytest.mark.parametrize("target", ["lint", "pin", "plan", "reference", "rights"])
-def test_targets_without_a_lab_ask_for_no_package(target: str) -> None:
+def test_make_targets_without_a_lab_need_only_the_python_level(target: str) -> None:
     clean = {"PATH": os.environ["PATH"]}
     said = subprocess.check_output(["make", "-n", "-C", paths.ROOT, target], env=clean, text=True)
     assert {line.split()[-1] for line in said.splitlines() if "setup.sh" in line} == {"python"}

@@ -15,7 +15,7 @@ def browser():
 
 
 @pytest.mark.parametrize("width", [1300, 360])
-def test_it_counts_problems_and_shows_the_broken_link(browser, page, width):
+def test_check_page_counts_problems_and_highlights_the_broken_hop(browser, page, width):
     with shown(browser, page, width) as window:
         assert window.title() == "home: 1 problem"
         words = window.inner_text("main")

@@ -28,7 +28,7 @@ def notes_of_a_run(out):
     return recorder.run.notes
 
 
-def test_a_new_folder_ignores_itself_and_not_its_neighbours():
+def test_a_new_report_folder_ignores_itself_but_not_its_siblings():
     Path("reports").mkdir()
     Path("reports/mine.md").touch()
     assert notes_of_a_run("reports/out") == ()
@@ -36,12 +36,12 @@ def test_a_new_folder_ignores_itself_and_not_its_neighbours():
     assert untracked() == ["reports/mine.md"]
 
 
-def test_so_does_one_that_a_command_without_a_run_has_left():
+def test_a_folder_with_only_a_pytest_cache_is_ignored_without_a_note():
     Path("out/.pytest_cache/v").mkdir(parents=True)
     assert (notes_of_a_run("out"), untracked()) == ((), [])
 
 
-def test_a_folder_of_the_user_is_not_hidden_and_the_run_says_so():
+def test_a_folder_with_user_files_is_not_ignored_and_gets_a_note():
     Path("notes/.pytest_cache").mkdir(parents=True)
     Path("notes/mine.md").touch()
     (note,) = notes_of_a_run("notes")
@@ -50,7 +50,7 @@ def test_a_folder_of_the_user_is_not_hidden_and_the_run_says_so():
 
 
 @pytest.mark.parametrize(("file", "content"), [(".gitignore", "/out/\n"), ("out/.gitignore", "")])
-def test_nothing_is_said_or_changed_once_the_user_has_decided(file, content):
+def test_existing_gitignore_is_left_unchanged_without_a_note(file, content):
     Path("out").mkdir()
     Path(file).write_text(content)
     assert (notes_of_a_run("out"), Path(file).read_text()) == ((), content)

@@ -39,9 +39,7 @@ def reloads(window: Window, after: float = unfinished.REFRESH_SECONDS + 2) -> No
         window.clock.fast_forward(int(after * 1000))
 
 
-def test_a_browser_says_that_an_old_page_is_of_a_run_that_has_stopped(
-    browser: Browser, tmp_path: Path
-) -> None:
+def test_stale_live_page_shows_the_run_as_stopped(browser: Browser, tmp_path: Path) -> None:
     made, file = going(scenario("a"), running("b")), tmp_path / "index.html"
     with opened(browser, file, unfinished.render(made, NOW), age=3) as window:
         heading = window.locator("h1")
@@ -58,7 +56,7 @@ def test_a_browser_says_that_an_old_page_is_of_a_run_that_has_stopped(
         assert window.title().startswith("Stopped: ")
 
 
-def test_the_reader_keeps_the_place_also_when_the_final_page_arrives(
+def test_scroll_position_is_kept_across_reloads_and_in_the_final_report(
     browser: Browser, tmp_path: Path
 ) -> None:
     names, file = [f"s{number}" for number in range(160)], tmp_path / "index.html"

@@ -158,7 +158,7 @@ DESTRUCTION = {
 
 
 @pytest.mark.parametrize(("before", "change", "expected"), DESTRUCTION.values(), ids=DESTRUCTION)
-def test_what_a_change_destroys(against, before, change, expected):
+def test_destructive_changes_are_reported(against, before, change, expected):
     assert against(before, change) == (1 if expected else 0, expected)
 
 
@@ -187,7 +187,9 @@ FORCE = "  force: true\n"
         (claim(), claim(SIZED % "1024Mi" + ", volumeMode: Filesystem"), "", False),
     ],
 )
-def test_immutable_fields(against, before, after, spec, is_red):
+def test_changing_an_immutable_field_is_red_unless_flux_can_safely_recreate_the_object(
+    against, before, after, spec, is_red
+):
     status, found = against(with_flux({"apps/a.yaml": before}, spec), {"apps/a.yaml": after})
     assert (status, [line.split()[0] for line in found]) == ((1, [FIELDS]) if is_red else (0, []))
 
@@ -203,14 +205,14 @@ def test_only_new_findings_count_also_in_a_subfolder(against):
     assert found == (1, ["versions-are-pinned Deployment default/new"])
 
 
-def test_what_the_change_removes_is_missing_although_a_chart_is_near(against):
+def test_removed_secret_is_reported_as_missing_despite_a_nearby_chart(against):
     before = with_flux(
         {"apps/a.yaml": reading("login") + CHARTS + release("wiki"), "apps/login.yaml": SEALED}
     )
     assert against(before, {"apps/login.yaml": None}) == (1, ["targets-exist Deployment default/web"])
 
 
-def test_what_others_have_merged_since_is_not_pruned(tmp_path, against):
+def test_objects_merged_into_the_base_branch_later_do_not_count_as_pruned(tmp_path, against):
     commit(tmp_path, with_flux({"apps/a.yaml": FRONT}))
     commit(tmp_path, {"apps/data.yaml": claim()})
     git(tmp_path, "checkout", "-q", "-b", "change", "HEAD~")

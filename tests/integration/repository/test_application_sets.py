@@ -61,19 +61,19 @@ BY_NAME = f"git: {{{GIT}, files: [{{path: 'apps/{{{{ .app }}}}/app.yaml'}}]}}"
         ),
     ],
 )
-def test_files_give_their_parameters(tmp_path, text, expected):
+def test_git_file_generator_takes_parameters_from_the_files(tmp_path, text, expected):
     read = repository(tmp_path, {"set.yaml": text, **APPS})
     assert [f"{release.release_name} {release.version}" for release in read.releases] == expected
     assert read.unread == ()
 
 
-def test_a_floating_version_in_such_a_file_is_found(tmp_path):
+def test_a_floating_version_in_a_generator_file_is_found(tmp_path):
     assert listed(checked(tmp_path, {"set.yaml": application_set(FILES), **APPS})) == [
         "set.yaml:12 versions-are-pinned"
     ]
 
 
-def test_a_generator_that_asks_a_server_leaves_the_versions_unknown(tmp_path):
+def test_a_generator_that_queries_a_server_leaves_the_versions_unknown(tmp_path):
     assert "versions-are-pinned" in unknown(
         checked(tmp_path, {"set.yaml": application_set("scmProvider: {}")})
     )
@@ -92,21 +92,21 @@ def test_a_generator_that_asks_a_server_leaves_the_versions_unknown(tmp_path):
         ),
     ],
 )
-def test_templates(template, expected):
+def test_template_expressions_are_filled_from_the_parameters(template, expected):
     assert (
         fill_template(template, {"path": {"path": "apps/My_shop", "segments": ["apps", "My_shop"]}})
         == expected
     )
 
 
-def test_a_default_is_not_taken_while_a_cluster_may_give_the_value():
+def test_template_default_is_not_applied_while_the_parameters_are_partial():
     assert (
         fill_template('{{ .version | default "*" }}', {PARTIAL_MARKER: True})
         == '{{ .version | default "*" }}'
     )
 
 
-def test_a_folder_gives_only_what_it_includes(tmp_path):
+def test_directory_source_honors_include_and_exclude(tmp_path):
     source = f"{GIT}, path: shop, directory: {{include: '{{a,b}}.yaml', exclude: b.yaml}}"
     files = {"app.yaml": application(source), **{f"shop/{name}.yaml": config_map(name) for name in "abc"}}
     assert [one.name for one in repository(tmp_path, files).synced[0].objects] == ["a"]
@@ -120,7 +120,7 @@ def test_a_folder_gives_only_what_it_includes(tmp_path):
         ("mustToToml .", "1.0.0", ["set.yaml:12 unread?"]),
     ],
 )
-def test_a_chart_is_judged_by_the_values_of_its_generator_and_never_by_its_defaults(
+def test_a_chart_is_checked_with_the_values_of_its_generator_and_not_its_defaults(
     tmp_path, action, tag, expected
 ):
     source = f"        {GIT}\n        path: web\n        helm: {{values: '{{{{- {action} }}}}'}}\n"

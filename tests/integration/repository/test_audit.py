@@ -112,7 +112,7 @@ def test_a_rule_that_needs_an_unreadable_file_is_unknown(tmp_path: Path) -> None
     assert (judged.verdict, problems) == (Verdict.PASS, [])
 
 
-def test_an_open_value_makes_a_rule_unknown(tmp_path: Path) -> None:
+def test_an_undetermined_value_makes_a_rule_unknown(tmp_path: Path) -> None:
     rule = Decision("made", lambda _: [Undetermined(FileLocation("one.yaml"), "a", "only the cluster knows")])
     assert hold(tmp_path, rule)[0].verdict is Verdict.UNKNOWN
     assert hold(tmp_path, rule, waiver("made", "a"))[0].verdict is Verdict.PASS
@@ -134,6 +134,6 @@ def test_a_rule_with_an_exception_is_unknown(tmp_path: Path) -> None:
     assert "the rule itself broke: LookupError: oh" in judged.why
 
 
-def test_every_rule_is_complete() -> None:
+def test_every_rule_reads_only_known_kinds() -> None:
     for rule in discover().values():
         assert set(rule.reads) <= set(KINDS), rule.slug

@@ -35,12 +35,12 @@ def with_variable(name, variable, value):
 
 
 @pytest.mark.parametrize(("count", "lines"), [(4, 4), (5, 1)])
-def test_many_floating_images_are_a_habit(tmp_path, count, lines):
+def test_five_or_more_floating_images_are_grouped_into_one_line(tmp_path, count, lines):
     audit = checked(tmp_path, floating(count))
     assert (len(listed(audit)), len(listing.list_findings(audit, together=False))) == (lines, count)
 
 
-def test_a_habit_does_not_hide_a_slip_of_another_sort(tmp_path, capsys):
+def test_grouped_findings_do_not_hide_a_finding_of_another_kind(tmp_path, capsys):
     write(tmp_path, {**floating(6), "chart.yaml": release("wiki").replace("1.0.0", "'*'")})
     assert main(["decisions", str(tmp_path)]) == 1
     said = capsys.readouterr().out
@@ -49,7 +49,7 @@ def test_a_habit_does_not_hide_a_slip_of_another_sort(tmp_path, capsys):
     assert "--each lists all 7 findings" in said
 
 
-def test_a_change_that_adds_to_a_habit_has_its_own_line(tmp_path, capfd):
+def test_a_new_finding_is_listed_separately_from_its_existing_group(tmp_path, capfd):
     commit(tmp_path, floating(6))
     write(tmp_path, floating(7))
     assert main(["decisions", str(tmp_path), "--against=HEAD"]) == 1
@@ -68,7 +68,7 @@ def test_the_secrets_of_one_file_are_one_line(tmp_path):
 
 
 @pytest.mark.parametrize(("password", "lines"), [("hunter2-4711", 1), ("hunter2-0815", 2)])
-def test_a_password_in_a_secret_and_in_an_address_is_one_line(tmp_path, password, lines):
+def test_same_password_in_a_secret_and_in_a_url_is_one_line(tmp_path, password, lines):
     client = with_variable("web", "DATABASE_URL", f"postgres://web:{password}@db/web")
     assert len(listed(checked(tmp_path, {"db.yaml": secret(), "web.yaml": client}))) == lines
 
@@ -87,7 +87,7 @@ def test_argo_cd_without_decryption_is_one_line(tmp_path):
     assert listed(checked(tmp_path, files)) == ["shop.yaml:7 secrets-are-decrypted"]
 
 
-def test_a_kustomization_that_takes_in_the_folders_of_others_is_one_line(tmp_path):
+def test_a_kustomization_that_includes_the_folders_of_others_is_one_line(tmp_path):
     pool = manifest("metallb.io/v1beta1", "IPAddressPool", "lan", "spec: {addresses: [192.0.2.0/28]}")
     files = {
         "k8s/operator.yaml": flux("operator", "./apps/operator"),

@@ -48,11 +48,11 @@ REMOTE = "repoURL: 'https://charts.example', chart: db"
         ),
     ],
 )
-def test_a_chart_is_judged_with_the_values_of_its_release(tmp_path, files, found):
+def test_a_chart_is_checked_with_the_values_of_its_release(tmp_path, files, found):
     assert listed(checked(tmp_path, CHART | files)) == found
 
 
-def test_only_the_secrets_of_a_chart_that_git_has_are_findings(tmp_path):
+def test_only_chart_secrets_that_are_stored_in_git_are_findings(tmp_path):
     files = {
         "charts/web/values.yaml": "tag: 1.0.0\nlogin: hunter2-4711\n",
         "charts/web/templates/a.yaml": secret("password: {{ randAlphaNum 20 | quote }}", "a"),
@@ -63,7 +63,7 @@ def test_only_the_secrets_of_a_chart_that_git_has_are_findings(tmp_path):
     assert listed(checked(tmp_path, CHART | files)) == found
 
 
-def test_dependencies_are_judged_and_not_fetched(tmp_path):
+def test_chart_dependencies_are_checked_without_being_fetched(tmp_path):
     files = {
         "charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies:\n"
         "  - {name: db, version: 1.x, repository: 'https://charts.example'}\n"
@@ -108,7 +108,7 @@ def test_a_chart_that_helm_refuses_or_that_is_missing_is_unread(tmp_path):
         (f"{HERE}, path: web, plugin: {{name: tanka}}", ["unread?"]),
     ],
 )
-def test_the_source_of_an_application_is_judged_or_unread(tmp_path, source, found):
+def test_the_source_of_an_application_is_checked_or_reported_as_unread(tmp_path, source, found):
     files = {
         "a.yaml": application(source),
         "b.yaml": application(f"{HERE}, path: web", "b"),
@@ -117,17 +117,17 @@ def test_the_source_of_an_application_is_judged_or_unread(tmp_path, source, foun
     assert listed(checked(tmp_path, files)) == [f"a.yaml:7 {each}" for each in found]
 
 
-def test_jsonnet_may_hide_anything_but_what_flux_applies(tmp_path):
+def test_unread_jsonnet_makes_rules_unknown_except_the_flux_ownership_rule(tmp_path):
     audit = checked(tmp_path, {"a.yaml": application(f"{HERE}, path: web"), "web/a.jsonnet": "{}"})
     assert (listed(audit), unknown(audit) & {PINS, "one-owner"}) == (["a.yaml:7 unread?"], {PINS})
 
 
-def test_the_applications_of_a_chart_are_judged(tmp_path):
+def test_applications_rendered_by_a_chart_are_checked(tmp_path):
     files = {"charts/web/templates/web.yaml": application(f"{REMOTE}, targetRevision: {{{{ .Values.tag }}}}")}
     assert listed(checked(tmp_path, CHART | files)) == [f"charts/web/templates/web.yaml:7 {PINS}"]
 
 
-def test_values_as_a_text_have_their_lines(tmp_path):
+def test_findings_in_inline_helm_values_have_their_line_numbers(tmp_path):
     text = (
         "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: db}\nspec:\n  sources:\n"
         "    - {repoURL: 'https://git.example/owner/cluster', ref: own}\n"
@@ -138,7 +138,7 @@ def test_values_as_a_text_have_their_lines(tmp_path):
     assert listed(audit) == [f"a.yaml:14 {SECRETS}", f"db.yaml:2 {PINS}"]
 
 
-def test_an_application_changes_its_kustomization(tmp_path):
+def test_kustomize_overrides_of_an_application_are_applied(tmp_path):
     files = {"web/kustomization.yaml": resources("a.yaml"), "web/a.yaml": deployment(image="web")}
     assert listed(checked(tmp_path, files)) == [f"web/a.yaml:11 {PINS}"]
     pinned = application(f"{HERE}, path: web, kustomize: {{images: ['web=example/web:1.0.0']}}")
@@ -161,7 +161,7 @@ def test_an_application_changes_its_kustomization(tmp_path):
         ("clusters: {}", f"{HERE}, path: 'apps/{{{{name}}}}'", "a.yaml:6 unread?"),
     ],
 )
-def test_an_application_set_stands_for_its_applications(tmp_path, generator, source, found):
+def test_an_application_set_is_expanded_into_its_applications(tmp_path, generator, source, found):
     text = (
         "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: all}\nspec:\n"
         f"  generators: [{{{generator}}}]\n  template: {{spec: {{source: {{{source}}}}}}}\n"
@@ -169,7 +169,7 @@ def test_an_application_set_stands_for_its_applications(tmp_path, generator, sou
     assert listed(checked(tmp_path, {"a.yaml": text, "apps/test/a.yaml": deployment(image="web")})) == [found]
 
 
-def test_a_chart_that_kustomize_inflates_is_judged_by_its_version_and_values(tmp_path):
+def test_a_chart_that_kustomize_inflates_is_checked_by_its_version_and_values(tmp_path):
     chart = "helmCharts:\n  - {name: db, repo: 'https://charts.example', valuesInline: {password: hunter2-4711}}\n"
     found = listed(checked(tmp_path, {"kustomization.yaml": chart}))
     assert found == [f"kustomization.yaml:2 {each}" for each in (SECRETS, "unread?", PINS)]

@@ -33,7 +33,7 @@ def run(tmp_path, monkeypatch, capsys):
     return of
 
 
-def test_a_line_has_the_path_from_here_the_rule_and_the_message(run):
+def test_a_finding_line_has_the_relative_path_the_rule_and_the_message(run):
     status, said = run({"cluster/web.yaml": LATEST["web.yaml"]}, "cluster")
     assert status == 1
     assert said.startswith(
@@ -52,12 +52,12 @@ def test_a_line_has_the_path_from_here_the_rule_and_the_message(run):
         (LATEST | {"clusterspec-waivers.toml": f"schema = 1\n{WAIVER}".replace("2999", "1999")}, 1, "red"),
     ],
 )
-def test_the_exit_status(run, files, status, verdict):
+def test_exit_status_matches_the_verdict(run, files, status, verdict):
     found, said = run(files, "--output=json")
     assert (found, json.loads(said)["verdict"]) == (status, verdict)
 
 
-def test_a_baseline_accepts_what_there_is_and_nothing_new(run, tmp_path):
+def test_a_baseline_accepts_existing_findings_but_not_new_ones(run, tmp_path):
     files = LATEST | {"login.yaml": secret(), "notes.yaml": "a: [", "up.sh": "curl -k https://a\n"}
     assert run(files, "--write-baseline", "--enable=tls-is-verified")[0] == 0
     assert "hunter2" not in (tmp_path / "clusterspec-baseline.toml").read_text()
@@ -92,7 +92,7 @@ def test_bad_input_gets_one_error(run, files, words, why):
     assert (status, len(said.splitlines()), why in said) == (4, 1, True), said
 
 
-def test_sarif_leaves_out_what_is_waived_and_says_what_was_not_judged(run, tmp_path):
+def test_sarif_omits_waived_findings_and_reports_unread_files(run, tmp_path):
     files = LATEST | {"clusterspec-waivers.toml": WAIVER, "login.yaml": secret("a: [")}
     assert run(files, "--sarif=out/found.sarif")[0] == 2
     (only,) = json.loads((tmp_path / "out/found.sarif").read_text())["runs"]
@@ -102,7 +102,7 @@ def test_sarif_leaves_out_what_is_waived_and_says_what_was_not_judged(run, tmp_p
     assert rule["associatedRule"] == {"id": "secrets-not-literal"}
 
 
-def test_text_of_the_repository_stays_text(run):
+def test_control_characters_from_the_repository_are_not_printed(run):
     _, said = run({"web.yaml": deployment(name='"a\\n::error::b\\e[2J"', image="web")})
     assert "\x1b" not in said
     assert not [each for each in said.splitlines() if each.startswith("::")]
@@ -123,7 +123,7 @@ def test_every_rule_is_listed_explained_and_in_the_manual(run, capsys):
         assert capsys.readouterr().out.startswith(f"{slug}: ")
 
 
-def test_it_needs_no_pytest_and_no_locale(tmp_path):
+def test_command_works_in_the_c_locale_without_importing_pytest(tmp_path):
     write(tmp_path, with_flux({"apps/é.yaml": deployment(name="é", image="web")}))
     program = (
         "import sys; from clusterspec.cli import main; print(main(['decisions']), 'pytest' in sys.modules)"
@@ -140,7 +140,7 @@ def test_it_needs_no_pytest_and_no_locale(tmp_path):
     assert b".yaml:11: versions-are-pinned" in done.stdout
 
 
-def test_sigterm_ends_it_with_its_programs_and_its_copy(tmp_path):
+def test_sigterm_stops_child_processes_and_removes_the_temporary_copy(tmp_path):
     slow = f"#!/bin/sh\ncd '{tmp_path}'\necho $$ > pid.new\nmv pid.new pid\nexec sleep 600\n"
     write(tmp_path, {"bin/kustomize": slow, "tmp/.keep": ""})
     (tmp_path / "bin/kustomize").chmod(0o755)
@@ -188,7 +188,7 @@ def test_the_workflows_check_a_repository_and_annotate_its_lines(tmp_path):
 
 
 @pytest.mark.parametrize(("image", "status"), [("example/new:1.0.0", 0), ("example/new:latest", 1)])
-def test_the_workflows_judge_a_pull_request_against_its_base(tmp_path, image, status):
+def test_the_workflows_check_a_pull_request_against_its_base(tmp_path, image, status):
     for name in ("github", "forgejo"):
         (check,) = (step for step in steps(name) if "--against" in step.get("run", ""))
         assert (steps(name)[0]["with"], check["env"]) == (
@@ -212,7 +212,7 @@ def test_the_workflows_judge_a_pull_request_against_its_base(tmp_path, image, st
     assert ("Compared with origin/trunk" in done.stdout, "web.yaml" in done.stdout) == (True, False)
 
 
-def test_what_is_outside_the_rules_is_counted_and_leaves_a_run_green(run, tmp_path):
+def test_unverifiable_references_are_counted_and_leave_the_run_green(run, tmp_path):
     files = with_flux({"apps/web.yaml": deployment(more="          envFrom: [{secretRef: {name: login}}]\n")})
     status, said = run(files, "--annotations=github")
     assert (status, "web.yaml" in said) == (0, False)
@@ -226,7 +226,7 @@ def test_what_is_outside_the_rules_is_counted_and_leaves_a_run_green(run, tmp_pa
     assert "targets-exist" not in (tmp_path / "clusterspec-baseline.toml").read_text()
 
 
-def test_the_hook_writes_into_the_repository(run, tmp_path):
+def test_pre_commit_hook_can_write_sarif_into_the_repository(run, tmp_path):
     (hook,) = yaml.safe_load((paths.ROOT / ".pre-commit-hooks.yaml").read_text())
     program, command, *words = shlex.split(hook["entry"])
     assert (program, command) == ("clusterspec", "decisions")

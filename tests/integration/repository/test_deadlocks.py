@@ -469,7 +469,7 @@ def test_a_chart_of_a_kustomization_belongs_to_the_wave_of_its_application(tmp_p
     assert "from the chart cert-manager of Application certs" in finding.found
 
 
-def test_an_order_that_retries_repair_is_a_note_whose_advice_is_safe(tmp_path):
+def test_an_order_problem_that_retries_fix_is_a_note_with_safe_advice(tmp_path):
     folders = {
         "k8s": [kustomization("early", wait=True), kustomization("late", wait=True)],
         "early": [release("cert-manager"), workload()],
@@ -544,7 +544,7 @@ def test_the_graph_of_argo_cd_has_a_box_for_each_wave(tmp_path):
     ]
 
 
-def test_only_runs_one_rule_and_lists_its_notes(tmp_path, capfd):
+def test_only_option_runs_one_rule_and_lists_its_notes(tmp_path, capfd):
     folders = {
         "k8s": [kustomization("early"), kustomization("late")],
         "early": [workload(containers=[{"image": "web:latest"}]), ISSUER],

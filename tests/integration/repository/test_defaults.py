@@ -32,7 +32,7 @@ BY_NAME = {SETTINGS: 'schema = 1\nenable = ["rwo-means-recreate", "secrets-not-l
         ("{secretAccessKey: hunter2}", True),
     ],
 )
-def test_a_name_or_a_reference_is_no_secret(tmp_path, values, is_secret):
+def test_a_secret_name_or_reference_is_not_a_literal_secret(tmp_path, values, is_secret):
     audit = checked(tmp_path, {**BY_NAME, "a.yaml": release("shop", f"{{db: {values}}}")})
     assert bool(audit.judgements["secrets-not-literal"].findings) is is_secret
 
@@ -48,13 +48,13 @@ def test_a_name_or_a_reference_is_no_secret(tmp_path, values, is_secret):
         ("{env: [{name: apiToken, value: jwtSigner}]}", True),
     ],
 )
-def test_a_value_of_a_chart_that_may_be_a_name_counts_only_if_asked_for(tmp_path, values, by_default):
+def test_chart_value_that_may_be_a_name_is_reported_only_if_the_rule_is_enabled(tmp_path, values, by_default):
     files = {"a.yaml": release("shop", values)}
     assert bool(checked(tmp_path, files).judgements["secrets-not-literal"].findings) is by_default
     assert checked(tmp_path, {**BY_NAME, **files}).judgements["secrets-not-literal"].findings
 
 
-def test_a_value_that_a_local_chart_puts_into_a_secret_is_no_name(tmp_path):
+def test_a_value_that_a_local_chart_puts_into_a_secret_is_a_literal_secret(tmp_path):
     files = {
         "a/Chart.yaml": "apiVersion: v2\nname: a\nversion: 1.0.0\n",
         "a/values.yaml": "token: jwtSigner\n",
@@ -64,7 +64,7 @@ def test_a_value_that_a_local_chart_puts_into_a_secret_is_no_name(tmp_path):
 
 
 @pytest.mark.parametrize(("settings", "is_red"), [({}, False), (BY_NAME, True)])
-def test_the_update_of_a_chart_from_elsewhere_counts_only_if_asked_for(tmp_path, settings, is_red):
+def test_rolling_update_of_a_remote_chart_is_reported_only_if_the_rule_is_enabled(tmp_path, settings, is_red):
     audit = checked(tmp_path, {**settings, "a.yaml": release("gitea")})
     assert bool(audit.judgements["rwo-means-recreate"].findings) is is_red
 
@@ -76,7 +76,7 @@ def test_the_update_of_a_chart_from_elsewhere_counts_only_if_asked_for(tmp_path,
         ("", ["apps/old.yaml:4 kustomizations-are-rooted", "old/a.yaml:11 versions-are-pinned"]),
     ],
 )
-def test_what_is_commented_out_is_left_alone(tmp_path, comment, expected):
+def test_commented_out_kustomization_entry_is_not_reported(tmp_path, comment, expected):
     files = {
         "apps/kustomization.yaml": resources("a.yaml") + comment,
         "apps/a.yaml": config_map("a"),
@@ -94,18 +94,18 @@ def test_what_is_commented_out_is_left_alone(tmp_path, comment, expected):
         ({**OPERATOR, "k8s/db.yaml": flux("db", "./db", "  dependsOn: [{name: apps}]\n")}, True),
     ],
 )
-def test_an_order_that_flux_mends_by_trying_again_counts_only_if_asked_for(tmp_path, files, is_red):
+def test_order_that_flux_fixes_by_retrying_is_reported_only_if_enabled_or_deadlocked(tmp_path, files, is_red):
     audit = checked(tmp_path, with_flux({"apps/a.yaml": DATABASE, **files}))
     assert bool(audit.judgements["crds-come-first"].findings) is is_red
 
 
-def test_addresses_of_one_repository_are_one_line(tmp_path):
+def test_unpinned_urls_of_one_repository_are_one_line(tmp_path):
     addresses = (f"https://raw.githubusercontent.com/owner/crds/main/{name}.yaml" for name in "abc")
     found = listed(checked(tmp_path, {"kustomization.yaml": resources(*addresses)}))
     assert [line for line in found if "versions" in line] == ["kustomization.yaml:2 versions-are-pinned"]
 
 
-def test_a_child_module_and_an_archived_chart_are_not_judged(tmp_path):
+def test_a_child_module_and_an_archived_chart_are_not_checked(tmp_path):
     required = 'terraform {\n  required_providers {\n    dns = { source = "a/dns"%s }\n  }\n}\n'
     files = {
         "tofu/main.tf": required % ', version = "1.0.0"' + 'module "zone" {\n  source = "./zone"\n}\n',
@@ -116,7 +116,7 @@ def test_a_child_module_and_an_archived_chart_are_not_judged(tmp_path):
     assert listed(checked(tmp_path, files)) == []
 
 
-def test_the_baseline_of_a_rule_that_is_off_is_not_called_mended(tmp_path):
+def test_baseline_entry_of_a_disabled_rule_is_not_counted_as_fixed(tmp_path):
     baseline.write(tmp_path / baseline.FILE_NAME, [baseline.Entry("only-dns01", "a.yaml", "a", "0")])
     assert checked(tmp_path, {"a.yaml": config_map("a")}).mended == 0
 
@@ -132,14 +132,16 @@ def test_a_chart_that_the_baseline_has_as_unread_stays_accepted(tmp_path):
 
 
 @pytest.mark.parametrize(("storage_class", "is_red"), [("longhorn", True), ("local-path", False)])
-def test_a_rolling_update_counts_where_it_waits_for_the_volume(tmp_path, storage_class, is_red):
+def test_a_rolling_update_is_reported_only_if_its_storage_class_would_block_it(
+    tmp_path, storage_class, is_red
+):
     text = deployment(more="      volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]\n")
     text += manifest("v1", "PersistentVolumeClaim", "a", f"spec: {{storageClassName: {storage_class}}}")
     assert bool(checked(tmp_path, {"a.yaml": text}).judgements["rwo-means-recreate"].findings) is is_red
 
 
 @pytest.mark.parametrize(("kind", "is_red"), [("pvc", True), ("sts", False)])
-def test_a_chart_that_is_told_to_make_a_stateful_set_has_no_rolling_deployment(tmp_path, kind, is_red):
+def test_chart_configured_as_a_stateful_set_has_no_rolling_update_finding(tmp_path, kind, is_red):
     audit = checked(
         tmp_path,
         {**BY_NAME, "a.yaml": release("grafana", f"{{persistence: {{enabled: true, type: {kind}}}}}")},
@@ -148,7 +150,9 @@ def test_a_chart_that_is_told_to_make_a_stateful_set_has_no_rolling_deployment(t
 
 
 @pytest.mark.parametrize(("count", "verdict", "outside"), [(1, "fail", 0), (5, "pass", 5)])
-def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, count, verdict, outside):
+def test_a_storage_class_used_by_many_files_is_assumed_to_exist_in_the_cluster(
+    tmp_path, count, verdict, outside
+):
     claim = manifest("v1", "PersistentVolumeClaim", "a", "spec: {storageClassName: ceph}")
     files = {f"{number}.yaml": claim for number in range(count)}
     files["class.yaml"] = manifest("storage.k8s.io/v1", "StorageClass", "smb")
@@ -156,7 +160,7 @@ def test_a_class_that_many_files_ask_for_may_come_with_the_cluster(tmp_path, cou
     assert (judged.verdict.value, len(judged.outside)) == (verdict, outside)
 
 
-def test_an_entry_of_the_baseline_has_no_address_in_memory():
+def test_baseline_entry_ignores_memory_addresses_in_messages():
     def entry(said):
         return baseline.build_entry(
             "unread", Undetermined(FileLocation("a.yaml"), "a.yaml", f"merging from generator {said}")
@@ -178,7 +182,7 @@ def test_one_image_in_one_file_is_one_line(tmp_path, image, lines):
 
 
 @pytest.mark.parametrize(("password", "lines"), [("hunter2-4711", 1), ("hunter2-0815", 2)])
-def test_one_password_at_both_ends_is_one_line(tmp_path, password, lines):
+def test_same_password_in_server_and_client_is_one_line(tmp_path, password, lines):
     files = {
         f"{name}.yaml": deployment(name, more=f"          env: [{{name: DB_PASSWORD, value: {value}}}]\n")
         for name, value in (("db", "hunter2-4711"), ("web", password))
@@ -198,7 +202,7 @@ def test_the_namespaces_of_one_dependant_are_one_line(tmp_path):
 
 
 @pytest.mark.parametrize(("unavailable", "replicas", "is_red"), [(1, 1, False), (0, 1, True), (1, 2, True)])
-def test_an_update_that_may_end_all_old_pods_frees_their_volume(tmp_path, unavailable, replicas, is_red):
+def test_rolling_update_that_may_stop_all_old_pods_is_not_reported(tmp_path, unavailable, replicas, is_red):
     main = f"{{strategy: RollingUpdate, replicas: {replicas}, rollingUpdate: {{unavailable: {unavailable}}}}}"
     values = f"{{controllers: {{main: {main}}}, persistence: {{data: {{size: 1Gi}}}}}}"
     plain = deployment(more="      volumes: [{persistentVolumeClaim: {claimName: data}}]\n")
@@ -209,6 +213,6 @@ def test_an_update_that_may_end_all_old_pods_frees_their_volume(tmp_path, unavai
 
 
 @pytest.mark.parametrize(("limits", "is_red"), [("{maxSurge: 0}", False), ("{maxSurge: 1}", True)])
-def test_a_chart_may_end_the_old_pod_first(tmp_path, limits, is_red):
+def test_chart_with_zero_max_surge_has_no_rolling_update_finding(tmp_path, limits, is_red):
     files = {**BY_NAME, "a.yaml": release("gitea", f"{{strategy: {{rollingUpdate: {limits}}}}}")}
     assert bool(checked(tmp_path, files).judgements["rwo-means-recreate"].findings) is is_red

@@ -117,7 +117,7 @@ WHOLE = {
 
 
 @pytest.mark.parametrize("case", WHOLE)
-def test_what_is_delivered_is_rendered_with_its_own_files(tmp_path, case):
+def test_flux_artifact_is_rendered_with_the_files_that_it_contains(tmp_path, case):
     audit = checked(tmp_path, WHOLE[case])
     assert [line for line in listed(audit) if "versions-are-pinned" not in line] == []
     rendered = {one.name: one.file for one in audit.repository.kinds("ConfigMap")}
@@ -174,7 +174,7 @@ def test_what_is_delivered_is_rendered_with_its_own_files(tmp_path, case):
         ),
     ],
 )
-def test_what_is_not_delivered_is_one_violation(tmp_path, files, place, said):
+def test_file_missing_from_a_flux_artifact_is_one_violation(tmp_path, files, place, said):
     audit = checked(tmp_path, files)
     assert [line for line in listed(audit) if "versions-are-pinned" not in line] == [f"{place} targets-exist"]
     assert said in audit.judgements["targets-exist"].findings[0].found
@@ -188,7 +188,7 @@ def test_what_is_not_delivered_is_one_violation(tmp_path, files, place, said):
         sourced(sparseCheckout=["apps/wiki"], ref={"tag": "v1.0.0"}),
     ],
 )
-def test_what_the_checkout_cannot_tell_is_unread(tmp_path, files):
+def test_artifact_that_cannot_be_derived_from_the_checkout_is_unread(tmp_path, files):
     assert {line.split()[1] for line in listed(checked(tmp_path, files))} - {"versions-are-pinned"} == {
         "unread?"
     }
@@ -207,18 +207,18 @@ def test_what_the_checkout_cannot_tell_is_unread(tmp_path, files):
         ("a/**", "", ["**/{c,e}.*"], "b/d.yaml"),
     ],
 )
-def test_copies_are_those_of_the_generator(pattern, to, excluded, paths):
+def test_copy_patterns_follow_the_artifact_generator_semantics(pattern, to, excluded, paths):
     found = copying.plan_copy({"a/b/c.md", "a/b/d.yaml", "a/e.yaml"}, pattern, to, excluded, ())
     assert sorted(found) == paths.split()
 
 
-def test_a_run_in_a_folder_of_the_repository_names_its_top(tmp_path, capsys, monkeypatch):
+def test_a_run_in_a_subfolder_suggests_the_repository_root(tmp_path, capsys, monkeypatch):
     monkeypatch.chdir(write(tmp_path, with_flux({"apps/one.yaml": config_map("one")})))
     assert main(["decisions", "k8s"]) == 2
     assert "run `clusterspec decisions .`" in capsys.readouterr().out
 
 
-def test_an_imprecise_rule_warns_unless_it_is_named_or_the_change_has_brought_it(tmp_path, capsys):
+def test_an_imprecise_rule_only_warns_unless_enabled_or_the_finding_is_new(tmp_path, capsys):
     def status(*options):
         return main(["decisions", str(tmp_path), *options])
 

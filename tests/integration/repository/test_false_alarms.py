@@ -41,12 +41,12 @@ def test_an_object_that_something_unread_may_define_is_not_missing(tmp_path, hid
     assert "stores-resolve" in unknown(checked(tmp_path, {"a.yaml": EXTERNAL, **hiding}))
 
 
-def test_something_unread_that_cannot_define_it_leaves_the_violation(tmp_path):
+def test_unrelated_unread_file_does_not_excuse_a_missing_object(tmp_path):
     audit = checked(tmp_path, {"a.yaml": EXTERNAL, "b.yaml.j2": config_map("b")})
     assert listed(audit) == ["a.yaml:5 stores-resolve", "b.yaml.j2:1 unread?"]
 
 
-def test_what_lies_behind_a_failed_render_is_neither_missing_nor_unreachable(tmp_path):
+def test_objects_behind_a_failed_render_are_not_reported_as_missing_or_unreachable(tmp_path):
     files = {
         "apps/kustomization.yaml": resources("db.yaml", "web.yaml", "gone.yaml"),
         "apps/db.yaml": flux("db", "./db"),
@@ -81,7 +81,7 @@ def test_one_cause_is_one_finding_with_a_count(tmp_path):
         ("patch.yaml", flux("apps", "./other").partition("  sourceRef")[0]),
     ],
 )
-def test_these_are_no_violations(tmp_path, name, text):
+def test_harmless_patterns_are_not_violations(tmp_path, name, text):
     assert listed(checked(tmp_path, with_flux(ONE | {name: text}))) == []
 
 
@@ -105,12 +105,12 @@ WAIVER = '[[waiver]]\nrule = "no-rejected-storage"\nobject = "StorageClass a"\nr
         ({"clusterspec-waivers.toml": WAIVER}, "pass"),
     ],
 )
-def test_the_repository_switches_on_the_decisions_of_the_platform(tmp_path, files, verdict):
+def test_repository_settings_enable_optional_rules(tmp_path, files, verdict):
     audit = checked(tmp_path, {"vendor/rook.yaml": ROOK, **files})
     assert (audit.judgements["no-rejected-storage"].verdict.value, audit.problems) == (verdict, ())
 
 
-def test_the_rules_for_anybody_include_pins_and_secrets_and_not_the_owners_choices():
+def test_version_and_secret_rules_are_default_and_platform_rules_are_optional():
     optional = {slug for slug, each in discover().items() if each.optional}
     assert {"cni-not-by-flux", "no-rejected-storage", "only-dns01"} <= optional
     assert not {"secrets-not-literal", "versions-are-pinned"} & optional

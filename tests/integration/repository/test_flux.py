@@ -65,7 +65,7 @@ def test_reads_a_cluster_from_its_root(tmp_path: Path) -> None:
     assert apps.health_checks[0].api_version == "apps/v1"
 
 
-def test_an_object_has_the_place_of_its_source(tmp_path: Path) -> None:
+def test_a_rendered_object_has_the_file_and_line_of_its_source(tmp_path: Path) -> None:
     objects = {each.name: each for each in cluster(tmp_path).objects}
     assert str(objects["my-one"].at("data", "key")) == "k8s/apps/one.yaml:7"
     assert (objects["my-two"].namespace, str(objects["my-two"].at())) == ("apps", "k8s/base/two.yaml:3")
@@ -81,7 +81,7 @@ def test_known_variables_are_substituted(tmp_path: Path) -> None:
     assert objects["my-one"].get("data", "key") == "blue ${OTHER:=red}"
 
 
-def test_nothing_is_fetched(tmp_path: Path) -> None:
+def test_remote_resources_are_reported_as_unread_and_the_rest_is_rendered(tmp_path: Path) -> None:
     read = repository(
         tmp_path,
         {
@@ -102,7 +102,7 @@ def test_nothing_is_fetched(tmp_path: Path) -> None:
     assert "one" in {each.name for each in read.objects}, "the rest is rendered"
 
 
-def test_a_failed_render_is_unread_at_the_wrong_entry(tmp_path: Path) -> None:
+def test_a_failed_render_is_reported_as_unread_at_the_faulty_entry(tmp_path: Path) -> None:
     (unread,) = repository(
         tmp_path,
         {"k/kustomization.yaml": resources("there.yaml", "gone.yaml"), "k/there.yaml": config_map("a")},

@@ -19,7 +19,7 @@ def drawn(tmp_path: Path, wants: Mapping[str, tuple[str, ...]]) -> Graph:
     return graph.build_graph(found)
 
 
-def test_layers_and_the_longest_chain(tmp_path: Path) -> None:
+def test_graph_has_the_depth_of_each_node_and_the_critical_path(tmp_path: Path) -> None:
     found = drawn(tmp_path, {"a": (), "b": ("a",), "c": ("b",), "d": ("a",), "e": ("c", "d")})
     assert {each.name: each.depth for each in found.nodes} == {"a": 0, "b": 1, "c": 2, "d": 1, "e": 3}
     assert found.critical == ("a", "b", "c", "e")

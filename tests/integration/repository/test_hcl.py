@@ -68,7 +68,7 @@ def test_evaluates_expressions(tmp_path: Path) -> None:
     assert blocks["resource.thing.two"].body["name"] == "from-web-tfvars"
 
 
-def test_a_circular_reference_ends(tmp_path: Path) -> None:
+def test_a_circular_reference_stays_an_unevaluated_expression(tmp_path: Path) -> None:
     read = repository(tmp_path, {"main.tf": 'locals { a = local.b\n b = local.a }\nx "y" { z = local.a }\n'})
     assert isinstance(read.blocks[1].body["z"], Expression)
 

@@ -46,7 +46,7 @@ LOCALS = (
     ],
     ids=range(12),
 )
-def test_a_file_beyond_a_limit_is_unread_by_its_name(tmp_path, monkeypatch, name, text, why):
+def test_a_file_beyond_a_limit_is_reported_as_unread(tmp_path, monkeypatch, name, text, why):
     monkeypatch.setattr(limits, "MAX_STEPS", 5000)
     (unread,) = checked(tmp_path, {name: text}).unread
     assert (unread.place.file, why in unread.why) == (name, True), unread
@@ -55,7 +55,7 @@ def test_a_file_beyond_a_limit_is_unread_by_its_name(tmp_path, monkeypatch, name
 @pytest.mark.parametrize(
     "scalar", ["9" * 5000, "!!int ''", "!!bool maybe", "0b_", "=", "1:2:3", "!!binary '!'"]
 )
-def test_a_scalar_that_is_no_value_stays_text(scalar):
+def test_a_scalar_that_cannot_be_converted_stays_a_string(scalar):
     ((_, body),) = yamls.parse(f"a: {scalar}")
     assert isinstance(body["a"], str)
 
@@ -66,19 +66,19 @@ def test_a_slash_in_a_namespace_breaks_no_rule(tmp_path):
     assert_judged(tmp_path, with_flux(files))
 
 
-def test_kustomize_is_not_given_a_bomb(tmp_path):
+def test_yaml_alias_bomb_is_not_passed_to_kustomize(tmp_path):
     read = repository(tmp_path, {"kustomization.yaml": resources("a.yaml"), "a.yaml": config_map("a") + BOMB})
     assert read.unread[1].why == "it is not rendered, because a.yaml could not be read"
 
 
-def test_a_render_without_an_end_is_ended(tmp_path, monkeypatch):
+def test_a_hanging_render_times_out(tmp_path, monkeypatch):
     monkeypatch.setattr(limits, "RENDER_SECONDS", 1)
     monkeypatch.setattr(programs, "render_command", lambda _: ("sh", "-c", "exec sleep 600"))
     (unread,) = repository(tmp_path, {"kustomization.yaml": "resources: []"}).unread
     assert "not rendered within" in unread.why
 
 
-def test_a_rule_without_an_end_is_unknown_at_its_file(tmp_path, monkeypatch):
+def test_a_hanging_rule_times_out_and_is_unknown_at_its_file(tmp_path, monkeypatch):
     def check(read):
         (one,) = read.objects
         while one:
@@ -174,7 +174,7 @@ JSON = st.recursive(
 
 @settings(SEEDED, max_examples=60)
 @given(JSON)
-def test_yaml_is_read_as_it_was_written(value):
+def test_parsed_yaml_equals_the_result_of_safe_load(value):
     text = yaml.safe_dump({"a": value, "b": value}, sort_keys=False)
     assert [body for _, body in yamls.parse(text)] == [yaml.safe_load(text)]
 

@@ -96,7 +96,7 @@ SECRETS = {
 
 
 @pytest.mark.parametrize(("files", "expected"), SECRETS.values(), ids=SECRETS)
-def test_secrets(tmp_path, files, expected):
+def test_secret_rule_distinguishes_literal_secrets_from_lookalikes(tmp_path, files, expected):
     assert is_red(tmp_path, files, "secrets-not-literal") is expected
 
 
@@ -142,7 +142,7 @@ VERSIONS = {
 
 
 @pytest.mark.parametrize(("files", "expected"), VERSIONS.values(), ids=VERSIONS)
-def test_versions(tmp_path, files, expected):
+def test_version_rule_distinguishes_floating_versions_from_lookalikes(tmp_path, files, expected):
     assert is_red(tmp_path, files, "versions-are-pinned") is expected
 
 
@@ -179,7 +179,7 @@ VOLUMES = {
 
 
 @pytest.mark.parametrize(("files", "expected"), VOLUMES.values(), ids=VOLUMES)
-def test_rolling_updates(tmp_path, files, expected):
+def test_rolling_update_rule_distinguishes_blocked_volumes_from_lookalikes(tmp_path, files, expected):
     assert is_red(tmp_path, files, "rwo-means-recreate") is expected
 
 
@@ -197,7 +197,7 @@ UNREAD_DRIVER = {"b.yaml": release("democratic-csi")}
         ("nfs-client", {"helmfile.yaml": "releases: [{name: nfs-subdir-external-provisioner}]\n"}, False),
     ],
 )
-def test_a_class_of_a_driver_that_was_not_read(tmp_path, name, files, expected):
+def test_unread_csi_driver_excuses_an_unknown_storage_class_but_not_a_typo(tmp_path, name, files, expected):
     text = rolling(name) + release("longhorn", name="longhorn")
     assert is_red(tmp_path, {"a.yaml": text, **files}, "storage-classes-exist") is expected
 
@@ -215,7 +215,7 @@ FLUX_OPERATOR = {"apps/flux.yaml": release("flux-operator", name="flux")}
         ({**FLUX_OPERATOR, "helmfile.yaml": "releases: [{name: flux-operator}]\n"}, True),
     ],
 )
-def test_definitions_that_come_before_flux(tmp_path, files, expected):
+def test_crds_installed_before_flux_are_not_an_order_violation(tmp_path, files, expected):
     together = {"apps/a.yaml": DATABASE + CHARTS + release("cloudnative-pg")}
     assert is_red(tmp_path, with_flux(together | files), "crds-come-first") is expected
 
@@ -225,7 +225,7 @@ UNLISTED = {"apps/old.yaml": flux("old", "./old"), "old/a.yaml": deployment(imag
 
 
 @pytest.mark.parametrize(("later_commits", "lines"), [(9, 2), (10, 0)])
-def test_an_application_that_stays_unlisted_was_taken_out(tmp_path, later_commits, lines):
+def test_an_application_unlisted_for_ten_commits_is_no_longer_reported(tmp_path, later_commits, lines):
     commit(tmp_path, LISTED | UNLISTED)
     for _ in range(later_commits):
         git(tmp_path, "commit", "--allow-empty", "-m", "other work")
@@ -242,13 +242,13 @@ def test_a_shallow_clone_reports_only_what_a_change_leaves_unlisted(tmp_path, ca
     assert "apps/old.yaml:4: kustomizations-are-rooted" in capfd.readouterr().out
 
 
-def test_a_job_to_run_by_hand_beside_charts_of_argo_cd_needs_nothing(tmp_path):
+def test_references_of_a_manifest_outside_argo_cd_charts_are_not_checked(tmp_path):
     chart = application("repoURL: 'https://charts.example', chart: a, targetRevision: 1.0.0")
     job = deployment(more="      volumes: [{name: a, persistentVolumeClaim: {claimName: old}}]\n")
     assert not is_red(tmp_path, {"app.yaml": chart, "tools/a.yaml": job}, "targets-exist")
 
 
-def test_objects_beside_the_chart_that_defines_them_are_told_to_move(tmp_path):
+def test_advice_for_objects_beside_their_crd_chart_is_a_new_kustomization(tmp_path):
     audit = checked(tmp_path, with_flux({"apps/a.yaml": DATABASE + CHARTS + release("cloudnative-pg")}))
     (finding,) = audit.judgements["crds-come-first"].findings
     assert finding.would_satisfy.endswith(
@@ -257,7 +257,9 @@ def test_objects_beside_the_chart_that_defines_them_are_told_to_move(tmp_path):
 
 
 @pytest.mark.parametrize(("more", "expected"), [("", False), ("  dependsOn: [{name: apps}]\n", True)])
-def test_a_health_check_of_what_comes_later_counts_if_that_waits_for_it(tmp_path, more, expected):
+def test_health_check_of_another_kustomization_is_reported_only_if_that_depends_on_it(
+    tmp_path, more, expected
+):
     check = "  healthChecks: [{apiVersion: apps/v1, kind: Deployment, name: web, namespace: default}]\n"
     files = {
         "apps/a.yaml": config_map("a"),

@@ -147,7 +147,7 @@ CASES = {
 
 
 @pytest.mark.parametrize(("text", "expected"), CASES.values(), ids=CASES)
-def test_references(tmp_path, text, expected):
+def test_each_reference_case_gets_the_expected_verdict(tmp_path, text, expected):
     assert verdict(tmp_path, text) == expected
 
 
@@ -159,11 +159,11 @@ def test_references(tmp_path, text, expected):
         ({}, "fail"),
     ],
 )
-def test_a_secret_may_be_made_by_hand(tmp_path, files, expected):
+def test_documented_or_provided_secret_is_not_reported_as_missing(tmp_path, files, expected):
     assert verdict(tmp_path, SEALED + reading("token"), files=files) == expected
 
 
-def test_one_absent_object_is_one_line_at_its_name(tmp_path):
+def test_references_to_one_missing_object_are_one_line(tmp_path):
     text = (
         FRONT
         + route("name: intrenal")
@@ -198,7 +198,7 @@ def test_a_root_gets_its_decryption_by_a_patch(tmp_path):
     assert verdict(tmp_path, SERVICE, "secrets-are-decrypted", files) == "pass"
 
 
-def test_argo_cd_applies_the_ciphertext(tmp_path):
+def test_sops_file_applied_by_argo_cd_fails_the_decryption_rule(tmp_path):
     files = {"app.yaml": application("repoURL: 'https://git.example/a', path: shop"), "shop/a.yaml": SOPS}
     assert checked(tmp_path, files).judgements["secrets-are-decrypted"].verdict.value == "fail"
 
@@ -221,7 +221,7 @@ VARIABLES = {"k8s/login.yaml": SEALED.replace("default", "flux-system")}
         ("${password}", FROM_SECRET, VARIABLES, "pass"),
     ],
 )
-def test_variables(tmp_path, host, spec, files, expected):
+def test_undefined_substitution_variables_are_violations(tmp_path, host, spec, files, expected):
     text = route(more=f"  hostnames: ['shop.{host}']")
     assert verdict(tmp_path, text, "variables-are-defined", files, spec) == expected
 
@@ -239,12 +239,12 @@ def test_a_script_keeps_its_variables_without_post_build(tmp_path):
         ("networking.k8s.io/v1", "NetworkPolicy", "spec: {podSelector: {}}", "pass"),
     ],
 )
-def test_policies(tmp_path, api, kind, rest, expected):
+def test_network_policy_without_effective_rules_is_a_violation(tmp_path, api, kind, rest, expected):
     assert verdict(tmp_path, manifest(api, kind, "deny", rest), "policies-have-rules") == expected
 
 
 @pytest.mark.parametrize(("more", "expected"), [("  dependsOn: [{name: apps}]\n", "warning"), ("", "pass")])
-def test_a_namespace_that_only_a_dependant_makes(tmp_path, more, expected):
+def test_a_namespace_created_only_by_a_dependant_is_a_warning(tmp_path, more, expected):
     files = {
         "k8s/shop.yaml": flux("shop", "./shop", more),
         "shop/a.yaml": manifest("v1", "Namespace", "shop"),
@@ -252,7 +252,7 @@ def test_a_namespace_that_only_a_dependant_makes(tmp_path, more, expected):
     assert verdict(tmp_path, config_map("a", "shop"), "namespaces-come-first", files) == expected
 
 
-def test_a_script_may_make_the_namespace_first(tmp_path):
+def test_a_namespace_with_a_documented_create_command_is_not_reported(tmp_path):
     files = {
         "k8s/shop.yaml": flux("shop", "./shop", "  dependsOn: [{name: apps}]\n"),
         "shop/a.yaml": manifest("v1", "Namespace", "shop"),
@@ -261,7 +261,7 @@ def test_a_script_may_make_the_namespace_first(tmp_path):
     assert verdict(tmp_path, config_map("a", "shop"), "namespaces-come-first", files) == "outside"
 
 
-def test_a_plugin_of_argo_cd_may_decrypt(tmp_path):
+def test_sops_file_is_not_reported_if_an_argo_cd_plugin_may_decrypt_it(tmp_path):
     files = {
         "app.yaml": application("repoURL: 'https://git.example/a', path: shop"),
         "shop/a.yaml": SOPS,
@@ -300,7 +300,7 @@ def test_a_chart_that_helm_refuses_is_one_line(tmp_path, files, levels):
     assert [finding.level for finding in listing.list_findings(checked(tmp_path, files))] == levels
 
 
-def test_what_lies_beside_the_applications_of_argo_cd_needs_nothing(tmp_path):
+def test_references_outside_the_paths_of_argo_cd_applications_are_not_checked(tmp_path):
     files = {"app.yaml": application("repoURL: 'https://git.example/a', path: shop"), "shop/a.yaml": FRONT}
     for folder, expected in (("old", "pass"), ("shop", "fail")):
         audit = checked(tmp_path / folder, {**files, f"{folder}/route.yaml": route("name: intrenal")})

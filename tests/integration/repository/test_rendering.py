@@ -38,17 +38,17 @@ KNOWN = {"a": "one.two.three", "empty": "", "b": "B", "path": "x/y/z"}
         (r"${path//\//-}", "x-y-z"),
     ],
 )
-def test_the_forms_of_substitution(text, value):
+def test_each_substitution_syntax_is_expanded(text, value):
     assert Variables(KNOWN).substitute(text, strict=True) == value
 
 
-def test_a_variable_that_only_the_cluster_knows_stays():
+def test_a_variable_that_only_the_cluster_knows_is_not_substituted():
     assert Variables(KNOWN, complete=False).substitute("${b:=${x}} ${x:=${b}}") == "B ${x:=${b}}"
     assert Variables(KNOWN, hidden=frozenset("x")).substitute("${x:=1} ${y:=2}") == "${x:=1} 2"
 
 
 @pytest.mark.parametrize("text", ["${a.b}", "${}", "${a", "${a-b}", "${a/b}", "${a:=" * 200 + "}" * 200])
-def test_what_flux_refuses_is_not_substituted(text):
+def test_substitution_syntax_that_flux_rejects_raises_an_error(text):
     with pytest.raises(BadSubstitution):
         Variables(KNOWN).substitute(text, strict=True)
 
@@ -57,7 +57,7 @@ def values(read):
     return {each.name: each.get("data", "key") for each in read.kinds("ConfigMap")}
 
 
-def test_variables_come_from_what_flux_applies_in_any_order(tmp_path):
+def test_variables_come_from_applied_config_maps_and_secrets_in_any_order(tmp_path):
     sources = "[{kind: ConfigMap, name: settings}, {kind: Secret, name: plain}, {kind: Secret, name: sops}]"
     secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s, namespace: flux-system}\ndata: {%s}\n---\n"
     kept = "  annotations: {kustomize.toolkit.fluxcd.io/substitute: disabled}\ndata"
@@ -73,7 +73,7 @@ def test_variables_come_from_what_flux_applies_in_any_order(tmp_path):
     assert values(read) == {"settings": None, "one": "x a b ${C} d", "two": "${A}"}
 
 
-def test_the_changes_of_flux_go_into_the_folders_own_kustomization(tmp_path):
+def test_flux_overrides_are_merged_into_the_folders_own_kustomization(tmp_path):
     patch = "- {op: replace, path: /data/key, value: patched}"
     files = {
         "apps/kustomization.yaml": resources("web.yaml")
@@ -110,14 +110,14 @@ def test_the_changes_of_flux_go_into_the_folders_own_kustomization(tmp_path):
         ({"a/.sourceignore": "/d.yaml\ne.yaml\n[\n"}, ".sops.yaml a/b/c.yaml e.yaml"),
     ],
 )
-def test_sourceignore(tmp_path, files, kept):
+def test_sourceignore_patterns_exclude_the_expected_files(tmp_path, files, kept):
     ignored = sourceignore.build_ignore_filter(discover(write(tmp_path, files)))
     assert [
         each for each in (".sops.yaml", "a/b/c.yaml", "a/d.yaml", "e.yaml") if not ignored(each)
     ] == kept.split()
 
 
-def test_flux_does_not_get_what_its_source_ignores(tmp_path):
+def test_files_ignored_by_the_flux_source_are_not_rendered(tmp_path):
     files = with_flux({"apps/one.yaml": config_map("one"), "apps/notes.yaml": "no: manifest\n"})
     files["k8s/flux-system/gotk-sync.yaml"] = SYNC.replace("  interval: 1m\n", "  ignore: notes.yaml\n")
     read = repository(tmp_path, files)
@@ -137,7 +137,7 @@ def test_clusters_without_a_bootstrap_file_are_whole_folders(tmp_path):
     assert ([each.name for each in audit.repository.clusters], listed(audit)) == (["clusters/home"], [])
 
 
-def test_patches_of_a_base_from_elsewhere_do_not_stop_the_render(tmp_path):
+def test_patches_for_a_remote_base_do_not_stop_the_render(tmp_path):
     files = {
         "kustomization.yaml": resources("one.yaml", "git.example.org/owner/base?ref=main")
         + "patches: [{path: theirs.yaml}, {path: ours.yaml}]\n",
@@ -154,7 +154,7 @@ def test_patches_of_a_base_from_elsewhere_do_not_stop_the_render(tmp_path):
     ]
 
 
-def test_nothing_is_fetched_opened_elsewhere_or_run(tmp_path):
+def test_rendering_fetches_nothing_reads_no_outside_file_and_runs_no_plugin(tmp_path):
     outside = write(tmp_path, {"outside.yaml": config_map("outside")}) / "outside.yaml"
     with socket.create_server(("127.0.0.1", 0)) as server:
         url = f"http://owner:hunter2@127.0.0.1:{server.getsockname()[1]}/a.yaml"
@@ -181,7 +181,7 @@ def test_nothing_is_fetched_opened_elsewhere_or_run(tmp_path):
     assert not (tmp_path / "ran").exists()
 
 
-def test_a_missing_program_is_named_with_the_cure(tmp_path, monkeypatch):
+def test_a_missing_renderer_is_named_with_how_to_provide_it(tmp_path, monkeypatch):
     def offline(_):
         raise UserError("no connection", "try again")
 

@@ -20,7 +20,7 @@ if [ "$(kubectl get nodes | wc -l)" -eq 5 ]; then echo "$twice"; fi
 """
 
 
-def test_commands_and_their_lines(tmp_path: Path) -> None:
+def test_shell_commands_are_parsed_with_their_line_numbers(tmp_path: Path) -> None:
     read = repository(tmp_path, {"bootstrap": SCRIPT, "notes.txt": "kubectl get pods\n"})
     (script,) = read.scripts
     commands = {each.place.line: each for each in script.commands if each.name == "kubectl"}

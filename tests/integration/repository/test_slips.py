@@ -48,17 +48,17 @@ def routed(name):
         ("wiki-node1", "wiki-node2", "outside"),
     ],
 )
-def test_a_chart_makes_nothing_by_a_misspelt_name(tmp_path, defined, named, expected):
+def test_a_misspelled_reference_is_not_assumed_to_come_from_a_chart(tmp_path, defined, named, expected):
     assert verdict(tmp_path, routed(named) + service(defined)) == expected
 
 
 @pytest.mark.parametrize(("readme", "expected"), [("It sends mail.", "outside"), ("A wiki.", "fail")])
-def test_a_word_that_another_file_has_is_no_slip(tmp_path, readme, expected):
+def test_a_word_that_appears_in_another_file_is_not_a_typo(tmp_path, readme, expected):
     text = routed("wiki-mail") + service("wiki-main")
     assert verdict(tmp_path, text, files={"README.md": readme}) == expected
 
 
-def test_a_name_that_others_use_shows_the_slip(tmp_path):
+def test_a_typo_is_detected_from_the_name_that_other_references_use(tmp_path):
     files = {f"apps/{name}.yaml": reading("registry").replace("name: web", f"name: {name}") for name in "ab"}
     audit = checked(tmp_path, with_flux({**files, "apps/c.yaml": reading("registyr")}))
     (finding,) = audit.judgements["targets-exist"].findings
@@ -67,7 +67,7 @@ def test_a_name_that_others_use_shows_the_slip(tmp_path):
 
 
 @pytest.mark.parametrize(("name", "mark"), [("datbaase", ""), ("queue", "?")])
-def test_a_base_from_elsewhere_does_not_hide_a_misspelt_dependency(tmp_path, name, mark):
+def test_a_remote_base_does_not_hide_a_misspelt_dependency(tmp_path, name, mark):
     files = {
         "apps/kustomization.yaml": resources("git.example.org/owner/base?ref=v1.0.0"),
         "k8s/database.yaml": flux("database", "./apps"),
@@ -88,7 +88,7 @@ def test_a_base_from_elsewhere_does_not_hide_a_misspelt_dependency(tmp_path, nam
         (CHART + SEALED + reading("login"), CHART + SEALED + reading("wiki-admin"), False),
     ],
 )
-def test_a_change_that_turns_a_reference_to_nothing(tmp_path, capfd, before, after, is_red):
+def test_a_change_that_breaks_a_reference_is_red(tmp_path, capfd, before, after, is_red):
     commit(tmp_path, with_flux({"apps/a.yaml": before, "README.md": "The server.", "docs/a.md": "A server."}))
     write(tmp_path, {"apps/a.yaml": after})
     status = main(["decisions", str(tmp_path), "--against=HEAD"])
@@ -105,7 +105,7 @@ def test_a_misspelt_path_is_a_violation_and_an_absent_one_is_unread(tmp_path, pa
     assert listed(checked(tmp_path / "argo", files)) == [f"{path}.yaml:7 {line}"]
 
 
-def test_a_change_that_moves_a_folder_and_not_its_path(tmp_path, capfd):
+def test_moving_a_folder_without_updating_the_path_is_red(tmp_path, capfd):
     commit(tmp_path, with_flux({"apps/a.yaml": config_map("a")}))
     commit(tmp_path, {"apps/a.yaml": None, "services/a.yaml": config_map("a")})
     assert main(["decisions", str(tmp_path), "--against=HEAD~"]) == 1

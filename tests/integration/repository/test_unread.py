@@ -25,7 +25,7 @@ PINS, SECRETS = "versions-are-pinned", "secrets-not-literal"
 ONE = {"apps/one.yaml": config_map("one")}
 
 
-def test_a_manifest_of_five_mebibytes_is_judged(tmp_path):
+def test_a_manifest_of_five_mebibytes_is_checked(tmp_path):
     audit = checked(tmp_path, with_flux({"apps/web.yaml": LATEST + f"# {'x' * 1021}\n" * 5120}))
     assert listed(audit) == [f"apps/web.yaml:11 {PINS}"]
 
@@ -83,12 +83,12 @@ def test_a_file_above_its_limit_is_unread(tmp_path, name, limit, rule):
         ),
     ],
 )
-def test_what_cannot_be_judged_is_listed(tmp_path, files, place, why):
+def test_input_that_cannot_be_checked_is_listed_as_unread(tmp_path, files, place, why):
     (unread,) = checked(tmp_path, files).unread
     assert (str(unread.place), why in unread.why) == (place, True), unread
 
 
-def test_links_to_elsewhere_and_pipes_are_listed_and_not_opened(tmp_path):
+def test_external_symlinks_and_pipes_are_listed_and_not_opened(tmp_path):
     root = write(tmp_path / "repository", ONE)
     (root / "link.yaml").symlink_to(write(tmp_path, {"outside.yaml": secret()}) / "outside.yaml")
     (root / "loop.yaml").symlink_to("loop.yaml")
@@ -109,7 +109,7 @@ def test_links_within_the_repository_are_rendered(tmp_path):
     assert {"web", "one"} <= {each.name for each in audit.repository.objects}
 
 
-def test_another_repository_inside_is_listed(tmp_path):
+def test_a_nested_repository_is_listed_as_unread(tmp_path):
     write(tmp_path, ONE | {"inner/a.yaml": LATEST})
     for folder in (tmp_path / "inner", tmp_path):
         subprocess.run(["git", "init", "-q", folder], check=True)
@@ -145,7 +145,7 @@ PASSWORD = "          env: [{name: DB_PASSWORD, value: hunter2-4711}]\n"
         ("old/kustomization.yaml", "secretGenerator: [{name: a, literals: [token=a4711]}]", f"1 {SECRETS}"),
     ],
 )
-def test_what_no_kustomization_includes_is_judged(tmp_path, name, text, found):
+def test_files_that_no_kustomization_includes_are_checked(tmp_path, name, text, found):
     assert listed(checked(tmp_path, with_flux(ONE | {name: text}))) == [f"{name}:{found}"]
 
 
@@ -176,12 +176,12 @@ def test_a_secret_that_only_a_render_would_show_is_found(tmp_path, files, spec, 
     assert listed(checked(tmp_path, with_flux(files, spec))) == [f"{found} {SECRETS}"]
 
 
-def test_what_flux_applies_is_judged_in_any_folder(tmp_path):
+def test_manifests_that_flux_applies_are_checked_in_test_and_hidden_folders(tmp_path):
     files = {"apps/tests/web.yaml": LATEST, "apps/.hidden/web.yaml": LATEST.replace("name: web", "name: b")}
     assert listed(checked(tmp_path, with_flux(files))) == [f"{name}:11 {PINS}" for name in sorted(files)]
 
 
-def test_values_from_a_generated_config_map_are_judged_in_their_file(tmp_path):
+def test_values_from_a_generated_config_map_are_reported_in_their_source_file(tmp_path):
     files = {
         "apps/kustomization.yaml": resources("db.yaml")
         + "namespace: default\ngeneratorOptions: {disableNameSuffixHash: true}\n"
@@ -209,6 +209,6 @@ def test_an_unread_file_makes_only_the_rules_unknown_that_it_concerns(tmp_path, 
     assert ([each.object for each in audit.unread], unknown(audit)) == (["other.yaml"], rules)
 
 
-def test_a_file_of_an_open_kind_may_hide_anything(tmp_path):
+def test_unread_file_with_a_templated_kind_makes_several_rules_unknown(tmp_path):
     audit = checked(tmp_path, with_flux(ONE | {"other.yaml.j2": "apiVersion: v1\nkind: {{ kind }}\n"}))
     assert {PINS, SECRETS, "one-owner"} <= unknown(audit)

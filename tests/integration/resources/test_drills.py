@@ -11,7 +11,7 @@ from clusterspec.resources import drills
 
 
 @pytest.mark.parametrize(("program", "variable"), [("bao", "BAO_TOKEN"), ("vault", "VAULT_TOKEN")])
-def test_a_snapshot_is_restored_by_the_program_that_the_server_has(
+def test_vault_snapshot_is_restored_with_bao_or_vault_whichever_is_installed(
     tmp_path: Path, program: str, variable: str
 ) -> None:
     (tmp_path / program).write_text(f'#!/bin/sh\necho "${variable} $*"\n')

@@ -27,7 +27,7 @@ with living.folder("trial", "abc123") as mine:
 """
 
 
-def test_what_a_killed_process_left_is_found_and_removed_with_what_still_runs_there() -> None:
+def test_folder_and_child_processes_of_a_killed_owner_are_found_and_removed() -> None:
     owner = subprocess.Popen(
         [sys.executable, "-c", OWNER], cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     )

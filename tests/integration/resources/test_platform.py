@@ -19,7 +19,7 @@ from tests.unit.resources.test_platform import _quick
 __all__ = ["_quick"]
 
 
-def test_a_credential_that_is_kept_elsewhere_is_a_file_in_memory_for_a_while(
+def test_a_credential_without_a_file_is_provided_as_a_temporary_in_memory_file(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     there = SimpleNamespace(file=tmp_path / "of-the-owner")

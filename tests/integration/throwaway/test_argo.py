@@ -113,7 +113,7 @@ def test_a_left_out_object_is_listed_with_its_reason(plan, name, word):
     assert word in describe_changes(plan, name)
 
 
-def test_only_the_release_that_is_a_writer_is_left_out(plan):
+def test_only_the_release_that_writes_to_external_systems_is_left_out(plan):
     assert [item.values for item in plan.deployment.releases if item.chart == "generic"] == [
         {"image": "wiki:1"}
     ]

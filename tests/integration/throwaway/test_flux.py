@@ -184,14 +184,14 @@ def test_a_network_volume_becomes_an_empty_one(plan, objects, name):
 
 
 @pytest.mark.parametrize("name", ["HelmRelease apps/external-dns", "Deployment apps/merge-patched"])
-def test_a_writer_is_left_out_and_can_be_accepted(plan, objects, name):
+def test_an_object_that_writes_to_external_systems_is_left_out(plan, objects, name):
     assert name not in objects
     (change,) = (change for change in plan.changes if change.subject == name)
     assert change.is_outside
     assert change.what.startswith("left out")
 
 
-def test_a_values_file_loses_its_remote_write(plan):
+def test_remote_write_is_removed_from_a_values_file(plan):
     assert [item.values for item in plan.deployment.releases if item.chart == "agent"] == [{"replicas": 1}]
 
 
@@ -211,7 +211,7 @@ def test_nothing_waits_for_a_left_out_object(plan, objects):
     assert describe_changes(plan, "HelmRelease apps/wiki") == "does not wait for external-dns"
 
 
-def test_secrets_and_issuers_need_nothing_outside(plan, objects):
+def test_secrets_and_issuers_are_replaced_with_local_substitutes(plan, objects):
     assert decode_data(objects["Secret apps/sealed"]) == {"token": plan.placeholders.password}
     assert list(objects["SecretStore apps/vault"].get("spec", "provider")) == ["fake"]
     assert list(objects["Issuer apps/acme"].get("spec")) == ["ca"]

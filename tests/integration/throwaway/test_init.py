@@ -27,7 +27,7 @@ def run_init(tmp_path, monkeypatch):
     return run
 
 
-def test_the_draft_loads_and_leaves_out_what_it_lists(run_init, tmp_path):
+def test_drafted_inventory_loads_and_its_plan_omits_the_listed_objects(run_init, tmp_path):
     claim = manifest(
         "PersistentVolumeClaim", "a", spec={"storageClassName": "ceph", "accessModes": ["ReadWriteMany"]}
     )
@@ -45,7 +45,7 @@ def test_the_draft_loads_and_leaves_out_what_it_lists(run_init, tmp_path):
     ]
 
 
-def test_an_existing_inventory_gets_the_table_once(run_init, tmp_path):
+def test_an_existing_inventory_gets_the_throwaway_table_only_once(run_init, tmp_path):
     files = {
         "root.yaml": application("root", path="argocd"),
         "argocd/kustomization.yaml": {"helmCharts": [{"name": "argo-cd", "repo": "https://charts.example"}]},

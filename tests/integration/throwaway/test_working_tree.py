@@ -35,7 +35,7 @@ def test_keys_and_kubeconfigs_are_not_copied_and_no_link_reaches_them(checkout, 
     assert not any((copy.root / name).exists() for name in (*copy.omitted, "key"))
 
 
-def test_links_lead_into_the_copy(checkout, tmp_path):
+def test_symlinks_are_rewritten_to_point_into_the_copy(checkout, tmp_path):
     (checkout / "absolute").symlink_to(checkout / "folder")
     (checkout / "folder/around").symlink_to("../../checkout/changed")
     copy = copy_working_tree(checkout, tmp_path / "copy")

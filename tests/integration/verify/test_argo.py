@@ -39,5 +39,5 @@ class Recorded:
 
 
 @pytest.mark.parametrize("name", argocd_stories.STORIES)
-def test_a_story(name, tmp_path):
+def test_recorded_argo_cd_sequence_gets_the_expected_verdicts(name, tmp_path):
     argocd_stories.STORIES[name](Recorded(name, tmp_path), name)

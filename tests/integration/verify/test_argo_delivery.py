@@ -100,11 +100,11 @@ def pushed(tmp_path_factory):
         ("wiki", {"targetRevision": "v1"}, ("applied", False)),
     ],
 )
-def test_one_that_lags_is_concerned_by_what_goes_into_it(name, source, expected, pushed):
+def test_lagging_application_is_affected_only_if_its_inputs_changed(name, source, expected, pushed):
     assert pushed.stage(application(name, pushed.old, source=source)) == expected
 
 
-def test_without_a_checkout_only_another_repository_is_known_not_to_be_concerned(pushed, tmp_path):
+def test_without_a_checkout_only_applications_of_other_repositories_are_unaffected(pushed, tmp_path):
     foreign = application("wiki", "c" * 40, source={"repoURL": "https://git.example.org/other/charts"})
     lagging = application("chart", pushed.old, source={"targetRevision": "HEAD"})
     stages = [pushed.stage(item, history=GitHistory(tmp_path)) for item in (foreign, lagging)]
@@ -121,14 +121,14 @@ def test_without_a_checkout_only_another_repository_is_known_not_to_be_concerned
         ("Failed", {}, "failed"),
     ],
 )
-def test_only_a_whole_sync_applies_what_differs(phase, asked, stage, pushed):
+def test_only_a_complete_successful_sync_counts_as_applied(phase, asked, stage, pushed):
     item = application(
         "wiki", pushed.new, "OutOfSync", synced=pushed.old, operationState=ended(phase, pushed.new, **asked)
     )
     assert pushed.stage(item) == (stage, True)
 
 
-def test_a_failed_operation_is_history_once_another_revision_is_synced(pushed):
+def test_a_failed_operation_is_ignored_once_another_revision_is_synced(pushed):
     def found(revision):
         item = application("wiki", pushed.new, operationState=ended("Failed", revision))
         return [
@@ -138,13 +138,13 @@ def test_a_failed_operation_is_history_once_another_revision_is_synced(pushed):
     assert (found(pushed.old), found(pushed.new)) == ([], ["Failed"])
 
 
-def test_an_error_is_an_answer_only_if_it_began_after_the_commit(pushed):
+def test_an_error_counts_as_a_failure_only_if_it_began_after_the_commit(pushed):
     stages = [pushed.deliveries(failing(pushed.old, ago(seconds)))["wiki"].stage for seconds in (0, 86400)]
     assert stages == ["failed", "under way"]
     assert pushed.stage(failing(pushed.old, ago(86400))) == ("behind", True)
 
 
-def test_what_is_not_pruned_holds_up_only_the_commit_that_has_removed_it(pushed):
+def test_unpruned_object_blocks_only_the_commit_that_removed_it(pushed):
     removed = application("gone", pushed.new, "OutOfSync", synced=pushed.old, resources=left("old", "older"))
     found = pushed.deliveries(removed, application("wiki", pushed.new, "OutOfSync", resources=left("older")))
     assert (found["gone"].stage, found["gone"].why) == (
@@ -162,14 +162,14 @@ def test_a_hook_is_applied_only_by_a_sync(pushed):
 @pytest.mark.parametrize(
     ("paths", "stage"), [(".", "held"), (".;../base", "applied"), ("/base/*", "applied")]
 )
-def test_manifests_are_made_anew_only_for_the_paths_of_the_annotation(paths, stage, pushed):
+def test_manifests_count_as_regenerated_only_for_the_annotated_paths(paths, stage, pushed):
     item = application("overlay", pushed.new, synced=pushed.old)
     item["metadata"]["annotations"] = {"argocd.argoproj.io/manifest-generate-paths": paths}
     assert pushed.stage(item) == (stage, True)
 
 
 @pytest.mark.parametrize(("folders", "stage"), [(["one"], "behind"), (["one", "two"], "applied")])
-def test_a_set_has_acted_when_a_new_folder_has_its_application(folders, stage, pushed):
+def test_application_set_is_applied_once_a_new_folder_has_its_application(folders, stage, pushed):
     git = {"repoURL": URL, "revision": "main", "directories": [{"path": "apps/*"}]}
     metadata = {"name": "apps", "namespace": "argocd"}
     made = [application(name, pushed.new, source={"path": f"apps/{name}"}) for name in folders]

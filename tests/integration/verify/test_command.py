@@ -103,5 +103,5 @@ def test_a_command_that_names_another_cluster_is_refused(words, environment, fil
         ["sh", "-c", "echo it's"],
     ],
 )
-def test_one_that_stays_in_the_cluster_is_not(words, file):
+def test_a_command_that_stays_in_the_same_cluster_is_accepted(words, file):
     assert command.require_same_cluster(words, kubeconfig.find(file, "a"), {"KUBECONFIG": str(file)}) is None

@@ -71,7 +71,7 @@ def test_the_data_of_a_terminating_pvc_can_still_be_saved(tmp_path):
     assert result.problems[0].cause.remediation.startswith("To keep the data, set the reclaim policy")
 
 
-def test_a_loss_stays_red_until_it_is_named(tmp_path):
+def test_data_loss_stays_red_until_it_is_allowed(tmp_path):
     workstation, recreated = Workstation(tmp_path), build_storage(volume="pv-2")
     workstation.check(build_storage())
     workstation.check(build_storage(**GONE))

@@ -11,7 +11,7 @@ from clusterspec.verify.revision import GitHistory, TargetCommit
 from tests.unit.verify.story import NEW, Repository
 
 
-def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path):
+def test_a_later_commit_contains_the_target_only_if_a_checkout_confirms_it(tmp_path):
     (tmp_path / "checkout").mkdir()
     repository = Repository(tmp_path / "checkout")
     first, second, third = (repository.commit({"file": str(number)}) for number in range(3))
@@ -22,12 +22,12 @@ def test_a_later_commit_has_the_wanted_one_only_if_a_checkout_shows_it(tmp_path)
 
 
 @pytest.mark.parametrize("name", ["", "abc", "HEAD", "--all", "main; true"])
-def test_a_name_that_nothing_resolves_is_refused(name, tmp_path):
+def test_an_unresolvable_revision_is_refused(name, tmp_path):
     with pytest.raises(UserError, match="is neither a commit SHA nor a Git ref"):
         TargetCommit.from_revision(name, GitHistory(tmp_path))
 
 
-def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
+def test_a_pushed_commit_that_is_not_yet_fetched_is_awaited(tmp_path):
     repository = Repository(tmp_path)
     fetched, pushed = repository.commit({"file": "1"}), repository.commit({"file": "2"})
     repository.git("update-ref", "refs/remotes/origin/main", pushed)
@@ -41,7 +41,7 @@ def test_what_was_pushed_and_not_fetched_yet_is_waited_for(tmp_path):
     assert awaited(NEW) is None, "the checkout is of another repository"
 
 
-def test_a_repository_is_the_same_by_each_protocol():
+def test_repository_identity_is_the_same_for_each_protocol():
     same = (
         "https://ops:canary@Git.example.org/ops/cluster.git",
         "ssh://git@git.example.org:2222/ops/cluster/",
@@ -66,18 +66,18 @@ def test_a_repository_is_the_same_by_each_protocol():
         (CopyOperation("apps/**", "", ("test[0-9]/**",)), "apps/test1/a.yaml", ""),
     ],
 )
-def test_where_a_generator_puts_a_file(copy, file, place):
+def test_copy_operation_maps_a_source_file_to_its_artifact_path(copy, file, place):
     assert copy.place(file) == place
 
 
-def test_a_chart_is_made_of_its_files_and_of_the_charts_that_it_names(tmp_path):
+def test_chart_inputs_include_its_local_dependencies_but_not_its_readme(tmp_path):
     repository, needs = Repository(tmp_path), "dependencies: [{repository: 'file://../common'}]"
     old = repository.commit({"wiki/Chart.yaml": needs, "common/Chart.yaml": "name: common"})
     new = repository.commit({"common/_names.tpl": "", "wiki/README.md": "", "other/Chart.yaml": ""})
     assert Change(GitHistory(tmp_path), old, new).built_from("wiki") == {"common/_names.tpl"}
 
 
-def test_a_change_begins_at_the_newest_earlier_commit_that_it_follows(tmp_path):
+def test_a_change_starts_at_the_newest_known_ancestor(tmp_path):
     repository = Repository(tmp_path)
     first, second, _, last = (repository.commit({name: ""}) for name in "abcd")
     assert Change.up_to(last, GitHistory(tmp_path), [first, second, NEW]).files == {"c", "d"}

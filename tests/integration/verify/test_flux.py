@@ -34,7 +34,7 @@ def replay(tmp_path_factory):
 
 
 @pytest.mark.parametrize("title", STEPS)
-def test_a_commit_is_green_only_if_each_of_its_consumers_has_acted(title, replay):
+def test_a_commit_is_green_only_after_every_consumer_has_applied_it(title, replay):
     step, (found, seconds) = STEPS[title][1], replay(title)
     assert found.colour == step.colour, found.summary
     assert step.says in "\n".join((*found.pending, *named(found.problems)))
@@ -70,7 +70,7 @@ def test_the_earlier_run_is_enough_without_a_checkout(title, replay):
     assert replay(title, checkout=False)[0].colour == "unknown"
 
 
-def test_without_a_checkout_it_says_what_is_not_known(replay):
+def test_without_a_checkout_the_result_states_its_limits(replay):
     suspended, _ = replay("failures: source suspended", checkout=False)
     assert suspended.colour == "unknown"
     assert "whether the commit affects it is not known without a checkout" in suspended.pending[0]
@@ -80,7 +80,7 @@ def test_without_a_checkout_it_says_what_is_not_known(replay):
 
 
 @pytest.mark.parametrize("title", ["artifacts: cannot be built", "failures: renamed"])
-def test_a_failure_has_its_commit_although_the_status_names_none(title, replay):
+def test_a_failure_is_attributed_to_its_commit_even_if_the_status_names_none(title, replay):
     found, _ = replay(title)
     assert found.problems[0].cause.commit == found.revision
 
@@ -89,9 +89,7 @@ def test_a_failure_has_its_commit_although_the_status_names_none(title, replay):
     ("moment", "later", "is_problem"),
     [("renamed", 0, True), ("mend not tried", 0, False), ("mend not tried", 600, True)],
 )
-def test_a_check_takes_a_failure_for_history_while_a_newer_revision_is_about_to_be_tried(
-    moment, later, is_problem
-):
+def test_check_ignores_a_failure_while_a_newer_revision_is_about_to_be_tried(moment, later, is_problem):
     recorded = Recording("flux/failures")[moment]
     fetched = recorded.item("GitRepository", "git")["status"]["artifact"]["lastUpdateTime"]
     recorded.taken = datetime.fromisoformat(fetched)

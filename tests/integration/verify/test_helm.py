@@ -134,7 +134,7 @@ def test_a_release_may_precede_the_end_of_the_reconciliation(history, released, 
     ],
     ids=["old values", "earlier reconciliation", "only inline values", "equal values"],
 )
-def test_the_digest_decides_where_times_cannot(after, colour, tmp_path):
+def test_config_digest_decides_whether_a_release_has_the_new_values(after, colour, tmp_path):
     assert (
         verify_commit(tmp_path, {}, {"secret": "two", "history": [(30, 30, 29.5)], **after})[0].colour
         == colour

@@ -12,7 +12,7 @@ from tests.unit.nightly.test_issues import Forge
 from tests.unit.verify.story import NEW, shop, verified
 
 
-def test_a_new_finding_is_announced_and_its_issue_is_closed_when_it_is_mended(tmp_path):
+def test_a_new_finding_is_announced_and_its_issue_is_closed_when_it_is_fixed(tmp_path):
     broken = shop(ended(), image="example.org/app:2")
     stories = [
         (shop(), shop(revision=NEW)),

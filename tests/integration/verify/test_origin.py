@@ -113,7 +113,9 @@ def origin_of(cause, edits, folder, **of_flux):
         (Cause("Deployment shop/other", "CrashLoopBackOff"), ["image"], None, []),
     ],
 )
-def test_the_commit_of_a_finding(cause, edits, commit, candidates, tmp_path):
+def test_a_finding_is_attributed_to_the_commit_that_fits_its_reason(
+    cause, edits, commit, candidates, tmp_path
+):
     blame = origin_of(cause, edits, tmp_path).blame
     assert (blame.commit and blame.commit.subject) == commit
     assert sorted(found.subject for found in blame.candidates) == candidates
@@ -124,7 +126,7 @@ def test_the_commit_of_a_finding(cause, edits, commit, candidates, tmp_path):
 @pytest.mark.parametrize(
     ("message", "commit"), [("Deployment/shop/web dry-run failed (Invalid)", "limit"), ("yaml: line 3", None)]
 )
-def test_a_revision_that_is_not_applied_is_narrowed_by_the_object_that_was_refused(message, commit, tmp_path):
+def test_blame_for_an_unapplied_revision_is_narrowed_by_the_rejected_object(message, commit, tmp_path):
     cause = Cause("Kustomization shop/apps", "ReconciliationFailed", message)
     blame = origin_of(cause, ["limit", "setting"], tmp_path, fails=True).blame
     assert (blame.commit and blame.commit.subject) == commit

@@ -202,7 +202,7 @@ def test_a_change_that_an_early_stop_left_out_is_selected_and_blamed_later(repai
     assert (result.headline, list_blame(result)) == ("1 new problem", [(("blog", "login"), login, True)])
 
 
-def test_an_open_problem_does_not_keep_the_scenarios_of_a_later_change_from_running(operator):
+def test_an_open_problem_does_not_block_the_scenarios_of_a_later_change(operator):
     route = operator.commit(("break", "wiki", "route"))
     operator.push()
     login = operator.commit(("break", "blog", "login"))
@@ -252,14 +252,14 @@ def test_a_problem_that_outlasts_its_revert_is_not_new(operator):
     assert result.problems[0].cause.change.startswith("not fixed by the revert")
 
 
-def test_two_candidates_are_named_without_a_command(operator):
+def test_two_candidate_commits_are_named_without_a_revert_command(operator):
     commits = operator.commit(("fix", "wiki", "theme")), operator.commit(("break", "wiki", "login"))
     (problem,) = operator.push().problems
     assert (problem.cause.commit, problem.cause.revert) == ("", "")
     assert all(commit[:10] in problem.cause.change for commit in commits)
 
 
-def test_an_unexercised_change_is_cleared_of_a_problem_that_a_later_check_did_not_find(operator):
+def test_an_earlier_unexercised_change_is_not_blamed_for_a_later_problem(operator):
     operator.commit(("fix", "wiki", "route"))
     operator.push(journeys=None)
     bad = operator.commit(("break", "wiki", "route"))
@@ -275,7 +275,9 @@ def test_an_unexercised_change_is_cleared_of_a_problem_that_a_later_check_did_no
     ],
     ids=["exercised", "accepted", "reverted"],
 )
-def test_an_object_stays_in_the_coverage_until_its_record_is_closed(edits, options, operator):
+def test_unexercised_object_stays_a_coverage_gap_until_exercised_accepted_or_reverted(
+    edits, options, operator
+):
     operator.commit(("fix", "wiki", "theme"))
     operator.push(journeys=None)
     operator.commit()

@@ -83,13 +83,13 @@ def test_an_old_problem_is_red_once_its_object_is_edited(is_checked, workstation
     assert named(workstation.verify(build_site(legacy_tag=1, note=1)).problems) == [LEGACY]
 
 
-def test_a_label_is_no_attempt_at_a_repair(workstation):
+def test_a_label_change_does_not_make_an_old_problem_red(workstation):
     site = build_site()
     site.item("Deployment")["metadata"]["labels"] = {"team": "shop"}
     assert workstation.verify(site).colour == "green"
 
 
-def test_a_failure_that_no_change_caused_is_not_held_against_later_changes(workstation):
+def test_a_failure_that_no_change_caused_does_not_fail_later_changes(workstation):
     def crash_worker(site):
         next(item for item in site.items if item["metadata"]["name"] == "worker-0")["status"] = ended()
         return site

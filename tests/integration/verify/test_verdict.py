@@ -26,7 +26,7 @@ def rolling(pod):
     return shop(READY, pod, revision=NEW, image=NEXT, outdated=1)
 
 
-def test_a_harmless_rollout_on_a_red_cluster_is_green_once_it_has_ended(tmp_path):
+def test_a_harmless_rollout_on_a_red_cluster_is_green_once_it_finishes(tmp_path):
     moments = {
         0: shop(),
         7: shop(revision=NEW, applied=OLD),
@@ -40,7 +40,7 @@ def test_a_harmless_rollout_on_a_red_cluster_is_green_once_it_has_ended(tmp_path
     assert found.passes.endswith("(1 object changed)")
 
 
-def test_a_further_crash_is_red_although_its_scenario_was_red_already(tmp_path):
+def test_a_new_crash_is_red_even_if_its_scenario_was_already_red(tmp_path):
     found, seconds = verified(shop(), {0: rolling(running(1)), 12: rolling(ended())}, tmp_path)
     assert (found.colour, named(found.problems)) == ("red", ["Deployment shop/web: CrashLoopBackOff"])
     assert named(found.still_there) == [LEGACY]
@@ -56,13 +56,13 @@ def test_an_image_that_does_not_exist_ends_the_wait_at_once(tmp_path):
     assert seconds <= 16
 
 
-def test_a_crash_that_the_next_start_mends_is_not_red(tmp_path):
+def test_a_crash_that_recovers_on_restart_is_green(tmp_path):
     found, _ = verified(shop(), {0: rolling(ended()), 22: shop(revision=NEW, image=NEXT)}, tmp_path)
     assert found.colour == "green"
 
 
 @pytest.mark.parametrize(("listed_again_at", "colour"), [(12, "green"), (1000, "unknown")])
-def test_a_list_that_was_cut_short_is_asked_for_again(listed_again_at, colour, tmp_path):
+def test_a_truncated_list_is_requested_again(listed_again_at, colour, tmp_path):
     cut = shop(revision=NEW)
     cut.unread = {"Deployment": "truncated: closed without an answer"}
     found, seconds = verified(shop(), {0: cut, listed_again_at: shop(revision=NEW)}, tmp_path)
@@ -97,13 +97,13 @@ def test_a_cluster_that_has_not_settled_is_unknown(site, pending, tmp_path):
     assert seconds == 40
 
 
-def test_without_an_earlier_run_everything_is_judged(tmp_path):
+def test_without_an_earlier_run_all_problems_are_reported(tmp_path):
     found, _ = verified(None, {0: shop(revision=NEW)}, tmp_path)
     assert (found.colour, found.headline, named(found.problems)) == ("red", "1 problem", [LEGACY])
     assert found.passes == "there is no run from before the change, so all problems are reported"
 
 
-def test_the_failure_that_a_commit_mends_is_not_held_against_it(tmp_path):
+def test_a_failure_that_the_commit_fixes_does_not_fail_the_verification(tmp_path):
     moments = {0: shop(NOT_FOUND, image=NEXT), 40: shop(revision=NEW, legacy=READY)}
     found, _ = verified(shop(), moments, tmp_path)
     assert (found.colour, named(found.mended)) == ("green", [LEGACY])
@@ -124,7 +124,7 @@ def test_an_old_failure_with_another_reason_is_not_new(tmp_path):
     [(ago(60), "older"), (ago(7200), "new"), ("", "new")],
     ids=["later", "earlier", "unknown"],
 )
-def test_without_a_changed_object_only_what_began_before_the_commit_is_not_laid_on_it(committed, age):
+def test_without_a_changed_object_only_failures_older_than_the_commit_count_as_old(committed, age):
     before, now = taken(shop(legacy=READY)), taken(shop(revision=NEW, legacy=running(3600)))
     earlier = BaselineRun(recorded(before[0]), before[1])
     comparison = Comparison(earlier, now[1], is_of_a_commit=True, committed=committed)
@@ -145,14 +145,14 @@ def test_a_commit_that_has_changed_only_the_value_of_a_secret_is_named(tmp_path)
     ]
 
 
-def test_a_run_of_a_cluster_without_pods_is_compared_with(tmp_path):
+def test_a_run_on_a_cluster_without_pods_can_be_the_baseline(tmp_path):
     snapshot, fingerprint = taken(Site("shop"))
     Recorder(tmp_path, Redactor()).whole_run(recorded(snapshot))
     assert Baseline(tmp_path, "home", None).compare(snapshot, fingerprint).earlier is not None
 
 
 @pytest.mark.parametrize(("image", "age"), [(NEXT, "still there"), ("example.org/app:1", "new")])
-def test_an_old_failure_of_a_scenario_is_no_excuse_once_its_path_has_changed(image, age, tmp_path):
+def test_an_old_scenario_failure_counts_as_new_once_its_path_has_changed(image, age, tmp_path):
     cause = Cause("Deployment shop/web", "ErrorAnswer")
     failed = Scenario("own", "", "", Verdict.FAIL, diagnosis=(cause,))
     for number, (site, more) in enumerate(((shop(image=NEXT), (failed,)), (shop(image=image), ()))):
@@ -166,7 +166,7 @@ def test_an_old_failure_of_a_scenario_is_no_excuse_once_its_path_has_changed(ima
     assert comparison.age("own", cause) == age
 
 
-def test_green_says_what_was_observed_and_left_out(tmp_path):
+def test_green_result_lists_what_was_observed_and_left_out(tmp_path):
     site = shop(revision=NEW, legacy=False)
     site.service()
     site.ingress()

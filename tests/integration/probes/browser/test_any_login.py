@@ -176,7 +176,7 @@ def sent(served: Sites, text: str) -> list[str]:
 
 
 @pytest.mark.parametrize("answers", PROVIDERS.values(), ids=PROVIDERS)
-def test_the_account_arrives(sign_in: SignIn, served: Sites, answers: Answers) -> None:
+def test_login_succeeds_with_each_provider_layout(sign_in: SignIn, served: Sites, answers: Answers) -> None:
     assert sign_in(answers) == ARRIVED
     assert (sent(served, RIGHT), len(sent(served, "anna"))) == ([f"{AT}/check"], 1)
 
@@ -201,9 +201,7 @@ def test_a_refused_password_is_not_sent_in_a_later_login(
 
 
 @pytest.mark.parametrize("refusal", [page("Oops", 500), redirect(f"{CALLBACK}?error=access_denied")])
-def test_a_password_that_may_be_refused_is_not_sent_again(
-    sign_in: SignIn, served: Sites, refusal: Said
-) -> None:
+def test_a_possibly_refused_password_is_not_sent_again(sign_in: SignIn, served: Sites, refusal: Said) -> None:
     account, answers = Account(PROVIDER, "anna", WRONG), {f"{AT}/check": refusal, CALLBACK: page("No", 403)}
     sign_in(answers, account=account)
     assert sign_in(answers, account=account) == Refused(IDENTITY_PROVIDER_LABEL, refusals.NOT_SENT_AGAIN)
@@ -252,7 +250,9 @@ WEBSITES: Mapping[str, Answers] = {
 
 
 @pytest.mark.parametrize("answers", WEBSITES.values(), ids=WEBSITES)
-def test_the_ways_to_a_provider(sign_in: SignIn, served: Sites, answers: Answers) -> None:
+def test_login_succeeds_with_each_kind_of_link_to_the_provider(
+    sign_in: SignIn, served: Sites, answers: Answers
+) -> None:
     assert sign_in(answers) == ARRIVED
     assert sent(served, RIGHT) == [f"{AT}/check"]
 
@@ -283,7 +283,7 @@ PEOPLE_ONLY: Mapping[str, tuple[Answers, str, bool]] = {
 
 
 @pytest.mark.parametrize(("answers", "wants", "after"), PEOPLE_ONLY.values(), ids=PEOPLE_ONLY)
-def test_what_only_a_person_has(
+def test_login_that_requires_a_person_is_reported_as_such(
     sign_in: SignIn, served: Sites, answers: Answers, wants: str, *, after: bool
 ) -> None:
     assert sign_in(answers) == NeedsPerson(f"{AT}/check" if after else ENDPOINT, wants, after)
@@ -307,7 +307,7 @@ FAILING: Mapping[str, tuple[Answers, str]] = {
 
 
 @pytest.mark.parametrize(("answers", "words"), FAILING.values(), ids=FAILING)
-def test_the_account_does_not_arrive(sign_in: SignIn, answers: Answers, words: str) -> None:
+def test_failed_login_is_reported_with_its_reason(sign_in: SignIn, answers: Answers, words: str) -> None:
     outcome = sign_in(answers)
     assert isinstance(outcome, Refused | Stuck)
     assert words in str(outcome)
@@ -322,7 +322,7 @@ def test_the_password_is_typed_only_at_the_named_provider(sign_in: SignIn, serve
     assert sent(served, RIGHT) == sent(served, "anna") == []
 
 
-def test_a_provider_at_the_host_of_the_website(sign_in: SignIn) -> None:
+def test_login_succeeds_with_a_provider_on_the_website_host(sign_in: SignIn) -> None:
     def check(asked: Asked) -> Said:
         return BACK if dict(parse_qsl(asked.body)) == {"user": "anna", "pw": RIGHT} else page("no", 400)
 

@@ -93,13 +93,15 @@ def app(window: Window, replies: Replies) -> Iterator[Visitor]:
     ("reply", "said"),
     [(page(200), True), (page(403, "Forbidden"), False)],
 )
-def test_gitea_s_administration_is_open_or_refused(window: Window, reply: Reply, *, said: bool) -> None:
+def test_gitea_admin_status_follows_access_to_the_admin_page(
+    window: Window, reply: Reply, *, said: bool
+) -> None:
     with app(window, {"/-/admin": reply}) as visitor:
         assert gitea.is_administrator(visitor.page, SITE) is said
 
 
 @pytest.mark.parametrize("reply", [*map(page, BROKEN), sent("/user/login"), sent("/")])
-def test_anything_else_says_nothing_of_who_administers_gitea(window: Window, reply: Reply) -> None:
+def test_gitea_admin_status_is_inconclusive_after_an_error_or_redirect(window: Window, reply: Reply) -> None:
     with app(window, {"/-/admin": reply}) as visitor:
         assert isinstance(gitea.is_administrator(visitor.page, SITE), Stuck)
 
@@ -108,21 +110,21 @@ def test_anything_else_says_nothing_of_who_administers_gitea(window: Window, rep
     ("reply", "said"),
     [(page(200, FORM), True), (sent("/user/login?redirect_to=%2fuser%2fsettings"), False)],
 )
-def test_gitea_knows_a_window_or_sends_it_to_the_sign_in(window: Window, reply: Reply, *, said: bool) -> None:
+def test_gitea_login_state_follows_access_to_the_settings_page(
+    window: Window, reply: Reply, *, said: bool
+) -> None:
     with app(window, {"/user/settings": reply}) as visitor:
         assert gitea.signed_in(visitor.page, SITE) is said
 
 
 @pytest.mark.parametrize("reply", [page(200), sent("/"), *map(page, BROKEN)])
-def test_anything_else_says_nothing_of_whom_gitea_knows(window: Window, reply: Reply) -> None:
+def test_gitea_login_state_is_inconclusive_after_an_unexpected_response(window: Window, reply: Reply) -> None:
     with app(window, {"/user/settings": reply}) as visitor:
         assert isinstance(gitea.signed_in(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize("ends", [True, False])
-def test_a_session_that_gitea_only_had_forgotten_by_the_window_is_still_good(
-    window: Window, *, ends: bool
-) -> None:
+def test_gitea_accepts_an_old_session_cookie_unless_logout_revoked_it(window: Window, *, ends: bool) -> None:
     sessions = {"i_like_gitea=ada"}
 
     def settings(headers: Mapping[str, str]) -> Reply:
@@ -149,7 +151,7 @@ def test_a_session_that_gitea_only_had_forgotten_by_the_window_is_still_good(
         assert gitea.signed_in(visitor.page, SITE) is False
 
 
-def test_gitea_before_1_26_ends_a_session_by_a_post_with_its_token(window: Window) -> None:
+def test_gitea_before_1_26_is_signed_out_by_a_post_with_a_csrf_token(window: Window) -> None:
     sessions, recorded = {"i_like_gitea=ada"}, answers("gitea")
 
     def settings(headers: Mapping[str, str]) -> Reply:
@@ -173,7 +175,7 @@ def test_gitea_before_1_26_ends_a_session_by_a_post_with_its_token(window: Windo
         assert gitea.signed_in(visitor.page, SITE) is False
 
 
-def test_gitea_is_entered_by_its_front_page(window: Window) -> None:
+def test_gitea_login_starts_from_the_front_page(window: Window) -> None:
     replies = {
         "/": page(200, HOME),
         "/user/login": page(200, f'<a href="{LOGIN}">Identity</a>'),
@@ -186,7 +188,7 @@ def test_gitea_is_entered_by_its_front_page(window: Window) -> None:
 
 
 @pytest.mark.parametrize("front", [sent("/user/login"), sent(LOGIN)])
-def test_it_may_lead_on_by_itself(window: Window, front: Reply) -> None:
+def test_gitea_login_follows_a_redirect_from_the_front_page(window: Window, front: Reply) -> None:
     replies = {
         "/": front,
         "/user/login": page(200, f'<a href="{LOGIN}">Identity</a>'),
@@ -206,7 +208,7 @@ def test_it_may_lead_on_by_itself(window: Window, front: Reply) -> None:
         ({"/": page(200, HOME.replace("<a", "<a hidden"))}, "there is no link to the sign-in"),
     ],
 )
-def test_a_front_page_without_a_way_in_is_no_way_in(
+def test_gitea_login_is_stuck_if_the_front_page_fails_or_a_link_is_missing(
     window: Window, replies: Mapping[str, Reply], because: str
 ) -> None:
     with app(window, replies) as visitor:
@@ -216,7 +218,7 @@ def test_a_front_page_without_a_way_in_is_no_way_in(
 
 
 @pytest.mark.parametrize("name", ["gitea", "grafana", "harbor", "vault"])
-def test_a_broken_front_page_is_one_everywhere(window: Window, name: str) -> None:
+def test_every_application_reports_a_broken_front_page(window: Window, name: str) -> None:
     with app(window, {"/": page(502)}) as visitor:
         visitor.page.set_default_timeout(2000)
         stuck = APPLICATIONS[name].pages.begin(visitor.page, SITE)
@@ -267,7 +269,9 @@ def test_a_grafana_role_is_inconclusive_without_the_profile(window: Window) -> N
         page(200),
     ],
 )
-def test_any_other_role_and_none_say_nothing(window: Window, reply: Reply) -> None:
+def test_grafana_admin_status_is_inconclusive_for_unknown_roles_or_errors(
+    window: Window, reply: Reply
+) -> None:
     with app(window, {"/api/user": json_reply(200, {}), "/api/user/orgs": reply}) as visitor:
         assert isinstance(grafana.is_administrator(visitor.page, SITE), Stuck)
 
@@ -319,7 +323,7 @@ def test_harbor_without_automatic_onboarding_names_the_setting(window: Window) -
 @pytest.mark.parametrize("flag", ["sysadmin_flag", "admin_role_in_auth"])
 @pytest.mark.parametrize("called", [True, False])
 @pytest.mark.parametrize(("status", "may"), [(200, True), (403, False)])
-def test_harbor_must_do_as_it_says(
+def test_harbor_admin_status_is_inconclusive_if_the_flag_and_access_disagree(
     window: Window, flag: str, status: int, *, called: bool, may: bool
 ) -> None:
     me = {"username": "ada", "sysadmin_flag": False, flag: called}
@@ -330,14 +334,14 @@ def test_harbor_must_do_as_it_says(
 
 
 @pytest.mark.parametrize("status", [401, *BROKEN])
-def test_a_harbor_that_neither_allows_nor_refuses_says_nothing(window: Window, status: int) -> None:
+def test_harbor_admin_status_is_inconclusive_after_an_unexpected_status(window: Window, status: int) -> None:
     replies = {"/api/v2.0/users/current": json_reply(200, {}), "/api/v2.0/configurations": json_reply(status)}
     with app(window, replies) as visitor:
         assert isinstance(harbor.is_administrator(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize("second", [True, False])
-def test_harbor_ends_a_session_where_it_says(window: Window, *, second: bool) -> None:
+def test_harbor_sign_out_falls_back_to_the_oidc_logout_endpoint(window: Window, *, second: bool) -> None:
     asked = list[str]()
 
     def ends(_headers: Mapping[str, str]) -> Reply:
@@ -358,7 +362,7 @@ def test_harbor_ends_a_session_where_it_says(window: Window, *, second: bool) ->
 @pytest.mark.parametrize(
     ("status", "said"), [(200, True), (401, False), (403, None), (404, None), (500, None)]
 )
-def test_a_session_is_taken_or_refused(
+def test_session_is_valid_on_200_invalid_on_401_and_otherwise_inconclusive(
     window: Window,
     name: str,
     path: str,
@@ -387,7 +391,7 @@ def test_a_session_is_taken_or_refused(
         (page(502), None),
     ],
 )
-def test_synapse_itself_must_refuse(window: Window, reply: Reply, said: bool | None) -> None:  # noqa: FBT001 - what is said
+def test_synapse_non_admin_requires_m_forbidden(window: Window, reply: Reply, said: bool | None) -> None:  # noqa: FBT001 - what is said
     with app(window, {"/_synapse/admin/v1/registration_tokens": reply}) as visitor:
         seen = matrix.is_administrator(visitor.page, SITE)
     assert isinstance(seen, Stuck) if said is None else seen is said
@@ -397,7 +401,7 @@ def test_synapse_itself_must_refuse(window: Window, reply: Reply, said: bool | N
 
 
 @pytest.mark.parametrize("name", ["auth-method", "selectedAuthMethod"])
-def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(window: Window, name: str) -> None:
+def test_vault_oidc_method_is_selected_with_the_current_or_old_field_name(window: Window, name: str) -> None:
     choice = answers("vault")["/ui/vault/auth"].text.replace("selectedAuthMethod", name)
     with app(window, {"/": page(200, choice)}) as visitor:
         visitor.open("http://app.example/")
@@ -415,7 +419,7 @@ def test_vault_s_method_is_chosen_by_its_name_of_today_or_before(window: Window,
     ],
     ids=["at once", "at the second click", "while the second click waits"],
 )
-def test_vault_s_window_is_found_whenever_it_opens(
+def test_vault_login_popup_is_found_even_if_it_opens_late(
     window: Window, monkeypatch: pytest.MonkeyPatch, click: str
 ) -> None:
     monkeypatch.setattr(vault_pages, "_CLICK_RETRY_MS", 4000.0)
@@ -424,7 +428,7 @@ def test_vault_s_window_is_found_whenever_it_opens(
         assert vault_pages._open_login_popup(visitor.page).url == "http://app.example/provider"
 
 
-def test_vault_s_refusal_of_a_code_ends_the_login_and_an_earlier_complaint_does_not(window: Window) -> None:
+def test_vault_login_failure_ends_the_wait_but_an_earlier_alert_does_not(window: Window) -> None:
     later = "setTimeout(() => document.querySelector('p').textContent = 'Vault login failed.', 1500)"
     text = f'<p class="hds-alert--color-critical">Missing auth_url.</p><script>{later}</script>'
     with app(window, {"/there": page(200, text)}) as visitor:
@@ -452,7 +456,7 @@ SELF = "/v1/auth/token/lookup-self"
         (json_reply(503), json_reply(503), None),
     ],
 )
-def test_a_refusal_of_vault_s_counts_with_a_good_token_only(
+def test_vault_denial_means_non_admin_only_with_a_valid_token(
     window: Window,
     policies: Reply,
     itself: Reply,
@@ -466,13 +470,13 @@ def test_a_refusal_of_vault_s_counts_with_a_good_token_only(
     assert isinstance(seen, Stuck) if said is None else seen is said
 
 
-def test_without_a_token_nobody_is_known_to_be_no_administrator(window: Window) -> None:
+def test_vault_admin_status_is_inconclusive_without_a_token(window: Window) -> None:
     with app(window, {"/v1/sys/policies/acl": json_reply(403), SELF: json_reply(403)}) as visitor:
         assert isinstance(vault.is_administrator(visitor.page, SITE), Stuck)
 
 
 @pytest.mark.parametrize(("status", "said"), [(200, True), (403, False), (404, None), (503, None)])
-def test_a_token_that_the_window_forgot_is_presented(
+def test_saved_vault_token_is_tested_after_the_browser_has_dropped_it(
     window: Window,
     status: int,
     said: bool | None,  # noqa: FBT001 - what is said

@@ -59,14 +59,14 @@ def flow(browser: Browser, stages: str, *, together: bool = False) -> Iterator[V
         yield visitor
 
 
-def test_name_and_password_on_two_stages(browser: Browser) -> None:
+def test_login_succeeds_with_username_and_password_on_separate_stages(browser: Browser) -> None:
     with flow(browser, BOTH) as visitor:
         assert authentik.asks(visitor.page)
         assert authentik.sign_in(visitor.page, "ada", "right") == SignedIn(asked=True)
         assert visitor.page.url.startswith("http://git.example/")
 
 
-def test_name_and_password_on_one_stage_and_a_consent(browser: Browser) -> None:
+def test_login_succeeds_with_a_combined_stage_and_a_consent_stage(browser: Browser) -> None:
     with flow(browser, '["ak-stage-identification", "ak-stage-consent"]', together=True) as visitor:
         assert authentik.sign_in(visitor.page, "ada", "right") == SignedIn(asked=True)
 
@@ -82,7 +82,7 @@ def test_name_and_password_on_one_stage_and_a_consent(browser: Browser) -> None:
         ),
     ],
 )
-def test_a_refusal_is_told_in_its_own_words(
+def test_a_refusal_quotes_the_message_from_authentik(
     browser: Browser, stages: str, password: str, message: str
 ) -> None:
     with flow(browser, stages) as visitor:
@@ -99,7 +99,7 @@ def test_an_unknown_stage_is_quoted(browser: Browser, monkeypatch: pytest.Monkey
     assert "Are you human" in str(outcome)
 
 
-def test_whom_the_provider_still_knows_it_does_not_ask(browser: Browser) -> None:
+def test_existing_provider_session_signs_in_without_a_prompt(browser: Browser) -> None:
     with flow(browser, BOTH) as visitor:
         visitor.open("http://git.example/")
         assert authentik.sign_in(visitor.page, "ada", "right") == SignedIn(asked=False)
@@ -140,7 +140,7 @@ def test_the_session_has_ended_when_the_sign_out_returns(browser: Browser, first
         assert authentik.asks(visitor.page)
 
 
-def test_a_sign_out_that_does_not_end_is_no_sign_out(browser: Browser) -> None:
+def test_sign_out_that_never_completes_times_out(browser: Browser) -> None:
     with (
         site(lambda *_: (200, {}, "<title>authentik</title>")) as port,
         browser.visitor(World({"auth.example": port})) as visitor,

@@ -94,7 +94,7 @@ def world(browser: Browser, authority: Authority) -> Iterator[Visitor]:
         yield visitor
 
 
-def test_the_password_is_told_to_a_provider_of_the_trusted_authority(
+def test_password_is_sent_to_a_provider_with_a_trusted_certificate(
     browser: Browser, authority: Authority
 ) -> None:
     provider = Provider()
@@ -104,7 +104,7 @@ def test_the_password_is_told_to_a_provider_of_the_trusted_authority(
     assert provider.asked == ["https://auth.example/realms/platform"]
 
 
-def test_it_is_told_to_nobody_of_another_authority(
+def test_password_is_not_sent_to_a_provider_with_an_untrusted_certificate(
     browser: Browser, authority: Authority, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # As if Chromium had been made with that authority in it, while the inventory names another one.
@@ -116,7 +116,7 @@ def test_it_is_told_to_nobody_of_another_authority(
     assert provider.asked == []
 
 
-def test_and_to_nobody_without_a_certificate(browser: Browser) -> None:
+def test_password_is_not_sent_to_a_provider_without_tls(browser: Browser) -> None:
     provider = Provider()
     with (
         site(lambda *_: (200, {}, "")) as open_to_all,
@@ -129,7 +129,7 @@ def test_and_to_nobody_without_a_certificate(browser: Browser) -> None:
 
 
 @pytest.mark.parametrize("application", [Application(front=STUCK), Application(administrator=STUCK)])
-def test_where_it_went_no_further_nobody_has_landed(
+def test_login_is_stuck_if_the_application_adapter_is_stuck(
     browser: Browser, authority: Authority, application: Application
 ) -> None:
     provider = Provider()
@@ -151,7 +151,7 @@ def test_where_it_went_no_further_nobody_has_landed(
         (Application(out=True), Stuck("about:blank", "")),
     ],
 )
-def test_signed_out_is_whose_session_is_refused(
+def test_sign_out_reports_whether_the_old_session_is_still_accepted(
     browser: Browser, authority: Authority, application: Application, left: SignedOut | Stuck
 ) -> None:
     with world(browser, authority) as visitor:

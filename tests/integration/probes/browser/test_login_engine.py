@@ -225,13 +225,15 @@ def sign_in(servers: Sites, window: Window) -> SignIn:
 
 
 @pytest.mark.parametrize(("answers", "options", "receivers"), SUCCESSES.values(), ids=SUCCESSES)
-def test_the_user_arrives(sign_in: SignIn, servers: Sites, answers, options, receivers) -> None:
+def test_login_succeeds_and_sends_the_password_only_to_the_expected_urls(
+    sign_in: SignIn, servers: Sites, answers, options, receivers
+) -> None:
     assert sign_in(answers, **options) == Arrived(FRONT)
     assert sent(servers, RIGHT) == receivers
 
 
 @pytest.mark.parametrize(("answers", "options", "text"), FAILURES.values(), ids=FAILURES)
-def test_a_failure_names_its_evidence_and_is_no_denial(
+def test_a_login_failure_names_its_evidence_and_is_not_an_access_denial(
     sign_in: SignIn, servers: Sites, answers, options, text
 ):
     outcome = sign_in(answers, **options)
@@ -248,7 +250,9 @@ def test_a_denial_heading_counts_inside_the_usual_layout(sign_in: SignIn) -> Non
     assert outcome.access_denied
 
 
-def test_an_answered_prompt_also_authenticates_later_requests(sign_in: SignIn, window: Window) -> None:
+def test_an_answered_basic_auth_prompt_also_authenticates_later_requests(
+    sign_in: SignIn, window: Window
+) -> None:
     tokens = PageTokens(window.visitor.context, REQUEST, lambda *_: None)
     assert sign_in({FRONT: prompt}, hosts=[APP]) == Arrived(FRONT)
     assert tokens.get_headers(f"{FRONT}api") == {"authorization": BASIC}
@@ -257,7 +261,7 @@ def test_an_answered_prompt_also_authenticates_later_requests(sign_in: SignIn, w
     assert later_tokens.get_headers(FRONT) == {"authorization": BASIC}
 
 
-def test_a_download_after_a_prompt_is_a_login(sign_in: SignIn) -> None:
+def test_a_download_after_a_basic_auth_prompt_counts_as_a_login(sign_in: SignIn) -> None:
     file = Said("BEGIN:VCALENDAR", headers=(("Content-Disposition", "attachment"),))
     answers = {FRONT: lambda asked: file if asked.headers.get("Authorization") == BASIC else PROMPT}
     assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)

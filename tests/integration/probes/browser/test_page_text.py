@@ -65,7 +65,7 @@ def test_a_positive_step_finds_only_displayed_text(page: Page) -> None:
     assert tuple(text for text in (*SHOWN, *AMBIGUOUS, *ABSENT) if elements.shows_text(page, text)) == SHOWN
 
 
-def test_a_negative_step_finds_every_reading(page: Page) -> None:
+def test_a_negative_step_also_finds_ambiguously_displayed_text(page: Page) -> None:
     page_texts = list(read_page_texts(page, with_generated=True))
     found = [
         text

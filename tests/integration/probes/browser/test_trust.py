@@ -14,7 +14,7 @@ def page(method: str, path: str, body: str) -> tuple[int, dict[str, str], str]:
     return 200, {}, f"<title>{method} {path}</title><p>here{body}"
 
 
-def test_a_site_with_a_certificate_of_the_trusted_authority_is_opened(
+def test_a_site_with_a_certificate_from_the_trusted_ca_is_opened(
     browser: Browser, authority: Authority
 ) -> None:
     with site(page, authority.server("git.example")) as port:
@@ -27,7 +27,7 @@ def test_a_site_with_a_certificate_of_the_trusted_authority_is_opened(
     assert ("git.example", 443) in world.dialled
 
 
-def test_a_site_with_another_root_is_refused(browser: Browser, tmp_path: Path) -> None:
+def test_a_site_with_a_certificate_from_another_ca_is_refused(browser: Browser, tmp_path: Path) -> None:
     theirs = Authority.made(tmp_path, "theirs")
     with (
         site(page, theirs.server("git.example")) as port,
@@ -43,7 +43,7 @@ def test_a_site_with_another_root_is_refused(browser: Browser, tmp_path: Path) -
         (("other.example",), 5, "ERR_CERT_COMMON_NAME_INVALID"),
     ],
 )
-def test_so_is_one_whose_certificate_is_over_or_another_s(
+def test_expired_certificate_or_wrong_hostname_is_refused(
     browser: Browser, authority: Authority, names: tuple[str, ...], days: int, why: str
 ) -> None:
     with (
@@ -53,7 +53,7 @@ def test_so_is_one_whose_certificate_is_over_or_another_s(
         assert visitor.open("https://git.example/") == Untrusted(why)
 
 
-def test_what_the_browser_trusts_by_itself_is_not_enough(
+def test_ca_trusted_only_by_the_browser_is_refused(
     browser: Browser, authority: Authority, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # As if Chromium had been made with our authority in it, while the inventory names another one.
@@ -68,12 +68,12 @@ def test_what_the_browser_trusts_by_itself_is_not_enough(
 
 
 @pytest.mark.parametrize("host", ["nowhere.example", "127.0.0.1", "localhost"])
-def test_names_are_those_of_the_vantage_point_and_of_nobody_else(browser: Browser, host: str) -> None:
+def test_hostnames_are_resolved_only_by_the_vantage_point(browser: Browser, host: str) -> None:
     with site(page) as port, browser.visitor(World({"a.example": port})) as visitor:
         assert visitor.open(f"http://{host}/") == Unresolvable(host, "no such host")
 
 
-def test_two_visitors_know_nothing_of_each_other(browser: Browser) -> None:
+def test_two_visitors_do_not_share_cookies(browser: Browser) -> None:
     def answer(_method: str, _path: str, _body: str) -> tuple[int, dict[str, str], str]:
         return 200, {"Set-Cookie": f"session={'a' * 30}; HttpOnly"}, "<p>here"
 
