@@ -62,7 +62,7 @@ def test_each_workload_has_the_reasons_of_its_own_pods(space, kind):
     assert "canary" not in crashes
 
 
-def test_what_is_meant_not_to_run_is_not_named(space):
+def test_workloads_and_pods_that_need_not_run_are_not_reported(space):
     space.workload("idle", desired=0)
     space.workload("nowhere", kind="DaemonSet")
     space.workload(
@@ -113,7 +113,7 @@ def test_an_event_explains_only_the_object_that_it_is_about(space):
     }
 
 
-def test_a_pod_of_another_controller_stands_for_itself(space):
+def test_pod_of_an_unknown_controller_is_reported_individually(space):
     space.workload(
         "web", desired=1, conditions=[condition("ReplicaFailure", "True", "FailedCreate", "forbidden")]
     )
@@ -128,13 +128,13 @@ def test_a_pod_of_another_controller_stands_for_itself(space):
     }
 
 
-def test_a_stuck_new_pod_is_named_while_the_old_one_serves(space):
+def test_a_stuck_new_pod_is_reported_while_the_old_pod_is_ready(space):
     space.workload("web", READY, waiting("ErrImagePull"), desired=1, updatedReplicas=1)
     (one,) = seen(space).values()
     assert (one.ready, one.desired, one.rolling, one.troubles[0].reason) == (1, 1, True, "ImagePullBackOff")
 
 
-def test_the_namespaces_of_scenarios_are_left_out(apiserver):
+def test_workloads_in_scenario_namespaces_are_ignored(apiserver):
     space = Namespace(apiserver, RunIdentity("2026-abc123").new_name())
     space.workload("web", crashing())
     assert seen(space) == {}

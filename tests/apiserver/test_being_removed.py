@@ -10,7 +10,7 @@ OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN_ID_LABEL: "
 RUN = RunIdentity("20261230-abcdef", "gw1")
 
 
-def test_only_the_ending_namespaces_and_released_volumes_of_this_run(apiserver, tmp_path):
+def test_only_terminating_namespaces_and_released_volumes_of_this_run_are_listed(apiserver, tmp_path):
     ended, in_use, stuck = RUN.new_name(), RUN.new_name(), RunIdentity("20261229-fedcba").new_name()
     for name, labels in {ended: OURS, in_use: OURS, stuck: OURS, "of-the-owner": {}}.items():
         apiserver.request("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})

@@ -186,7 +186,7 @@ def run(apiserver: ApiServer, tmp_path_factory: pytest.TempPathFactory) -> Finis
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_verdict(run: FinishedRun, name: str) -> None:
+def test_each_browser_step_case_gets_the_expected_verdict(run: FinishedRun, name: str) -> None:
     verdict, _, text = CASES[name][1].partition(": ")
     scenario = run.scenarios[name]
     assert not [step["error"] for step in scenario["steps"][:-1] if step.get("error")]
@@ -212,7 +212,9 @@ def test_manual_example_passes(run: FinishedRun, name: str) -> None:
         ("elsewhere", []),
     ],
 )
-def test_password_submissions(run: FinishedRun, user: str, servers: list[str]) -> None:
+def test_password_is_submitted_only_to_the_expected_servers(
+    run: FinishedRun, user: str, servers: list[str]
+) -> None:
     assert [login.split()[0] for login in run.app.logins if login.split()[1] == user] == servers
 
 

@@ -49,7 +49,7 @@ def server():
         server.shutdown()
 
 
-def test_the_canary_of_the_manual_reports_a_loss_until_it_is_reset(apiserver, server, tmp_path):
+def test_documented_canary_reports_data_loss_until_it_is_reset(apiserver, server, tmp_path):
     inventory = INVENTORY.format(url=f"http://127.0.0.1:{server.server_port}")
     files = {"inventory.toml": inventory, "alice": "correct horse battery", "features/git.feature": FEATURE}
     owner = create_suite(apiserver, tmp_path, files)

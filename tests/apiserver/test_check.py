@@ -110,7 +110,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     assert not any(b"canary" in file.read_bytes() for file in without_logs.rglob("*") if file.is_file())
 
 
-def test_a_user_of_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_path):
+def test_a_user_limited_to_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_path):
     apiserver = empty_apiserver
     own, other = Namespace(apiserver, "checked-own"), Namespace(apiserver, "checked-other")
     own.workload("web", waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))
@@ -138,7 +138,7 @@ def test_a_user_of_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_p
         ("bob", [], 2, "choose a readable namespace with --namespace"),
     ],
 )
-def test_what_cannot_be_checked_is_one_error(
+def test_invalid_check_invocation_prints_an_error_and_writes_nothing(
     plain, user, options, status, said, capsys, tmp_path, monkeypatch
 ):
     monkeypatch.chdir(tmp_path)
@@ -147,7 +147,7 @@ def test_what_cannot_be_checked_is_one_error(
     assert list(tmp_path.iterdir()) == []
 
 
-def test_the_draft_of_a_plain_cluster_loads(plain, tmp_path):
+def test_drafted_inventory_of_a_plain_cluster_loads(plain, tmp_path):
     file = tmp_path / "mine.toml"
     file.write_text(build_draft(DiscoverySources(plain.kubeconfig, LocalVantage("here"), file)).text)
     inventory = load(file)

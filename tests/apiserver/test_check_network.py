@@ -80,7 +80,7 @@ def check(site, tmp_path, monkeypatch, capsys):
     return run
 
 
-def test_website_is_green_until_it_answers_with_an_error(site, check):
+def test_website_check_fails_on_an_untrusted_certificate_or_an_http_error(site, check):
     _, authority, answers = site
     status, said = check(f"--ca-file={authority.file}")
     assert status == 0, said
@@ -97,7 +97,7 @@ def test_website_is_green_until_it_answers_with_an_error(site, check):
 
 
 @pytest.mark.parametrize(("content", "why"), [(None, "No such file"), ("a key", "no certificate")])
-def test_unusable_file_of_authorities_is_refused(check, tmp_path, content, why):
+def test_unusable_ca_file_is_refused(check, tmp_path, content, why):
     if content:
         (tmp_path / "ca.pem").write_text(content)
     status, said = check("--ca-file=ca.pem")
@@ -105,7 +105,7 @@ def test_unusable_file_of_authorities_is_refused(check, tmp_path, content, why):
     assert why in said
 
 
-def test_only_kinds_that_exist_can_be_forbidden(site):
+def test_only_installed_routing_kinds_are_reported_as_forbidden(site):
     server = site[0]
     assert [
         item["kind"] for item in routes.list_routing_objects(Api(server.kubeconfig, LocalVantage("here")))

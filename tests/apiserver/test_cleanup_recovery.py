@@ -48,7 +48,7 @@ READING = 'When the client sends GET to "{extra.app.url}/a"\nThen the response s
 WRITING = f'Given afterwards, she sends DELETE to "{{extra.app.url}}/own"\n{READING}'
 
 
-def test_the_next_writing_run_cleans_up_once_and_names_the_rest(apiserver, servers, tmp_path, monkeypatch):  # noqa: F811 - the fixture
+def test_next_writing_run_retries_cleanup_and_lists_the_rest(apiserver, servers, tmp_path, monkeypatch):  # noqa: F811 - the fixture
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
     url, other_url = ("http://{}:{}".format(*server.server_address) for server in servers)
     settings = (

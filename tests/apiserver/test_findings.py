@@ -152,13 +152,13 @@ def test_a_failure_is_traced_to_its_object(snapshot, name):
 
 
 @pytest.mark.parametrize("name", [*HEALTHY, SCRATCH, "default", "kube-system"])
-def test_what_is_healthy_or_a_scenario_s_own_has_no_finding(snapshot, name):
+def test_healthy_and_scenario_namespaces_have_no_findings(snapshot, name):
     assert [
         str(one) for one in health.list_confirmed_findings(snapshot) if one.object.namespace == name
     ] == []
 
 
-def test_a_healthy_path_has_no_cause_and_a_scenario_s_own_object_has_one(snapshot):
+def test_tracing_finds_no_cause_on_a_healthy_path_but_finds_one_in_a_scenario_namespace(snapshot):
     cause = health.trace_root_cause(snapshot, "recovered.example.org")
     assert (cause.certainty, [one.kind for one in cause.path]) == (
         "unknown",
@@ -167,7 +167,7 @@ def test_a_healthy_path_has_no_cause_and_a_scenario_s_own_object_has_one(snapsho
     assert health.trace_root_cause(snapshot, f"{SCRATCH}.example.org").finding.reason == "CrashLoopBackOff"
 
 
-def test_the_path_has_every_link_and_a_symptom_rules_out_parts_of_it(snapshot):
+def test_traced_path_includes_every_dependency_and_the_symptom_narrows_it(snapshot):
     kinds = [one.kind for one in health.trace_root_cause(snapshot, "sealed-store.example.org").path]
     assert kinds == [
         "Host",
@@ -184,7 +184,7 @@ def test_the_path_has_every_link_and_a_symptom_rules_out_parts_of_it(snapshot):
         assert health.trace_root_cause(snapshot, f"{host}.example.org", symptom).certainty == "unknown"
 
 
-def test_what_does_not_end_in_time_is_a_finding(snapshot):
+def test_stuck_deletion_and_rollout_become_findings_after_the_grace_period(snapshot):
     def reasons(moment, namespace):
         return {
             one.reason
@@ -198,7 +198,7 @@ def test_what_does_not_end_in_time_is_a_finding(snapshot):
     assert reasons(later, "rolling-out") == {"ReadinessProbeFailed", "Progressing"}
 
 
-def test_a_change_that_the_controller_does_not_observe_is_a_finding_in_time(server):
+def test_unobserved_generation_becomes_a_finding_after_the_grace_period(server):
     site = built("unobserved", lambda made: made.web(READY, status={"observedGeneration": 1}))
     site.create(server)
     path = "/apis/apps/v1/namespaces/unobserved/deployments/web"
@@ -219,7 +219,7 @@ def test_a_change_that_the_controller_does_not_observe_is_a_finding_in_time(serv
     assert reasons(600) == []
 
 
-def test_an_accepted_finding_takes_its_effects_with_it_until_its_date(snapshot):
+def test_accepting_a_finding_suppresses_its_effects_until_it_expires(snapshot):
     accepted = [Accepted("Secret misnamed-secret/logn", "NotFound", "it comes tomorrow", date(2030, 6, 30))]
 
     def still(today):
@@ -233,14 +233,14 @@ def test_an_accepted_finding_takes_its_effects_with_it_until_its_date(snapshot):
     assert [one.endswith("(accepted only until 2030-06-30)") for one in still(date(2030, 7, 1))] == [True] * 3
 
 
-def test_a_user_of_one_namespace_gets_no_reference_that_is_only_unseen(server):
+def test_references_to_unreadable_kinds_are_not_reported_as_missing(server):
     let_read(server, "bob", ["pods", "deployments", "services", "ingresses"], "misnamed-secret")
     taken = health.capture_snapshot(api_of(server, "bob"), "misnamed-secret", logs=False)
     assert {"Secret", "IngressClass", "Node"} <= taken.unread.keys()
     assert [one.finding.reason for one in health.find_root_causes(taken)] == ["CreateContainerConfigError"]
 
 
-def test_no_secret_is_in_the_file_and_it_is_judged_offline(server, tmp_path, capsys, monkeypatch):
+def test_snapshot_file_contains_no_secret_and_can_be_checked_offline(server, tmp_path, capsys, monkeypatch):
     monkeypatch.chdir(tmp_path)
     assert main(["snapshot", f"--kubeconfig={server.kubeconfig}", "--no-logs"]) == 0
     written = (tmp_path / "snapshot.json").read_text()
@@ -253,7 +253,7 @@ def test_no_secret_is_in_the_file_and_it_is_judged_offline(server, tmp_path, cap
 
 
 @pytest.mark.parametrize("form", ["json", "yaml"])
-def test_a_kind_that_the_output_of_kubectl_lacks_is_unknown(server, tmp_path, capsys, form):
+def test_a_kind_missing_from_a_kubectl_dump_is_unknown(server, tmp_path, capsys, form):
     file = tmp_path / "dump"
     file.write_text(
         server.kubectl("get", "deployments,pods,services,ingresses", "-n", "misnamed-secret", "-o", form)

@@ -67,7 +67,7 @@ def suite(apiserver, url, tmp_path):
     return create_suite(apiserver, tmp_path, files | {"ops.password": PASSWORD, "token": token})
 
 
-def test_every_example_is_included():
+def test_every_step_reference_example_is_tested():
     areas = step_reference.group_declarations()
     examples = [example for step in (*areas["HTTP"], *areas["Clean-up"]) for example in step.examples]
     assert [example for example in examples if example not in EXAMPLES] == []

@@ -267,19 +267,19 @@ def received(result, servers):
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_verdict_and_reason(result, name):
+def test_each_http_step_case_gets_the_expected_verdict_and_reason(result, name):
     (scenario,) = (scenario for scenario in result["scenarios"] if scenario["id"] == name)
     verdict, _, reason = CASES[name][1].partition(": ")
     assert scenario["verdict"] == verdict, scenario["reason"]
     assert reason in scenario["reason"]
 
 
-def test_a_network_failure_is_not_the_object_of_a_verb(result):
+def test_redirect_loop_reason_does_not_say_observed_unusable(result):
     (scenario,) = (scenario for scenario in result["scenarios"] if scenario["id"] == "redirect-loop")
     assert "observed unusable" not in scenario["reason"]
 
 
-def test_values_stay_data(received):
+def test_special_characters_in_values_are_sent_unchanged(received):
     (request,) = received("/data")
     assert request.query == received("/shared")[0].query == {"q": AWKWARD}
     assert json.loads(request.body) == {"name": AWKWARD, "id": 7}

@@ -13,11 +13,11 @@ def user():
         yield made
 
 
-def test_a_new_user_gets_a_verdict_and_its_report(user, apiserver):
+def test_fresh_installation_produces_a_verdict_and_a_report(user, apiserver):
     require_a_verdict(user, apiserver, "installed")
 
 
-def test_kubectl_finds_it_as_a_plugin(user):
+def test_kubectl_runs_clusterspec_as_a_plugin(user):
     kubectl = conda.programs("kubernetes") / "kubectl"
     printed = run(kubectl, "clusterspec", "--version", env={"PATH": str(user.venv / "bin")})
     assert printed.startswith("clusterspec ")
@@ -33,7 +33,7 @@ def test_kubectl_finds_it_as_a_plugin(user):
         ("mcp", "mcp"),
     ],
 )
-def test_a_command_names_the_extra_that_it_lacks(user, command, extra):
+def test_a_command_names_the_missing_package_extra(user, command, extra):
     done = user.clusterspec(*command.split())
     assert done.returncode == 4
     (line,) = (done.stdout + done.stderr).splitlines()

@@ -44,7 +44,7 @@ def who(path):
     return ours
 
 
-def test_a_kubeconfig_that_is_narrowed_has_only_those_rights(apiserver, tmp_path):
+def test_kubeconfig_with_impersonation_has_only_the_impersonated_permissions(apiserver, tmp_path):
     narrowed = {"as": "jörg", "as-groups": ["a", "b"], "as-user-extra": {"example.org/why": ["test"]}}
     path = with_user(apiserver, tmp_path / "config", lambda user: user | narrowed)
     found = who(path)
@@ -57,7 +57,7 @@ def test_a_kubeconfig_that_is_narrowed_has_only_those_rights(apiserver, tmp_path
         Api(path, HERE).list("the nodes", "/api/v1/nodes")
 
 
-def test_a_token_file_with_a_newline_signs_in(apiserver, tmp_path):
+def test_a_token_file_with_a_trailing_newline_authenticates(apiserver, tmp_path):
     (tmp_path / "token").write_text(apiserver.tokens["alice"] + "\n")
     assert (
         who(with_user(apiserver, tmp_path / "config", lambda _: {"tokenFile": "token"}))["username"]

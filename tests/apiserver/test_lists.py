@@ -102,7 +102,7 @@ def test_a_list_that_the_server_compresses_is_read_whole(server):
     assert data in [item.get("data") for item in items]
 
 
-def test_the_cache_answers_as_the_server_does(server):
+def test_list_cache_returns_the_same_results_as_the_server(server):
     api = Api(server.kubeconfig, LocalVantage("here"))
     cached = api.caching(ListCache())
     requests = [
@@ -125,14 +125,14 @@ def test_the_cache_answers_as_the_server_does(server):
     assert len(cached.list("the pods", "/api/v1/pods", labelSelector="app in (web)")) == 1
 
 
-def test_the_cache_asks_for_no_more_secrets_than_its_reader(server):
+def test_list_cache_does_not_widen_a_request_for_secrets(server):
     cached = Api(server.kubeconfig, LocalVantage("here")).caching(ListCache())
     with server.audited() as events:
         cached.list("the Secrets", f"{SHOP}/secrets", labelSelector="app=web")
     assert [event["requestURI"] for event in events] == [f"{SHOP}/secrets?limit=500&labelSelector=app%3Dweb"]
 
 
-def test_the_cache_serves_a_user_of_one_namespace(server):
+def test_list_cache_works_for_a_user_limited_to_one_namespace(server):
     cached = Api(server.kubeconfig_of("alice"), LocalVantage("here")).caching(ListCache())
     assert len(cached.list("the pods", f"{SHOP}/pods")) == 1
     with pytest.raises(CannotObserve, match="forbidden"):

@@ -93,12 +93,12 @@ def follow_nightly(operator, tmp_path):
     assert [event for event, _ in receiver.pings] == ["start", "success"]
 
 
-def test_no_page_is_left_out():
+def test_page_order_includes_every_tested_page():
     assert set(ALL_PAGES) == how_tos.FOLLOWED
 
 
 @pytest.mark.parametrize("pages", [ALL_PAGES, SMALL_INVENTORY_FIRST], ids=["all", "small-inventory-first"])
-def test_pages_work_one_after_another(user, server_place, tmp_path, pages):  # noqa: F811 - the fixture
+def test_documented_commands_work_when_pages_are_followed_in_order(user, server_place, tmp_path, pages):  # noqa: F811 - the fixture
     special_cases = {
         "tutorial": tutorial.test_the_tutorial,
         "your-cluster": tutorial.test_the_draft_of_the_manual,

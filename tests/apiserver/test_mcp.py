@@ -147,12 +147,12 @@ def evidence(session, name, verdict):
     return result.structured_content["evidence"]
 
 
-def test_each_tool_declares_its_result_and_that_it_only_reads(session):
+def test_each_tool_has_an_output_schema_and_is_marked_read_only(session):
     assert [tool.name for tool in session.tools] == ["check", "verify", "backups", "next_node", "explain"]
     assert all(tool.output_schema["required"] and tool.annotations.read_only_hint for tool in session.tools)
 
 
-def test_a_check_is_of_the_cluster_of_the_start_and_its_text_is_marked(session):
+def test_check_tool_reports_the_startup_cluster_and_marks_its_text_as_untrusted(session):
     (problem,) = evidence(session, "check", "red")["problems"]
     assert (problem["object"], problem["reason"]) == ("Deployment shop/legacy", "CrashLoopBackOff")
     assert ORDER in problem["message"]
@@ -161,7 +161,7 @@ def test_a_check_is_of_the_cluster_of_the_start_and_its_text_is_marked(session):
     assert ORDER not in json.dumps(outside)
 
 
-def test_a_verification_names_what_is_new_since_the_check_and_tells_its_progress(session):
+def test_verify_tool_reports_new_problems_and_sends_progress(session):
     found = evidence(session, "verify", "red")
     assert "Service shop/wbe" in [problem["object"] for problem in found["problems"]]
     assert found["still_there"] == ["Deployment shop/legacy: CrashLoopBackOff"]
@@ -198,13 +198,13 @@ def test_the_operator_can_allow_reading_the_keys_of_secrets(session, apiserver):
     assert "not-for-agents" not in json.dumps(result)
 
 
-def test_the_other_tools_answer(session):
+def test_backups_next_node_and_explain_tools_return_results(session):
     assert evidence(session, "backups", "green")["data"] == []
     assert session.results["next_node"].structured_content["evidence"]["scenarios"]
     assert session.results["explain"].structured_content["text"].startswith("CrashLoopBackOff: ")
 
 
-def test_a_revision_reaches_the_command_whose_error_is_no_verdict(session):
+def test_revision_without_flux_returns_a_tool_error_with_an_unknown_verdict(session):
     result = session.results["without Flux"]
     answer = json.loads(result.content[0].text)
     assert (result.is_error, answer["verdict"]) == (True, "unknown")
@@ -228,7 +228,7 @@ def test_the_audit_log_has_only_reads(session):
     assert {event.get("objectRef", {}).get("subresource") for event in session.requests} <= {None, "log"}
 
 
-def test_only_the_folder_of_the_runs_is_written(session):
+def test_only_the_report_folder_is_written(session):
     changed = {name for name, _ in session.before.items() ^ session.after.items()}
     assert "cluster/reports/out/index.html" in changed
     assert [name for name in changed if not name.startswith("cluster/reports/out/")] == []
@@ -246,7 +246,9 @@ def test_a_cancelled_call_leaves_no_process_and_no_run(session):
         ("--accepted=absent", "absent"),
     ],
 )
-def test_a_wrong_start_is_one_error(apiserver, option, said, capsys, tmp_path, monkeypatch):
+def test_invalid_startup_option_exits_with_a_usage_error(
+    apiserver, option, said, capsys, tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     assert main(["mcp", f"--kubeconfig={apiserver.kubeconfig}", option]) == 4
     printed = capsys.readouterr()

@@ -27,7 +27,7 @@ def cordon(cluster, *, closed):
     cluster.request("PUT", NODE, cluster.request("GET", NODE) | {"spec": {"unschedulable": closed}})
 
 
-def test_it_waits_for_the_node_before(cluster, capsys):
+def test_next_node_waits_until_the_previous_node_is_uncordoned(cluster, capsys):
     access = ("--kubeconfig", str(cluster.kubeconfig))
     assert cli.main(["check", "--no-logs", *access]) == 1
     cordon(cluster, closed=True)
@@ -40,5 +40,5 @@ def test_it_waits_for_the_node_before(cluster, capsys):
     assert "loopback: safe to drain the next node" in capsys.readouterr().out
 
 
-def test_without_rights_it_is_not_safe(cluster):
+def test_next_node_is_unknown_without_permissions(cluster):
     assert cli.main(["next-node", "--kubeconfig", str(cluster.kubeconfig_of("alice"))]) == 2

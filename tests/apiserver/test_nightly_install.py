@@ -131,7 +131,7 @@ def test_the_cronjob_is_applied_only_after_a_heartbeat(cluster, install, monkeyp
     assert {name for name in names(cluster, BINDINGS) if "clusterspec" in name} == {"clusterspec-read"}
 
 
-def test_the_gate_runs_one_pod_of_the_cronjob_and_ends_as_it_does(cluster, install):
+def test_gate_runs_one_pod_of_the_cronjob_and_fails_when_it_fails(cluster, install):
     assert install({"terminated": {"exitCode": 0}}, "--shards=2")[0] == 0
     environment = {
         "PATH": f"{conda.programs('kubernetes')}:{os.environ['PATH']}",

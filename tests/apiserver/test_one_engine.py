@@ -121,12 +121,12 @@ def test_a_check_lists_each_kind_once(cluster, ask):
     assert [path for path, times in asked.items() if times > 1] == []
 
 
-def test_a_saved_snapshot(ask):
+def test_check_of_a_saved_snapshot_reports_the_same_findings(ask):
     ask("snapshot", "--no-logs")
     assert findings(ask("check", "--snapshot=snapshot.json")) == EXPECTED
 
 
-def test_a_dump_of_kubectl(cluster, ask, tmp_path):
+def test_check_of_a_kubectl_dump_reports_the_same_findings(cluster, ask, tmp_path):
     (tmp_path / "dump.json").write_text(cluster.kubectl("get", DUMPED, "--all-namespaces", "--output=json"))
     assert findings(ask("check", "--snapshot=dump.json")) == EXPECTED
 
@@ -136,14 +136,14 @@ def test_a_run(ask):
 
 
 @pytest.mark.usefixtures("ask")
-def test_a_night(tmp_path):
+def test_nightly_run_reports_the_same_findings(tmp_path):
     done = warm.run(["tests.apiserver.night", f"--run-dir={tmp_path / 'nights'}"], cwd=tmp_path)
     assert done.returncode == 1, done.stdout + done.stderr
     (results,) = (tmp_path / "nights").rglob("runs/*/results.json")
     assert findings(json.loads(results.read_text())) == EXPECTED
 
 
-def test_scenarios_about_every_node_leave_out_one_that_is_away(ask, tmp_path):
+def test_node_scenario_skips_a_node_that_is_marked_as_away(ask, tmp_path):
     with (tmp_path / "inventory.toml").open("a") as inventory:
         inventory.write(NODES)
     # As a check, so that no evidence is sought at the nodes' addresses.
@@ -153,7 +153,7 @@ def test_scenarios_about_every_node_leave_out_one_that_is_away(ask, tmp_path):
     assert [gap["names"] for gap in scenario["not_judged"]] == [["laptop"]]
 
 
-def test_the_further_scenarios_read_the_same_snapshot(ask):
+def test_additional_snapshot_scenarios_pass_in_the_same_run(ask):
     further = ("workloads-have-pods", "next-pods-have-secrets", "rollouts-finished")
     answer = ask("run", *further, "--", "--without-logs")
     assert {scenario["id"]: scenario["verdict"] for scenario in answer["scenarios"]} == dict.fromkeys(

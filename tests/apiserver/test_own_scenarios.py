@@ -144,7 +144,7 @@ def user(apiserver, tmp_path_factory):
         yield made
 
 
-def test_the_manuals_example_is_green_and_then_red_in_one_history_with_the_platform(user):
+def test_documented_example_passes_then_fails_and_shares_history_with_built_in_scenarios(user):
     assert set(FILES) == {"features/wiki.feature", "features/search.feature", "steps/search.py"}
     selection = ("run", "wiki", "search", "example", OF_THE_PLATFORM)
     green = user.asks(*selection)
@@ -181,7 +181,7 @@ def test_the_manuals_example_is_green_and_then_red_in_one_history_with_the_platf
     assert any(each["reproduce"].endswith("inventory.toml' wiki-certificate") for each in red["roots"])
 
 
-def test_every_shared_step_holds_and_fails_where_it_should(user, tmp_path):
+def test_every_shared_step_passes_and_fails_as_expected(user, tmp_path):
     user.write("namesake.pem", application.Wiki(tmp_path, {}).authority.decode())
     cases = {f"Then {text}": verdict for text, verdict in SENTENCES.items()}
     cases |= {f'Given {text}\n    Then "{URL}/" answers': verdict for text, verdict in CA_STEPS.items()}
@@ -241,7 +241,7 @@ def test_a_named_scenario_lists_the_cluster_only_if_it_fails_or_has_a_profile(us
     assert has_fingerprint("example", "--profile=readonly")
 
 
-def test_the_baseline_has_both_suites_and_pytest_itself_misses_a_scenario_of_it(user):
+def test_pins_cover_both_suites_and_plain_pytest_reports_a_missing_pinned_scenario(user):
     user.asks("run", "wiki-runs", OF_THE_PLATFORM)
     pinned = user.asks("report", "pin")
     baseline, feature = user.folder / "inventory.pins", user.folder / "features/wiki.feature"

@@ -125,7 +125,7 @@ def run(apiserver: ApiServer, tmp_path_factory: pytest.TempPathFactory) -> Finis
     return FinishedRun(secrets, pages, outputs, json.loads(records[0])["scenarios"])
 
 
-def test_the_witness_finds_a_secret_in_each_page(run: FinishedRun) -> None:
+def test_leak_detector_finds_a_secret_in_each_page(run: FinishedRun) -> None:
     assert all(generated.find_pieces(page, run.secrets) for page in run.pages.values())
 
 

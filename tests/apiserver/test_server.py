@@ -9,7 +9,7 @@ from clusterspec.provisioning.lab.artifacts import pins
 from tests.apiserver.objects import READY, Namespace, define, k3s_node, let_read
 
 
-def test_the_server_is_the_labs_kubernetes(empty_apiserver):
+def test_api_server_has_the_same_kubernetes_version_as_the_lab(empty_apiserver):
     assert empty_apiserver.request("GET", "/version")["gitVersion"] == pins.load().conda("kubernetes").version
 
 
@@ -21,7 +21,7 @@ def test_the_identity_of_a_cluster_is_read_with_one_request(empty_apiserver):
     assert found == empty_apiserver.request("GET", "/api/v1/namespaces/kube-system")["metadata"]["uid"]
 
 
-def test_an_emptied_server_has_nothing_of_the_test_before(empty_apiserver):
+def test_emptied_server_keeps_no_objects_or_permissions(empty_apiserver):
     server = empty_apiserver
     alice = kubernetes.Api(server.kubeconfig_of("alice"), LocalVantage("here"))
     for _ in range(2):

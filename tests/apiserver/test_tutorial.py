@@ -280,7 +280,7 @@ def test_the_draft_of_the_manual(reader):
     reader.follow("docs/your-cluster.md")
 
 
-def test_a_night_of_smoke_sees_what_a_check_sees(cluster, tmp_path):
+def test_nightly_smoke_run_gets_the_same_verdicts_as_check(cluster, tmp_path):
     application(cluster, "photos", "immich", objects.crashing())
     application(cluster, "wiki", "wiki", objects.READY)
     environment = os.environ | {
@@ -309,7 +309,7 @@ def test_a_night_of_smoke_sees_what_a_check_sees(cluster, tmp_path):
     assert of_check.keys() | {"hosts-answer", "hosts-have-certificates"} <= of_night.keys()
 
 
-def test_a_night_of_smoke_names_what_its_role_refuses_and_what_matches_nothing(cluster, tmp_path):
+def test_nightly_smoke_run_reports_forbidden_kinds_and_unmatched_inventory_entries(cluster, tmp_path):
     application(cluster, "wiki", "wiki", objects.READY)
     objects.let_read(
         cluster, "bob", ["namespaces", "nodes", "pods", "deployments", "statefulsets", "daemonsets"]
@@ -331,7 +331,7 @@ def test_a_night_of_smoke_names_what_its_role_refuses_and_what_matches_nothing(c
     assert "“wiki/wikki” matches nothing" in notification
 
 
-def test_only_what_is_marked_may_differ():
+def test_documented_output_may_differ_only_in_times_and_ellipses():
     printed = "a problem (since 14:02)\n…\nreport: runs/…/index.html\n"
     assert is_as_printed("a problem (since 09:30)\nmore\nlines\nreport: runs/7/index.html\n", printed)
     assert not is_as_printed("no problem (since 14:02)\nreport: runs/7/index.html\n", printed)

@@ -76,13 +76,13 @@ def test_a_new_problem_stays_red_until_something_changes_and_is_then_mended(veri
     assert "Service shop/wbe: NotFound" in mended["mended"]
 
 
-def test_without_an_earlier_run_it_says_so_and_judges_everything(verify):
+def test_without_an_earlier_run_all_problems_are_reported(verify):
     answer = verify()
     assert (answer["verdict"], answer["problems"][0]["object"]) == ("red", "Deployment shop/legacy")
     assert answer["passes"] == "there is no run from before the change, so all problems are reported"
 
 
-def test_a_rollout_that_has_not_ended_is_unknown(verify, server):
+def test_an_unfinished_rollout_is_unknown(verify, server):
     answer = verify("--timeout=1s", *kubectl("set", "image", "deployment/web", "app=app:2"))
     path = "/apis/apps/v1/namespaces/shop/deployments/web"
     server.set_status(path, {**server.request("GET", path)["status"], "observedGeneration": 2})
@@ -128,7 +128,7 @@ def test_a_command_for_another_cluster_is_not_run(verify, two_clusters, tmp_path
     assert sorted(tmp_path.iterdir()) == [tmp_path / "inventory.toml", two_clusters]
 
 
-def test_git_takes_nothing_of_what_a_verification_leaves(verify, tmp_path):
+def test_verify_leaves_the_git_working_tree_clean(verify, tmp_path):
     subprocess.run(["git", "init", "-q"], check=True)
     assert not any("Git" in note for note in verify()["notes"])
     assert (tmp_path / "reports/out/history.sqlite").is_file()
@@ -151,13 +151,13 @@ def test_a_command_that_fails_is_red(verify):
         (["--repository=absent"], "--repository absent is not a folder"),
     ],
 )
-def test_a_wrong_call_is_refused_before_anything_is_saved(options, error, verify, tmp_path):
+def test_invalid_arguments_are_refused_before_anything_is_saved(options, error, verify, tmp_path):
     answer = verify(*options)
     assert (answer["exit_status"], answer["error"][: len(error)]) == (4, error)
     assert not [*tmp_path.iterdir()]
 
 
-def test_the_workflow_has_options_that_exist_and_passes_its_kubeconfig_by_a_pipe(server, tmp_path):
+def test_example_workflow_reaches_the_cluster_and_posts_commit_statuses(server, tmp_path):
     steps = yaml.safe_load((ROOT / "deploy/ci/verify.yaml").read_text())["jobs"]["verify"]["steps"]
     (script,) = (step["run"] for step in steps if step.get("name") == "Verify the commit")
     program = tmp_path / "clusterspec/bin/clusterspec"
@@ -217,7 +217,7 @@ Feature: The shop
 """
 
 
-def test_with_an_inventory_the_scenarios_on_the_path_of_the_change_run(server, tmp_path):
+def test_with_an_inventory_only_scenarios_affected_by_the_change_run(server, tmp_path):
     (tmp_path / "features").mkdir()
     (tmp_path / "conftest.py").write_text(f'pytest_plugins = ["{suites.PLUGIN}"]\n')
     (tmp_path / "features/shop.feature").write_text(OWN_FEATURE)

@@ -82,7 +82,7 @@ def finish_jobs(server, *conditions, **status):
         controller.join()
 
 
-def test_an_anonymous_request_and_old_pods_are_gaps(home):
+def test_anonymous_requests_and_unrestarted_pods_are_coverage_gaps(home):
     callback = "https://{wiki}/callback?"
     home.push(replace(HEALTHY, paths=("/", "/api"), callback=callback, registered=callback), "add an API")
     result = home.verify("--network=websites")
@@ -133,7 +133,7 @@ def test_a_pod_security_level_that_rejects_the_next_pod_is_red(home):
     assert admitted["verdict"] == "green", admitted
 
 
-def test_the_journey_of_the_changed_application_tests_it_and_gets_the_commit(home):
+def test_only_the_changed_applications_journey_runs_and_its_failure_names_the_commit(home):
     suite = home.folder / "suite"
     (suite / "features").mkdir(parents=True)
     (suite / "conftest.py").write_text(f'pytest_plugins = ["{suites.PLUGIN}"]\n')

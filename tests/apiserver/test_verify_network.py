@@ -161,7 +161,7 @@ def home(cluster):
     return cluster
 
 
-def test_a_rejected_login_is_laid_on_the_side_and_the_commit_that_have_changed(home):
+def test_a_rejected_login_is_attributed_to_the_changed_object_and_its_commit(home):
     wrong = replace(home.shop, callback="http://{wiki}/callback")
     commit = home.push(wrong, "set the URL")
     home.push(wrong, "another change", level="debug")
@@ -175,7 +175,7 @@ def test_a_rejected_login_is_laid_on_the_side_and_the_commit_that_have_changed(h
     assert problem["next"].startswith("Correct or revert the change to ConfigMap shop/wiki.")
 
 
-def test_what_breaks_a_website_from_off_its_path_gets_its_commit(home):
+def test_website_failure_caused_by_an_object_outside_its_path_is_attributed_to_the_commit(home):
     commit = home.push(
         replace(home.shop, answers=(("/api", (404, {}, b"")),)), "tune the proxy", level="debug"
     )
@@ -184,7 +184,7 @@ def test_what_breaks_a_website_from_off_its_path_gets_its_commit(home):
     assert "ConfigMap shop/other" in problem["change"]
 
 
-def test_a_path_that_is_removed_on_purpose_is_green_with_all_of_a_check(home):
+def test_a_deliberately_removed_path_is_only_a_warning_in_a_full_network_check(home):
     home.push(Shop(answers=(("/api", (404, {}, b"")),)), "retire the API")
     answer = home.verify("--network")
     assert answer["verdict"] == "green", answer

@@ -8,7 +8,7 @@ from tests.apiserver.test_verify import kubectl
 server, verify = test_verify.server, test_verify.verify
 
 
-def test_a_wrong_second_attempt_is_red(verify, server):
+def test_an_incorrect_fix_stays_red_until_the_correct_fix(verify, server):
     server.kubectl("-n", "shop", "create", "service", "clusterip", "maps", "--tcp=8080")
     server.kubectl("-n", "shop", "patch", "service", "maps", "-p", '{"spec":{"selector":null}}')
     server.kubectl("-n", "shop", "create", "ingress", "maps", "--default-backend=maps:8080")
@@ -18,7 +18,7 @@ def test_a_wrong_second_attempt_is_red(verify, server):
         assert result["verdict"] == verdict, result
 
 
-def test_a_deleted_pvc_is_red_until_it_is_named(verify, server):
+def test_a_deleted_pvc_is_red_until_data_loss_is_allowed(verify, server):
     path = "/api/v1/namespaces/shop/persistentvolumeclaims"
     spec = {
         "volumeName": "diary",

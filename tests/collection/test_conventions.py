@@ -30,7 +30,9 @@ DRY = STEPS.replace("def kettle(target)", "def kettle(target, unsupported)").rep
         ("conventions = true", False, True),
     ],
 )
-def test_a_pinned_convention_runs_unless_the_inventory_refuses_it(suite: Suite, said, pinned, runs) -> None:
+def test_pinned_platform_specific_check_runs_unless_the_inventory_disables_it(
+    suite: Suite, said, pinned, runs
+) -> None:
     suite.write("inventories/lab.toml", ANY_CLUSTER.format(said=said))
     suite.add("water/kettle", FEATURE.replace("@conformance", "@conformance @needs:conventions"))
     if pinned:
@@ -40,7 +42,7 @@ def test_a_pinned_convention_runs_unless_the_inventory_refuses_it(suite: Suite, 
     assert suite.pins[0].startswith(f"{KETTLE}: {supported if runs else 'unsupported it is a convention'}")
 
 
-def test_what_a_run_found_absent_is_pinned_so_unless_it_was_promised(suite: Suite) -> None:
+def test_scenario_seen_as_unsupported_is_pinned_so_unless_already_pinned_to_run(suite: Suite) -> None:
     suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", "[cluster]\nconventions = false"))
     suite.add("water/kettle", steps=DRY)
     suite.add("water/pot")

@@ -44,14 +44,14 @@ def decisions(suite: Suite) -> Suite:
     return suite
 
 
-def test_without_a_repository_it_is_said_what_to_give(decisions: Suite) -> None:
+def test_missing_repository_option_is_a_usage_error(decisions: Suite) -> None:
     result = decisions.run("-m", "decision")
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     result.stderr.fnmatch_lines(["ERROR: repository checks need a repository: give --repository=PATH, or *"])
     assert decisions.built == 0
 
 
-def test_without_a_repository_other_profiles_do_not_notice(decisions: Suite) -> None:
+def test_other_profiles_run_without_a_repository(decisions: Suite) -> None:
     decisions.pin("water-kettle-3: run", "[conformance]", "water-pot-3: run", profile="decision")
     result = decisions.run()
     assert result.ret == 0, result.stdout.str()
@@ -59,7 +59,7 @@ def test_without_a_repository_other_profiles_do_not_notice(decisions: Suite) -> 
 
 
 @pytest.mark.parametrize("workers", [(), ("-n", "2")])
-def test_nothing_is_built_for_decisions(decisions: Suite, workers: tuple[str, ...]) -> None:
+def test_repository_checks_build_no_lab(decisions: Suite, workers: tuple[str, ...]) -> None:
     decisions.pin("water-kettle-3: run", "[conformance]", "water-pot-3: run", profile="decision")
     result = decisions.run_alone("-m", "decision", "--repository=owners", *workers)
     assert result.ret == 0, result.stdout.str()
@@ -78,12 +78,12 @@ def test_nothing_is_built_for_decisions(decisions: Suite, workers: tuple[str, ..
     assert "Dependencies" in (decisions.root / "reports/out/index.html").read_text()
 
 
-def test_a_pinned_decision_that_is_missing_is_red(decisions: Suite) -> None:
+def test_missing_pinned_repository_check_fails_the_run(decisions: Suite) -> None:
     decisions.pin("a-decision: run", "water-kettle-3: run", profile="decision")
     assert decisions.run("-m", "decision", "--repository=owners").ret != 0
 
 
-def test_every_violation_is_reported_everywhere(decisions: Suite) -> None:
+def test_violations_appear_in_the_terminal_annotations_sarif_and_results(decisions: Suite) -> None:
     write(decisions.root / "owners", BROKEN)
     options = ("-m", "decision", "--repository=owners", "--sarif=out/found.sarif", "--annotations=github")
     result = decisions.run(*options)
@@ -114,7 +114,7 @@ def test_the_inventory_may_name_the_repository(decisions: Suite) -> None:
         ),
     ],
 )
-def test_what_the_user_has_to_change_is_said_at_once(
+def test_invalid_repository_or_waivers_option_is_a_usage_error(
     decisions: Suite, options: tuple[str, ...], said: str
 ) -> None:
     decisions.write("bad.toml", "[waivers]\n")

@@ -65,7 +65,7 @@ def test_a_red_run_ends_with_its_cause_and_without_a_traceback(suite: Suite):
         (["--strict-findings", "--disable-rule=Leaks"], 0, "no problems"),
     ],
 )
-def test_a_warning_is_red_only_when_asked(suite: Suite, options, status, headline):
+def test_a_warning_fails_the_run_only_with_strict_findings(suite: Suite, options, status, headline):
     leaking(suite, warning=True)
     result = suite.run(*options)
     assert (result.ret, suite.results()["brief"]["headline"]) == (status, headline)

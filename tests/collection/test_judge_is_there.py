@@ -19,14 +19,18 @@ def pots(suite: Suite) -> Suite:
     return suite
 
 
-def test_a_path_with_dots_is_judged_as_any_other(pots: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_path_with_parent_segments_is_evaluated_normally(
+    pots: Suite, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.chdir(pots.root / "features")
     result = pots.run("../steps/water/../water/kettle.py")
     assert result.ret == 0
     assert "green: 1 of 1 scenario passed" in result.stdout.lines
 
 
-def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_scenarios_that_would_not_be_evaluated_are_refused(
+    pots: Suite, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("clusterspec.runner.options.is_specification_run", lambda _config: False)
     result = pots.run()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
@@ -34,7 +38,7 @@ def test_scenarios_that_nothing_would_judge_do_not_run(pots: Suite, monkeypatch:
     assert pots.built == 0
 
 
-def test_what_failed_last_runs_alone_and_what_is_left_out_is_said(pots: Suite) -> None:
+def test_rerun_options_report_the_scenarios_they_leave_out(pots: Suite) -> None:
     for arguments in ((), ("--lf",), ("--sw",), ("--sw",), ("--ff",)):
         for record in pots.root.glob(f"{OUT}/runs/*/run.json"):
             record.unlink()
@@ -48,7 +52,7 @@ def test_what_failed_last_runs_alone_and_what_is_left_out_is_said(pots: Suite) -
 
 
 @pytest.mark.parametrize("option", ["--assert=plain", "-pno:fixtures.owner", "-pno:fixtures.redaction"])
-def test_an_option_that_removes_what_verdicts_need_is_refused(pots: Suite, option: str) -> None:
+def test_options_that_disable_assertions_or_required_plugins_are_refused(pots: Suite, option: str) -> None:
     result = pots.run(option)
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     assert "Traceback" not in result.stderr.str()
@@ -63,7 +67,7 @@ def test_python_without_assertions_is_refused(pots: Suite, monkeypatch: pytest.M
 
 
 @pytest.mark.parametrize("place", ["module", "step", "attaching"])
-def test_a_process_that_leaves_is_found_by_the_end_of_the_recipe(suite: Suite, place: str) -> None:
+def test_require_finished_detects_a_process_that_exited_early(suite: Suite, place: str) -> None:
     suite.add("water/kettle")
     assert suite.run().ret == 0
     assert main([str(suite.root / OUT), "--require-finished"]) == 0
@@ -81,19 +85,19 @@ def test_a_process_that_leaves_is_found_by_the_end_of_the_recipe(suite: Suite, p
 
 
 @pytest.mark.parametrize("place", ["/proc/clusterspec", "/etc/hostname", "/dev/null/runs"])
-def test_a_folder_that_takes_no_record_is_one_sentence(pots: Suite, place: str) -> None:
+def test_unwritable_run_directory_is_a_one_line_error(pots: Suite, place: str) -> None:
     result = pots.run(f"--run-dir={place}")
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     assert "--run-dir: the run cannot be recorded" in result.stderr.str()
     assert len(result.stderr.str().strip().splitlines()) == 1
 
 
-def test_a_run_without_a_terminal_is_judged(pots: Suite) -> None:
+def test_a_run_without_the_terminal_plugin_is_still_evaluated(pots: Suite) -> None:
     assert pots.run("-pno:terminal").ret == 1
     assert pots.results()["verdict"] == "fail"
 
 
-def test_a_checkout_that_vanishes_is_no_traceback(suite: Suite) -> None:
+def test_deleting_the_checkout_during_a_run_causes_no_traceback(suite: Suite) -> None:
     folders = "for each in ('features', 'inventories', 'reports', 'steps'): shutil.rmtree(each)"
     suite.add("water/kettle", steps=STEPS.replace("return {", f"import shutil\n    {folders}\n    return {{"))
     result = suite.run_alone()

@@ -336,7 +336,7 @@ def outputs(suite: Suite, result: pytest.RunResult, *more: Path) -> dict[str, by
     }
 
 
-def test_the_oracle_sees_what_is_seeded() -> None:
+def test_leak_detector_finds_every_seeded_secret() -> None:
     text = " ".join(
         base64.b64encode(f"x{value}".encode()).decode() for value in [*KNOWN.values(), *UNKNOWN.values()]
     )
@@ -344,7 +344,7 @@ def test_the_oracle_sees_what_is_seeded() -> None:
 
 
 @pytest.mark.parametrize("workers", [(), ("-n", "2")], ids=["alone", "workers"])
-def test_no_secret_is_in_anything_that_a_run_leaves_or_prints(suite: Suite, workers: tuple[str, ...]) -> None:
+def test_no_secret_is_in_the_files_or_output_of_a_run(suite: Suite, workers: tuple[str, ...]) -> None:
     leak(suite)
     junit, page, cucumber = (suite.root / f"pytest.{kind}" for kind in ("xml", "html", "json"))
     result = suite.run_alone(
@@ -402,7 +402,7 @@ def test_arguments_and_local_variables_of_steps_are_never_printed(suite: Suite) 
     assert KNOWN["token"][:9] not in result.stdout.str()
 
 
-def test_a_credential_that_the_cluster_refuses_and_repeats(
+def test_a_credential_that_the_cluster_rejects_and_echoes_is_redacted(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     suite.add("water/kettle")
@@ -446,7 +446,7 @@ def test_a_file_that_still_holds_a_secret_is_not_written_and_the_run_is_red(suit
 
 
 @pytest.mark.parametrize("secret", KNOWN.values(), ids=KNOWN)
-def test_the_writer_refuses_what_holds_a_secret_in_whatever_form(tmp_path: Path, secret: str) -> None:
+def test_report_writer_refuses_a_secret_in_any_encoding(tmp_path: Path, secret: str) -> None:
     redactor = Redactor([("canary", secret)])
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:

@@ -75,7 +75,7 @@ def test_a_bootstrap_that_fails_is_on_the_page_before_any_scenario(suite: Suite)
 
 
 @pytest.mark.parametrize("option", ["--no-report", "--as-check"])
-def test_no_page_is_named_that_nobody_is_to_read(suite: Suite, option: str) -> None:
+def test_live_page_is_not_announced_with_no_report_or_as_check(suite: Suite, option: str) -> None:
     suite.add("water/kettle", SMOKE)
     result = suite.run(option)
     assert result.ret == 0

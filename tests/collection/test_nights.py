@@ -11,7 +11,7 @@ from tests import nights
 from tests.collection.conftest import FEATURE, STEPS, with_ids
 
 
-def test_a_green_night_has_noticed_the_planted_fault(tmp_path: Path) -> None:
+def test_green_nightly_run_detects_and_reverts_the_injected_fault(tmp_path: Path) -> None:
     nights.written(tmp_path, "core", "[nightly]\nworkers = 1\n")
     done = nights.night(tmp_path)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -23,7 +23,7 @@ def test_a_green_night_has_noticed_the_planted_fault(tmp_path: Path) -> None:
     assert results["faults"] == [], "the report is that of the night, not of the planted fault"
 
 
-def test_a_night_with_older_pins_runs_them_and_leads_with_what_is_new(tmp_path: Path) -> None:
+def test_nightly_run_with_outdated_pins_runs_them_and_reports_new_scenarios(tmp_path: Path) -> None:
     inventory = nights.written(tmp_path, "core", "[nightly]\nworkers = 2\n")
     inventory.with_suffix(".pins").write_text("[conformance]\nwater-kettle-3: run\n")
     done = nights.night(tmp_path)
@@ -34,7 +34,7 @@ def test_a_night_with_older_pins_runs_them_and_leads_with_what_is_new(tmp_path: 
     ]
 
 
-def test_the_first_green_night_makes_the_pins(tmp_path: Path) -> None:
+def test_first_green_nightly_run_creates_the_pins(tmp_path: Path) -> None:
     nights.written(tmp_path, "core", "[nightly]\nworkers = 1\n").with_suffix(".pins").unlink()
     pins = tmp_path / "reports/out/nights/lab-conformance.pins"
     (tmp_path / "cold").touch()
@@ -55,7 +55,7 @@ def test_the_first_green_night_makes_the_pins(tmp_path: Path) -> None:
     assert f"remove {pins}" in done.stdout
 
 
-def test_a_suite_that_does_not_notice_it_is_blind(tmp_path: Path) -> None:
+def test_undetected_injected_fault_makes_the_nightly_run_unknown(tmp_path: Path) -> None:
     nights.written(tmp_path, "core", "[nightly]\nworkers = 1\n", STEPS)
     done = nights.night(tmp_path)
     assert done.returncode == 2, done.stdout + done.stderr
@@ -65,7 +65,7 @@ def test_a_suite_that_does_not_notice_it_is_blind(tmp_path: Path) -> None:
     )
 
 
-def test_a_second_night_is_refused(tmp_path: Path) -> None:
+def test_concurrent_nightly_run_is_refused(tmp_path: Path) -> None:
     nights.written(tmp_path, "core")
     lock = tmp_path / "reports/out/nights/lab.lock"
     lock.parent.mkdir(parents=True)
@@ -76,7 +76,7 @@ def test_a_second_night_is_refused(tmp_path: Path) -> None:
     assert done.stderr.startswith("refused: Another run of ")
 
 
-def test_shards_are_one_night(tmp_path: Path) -> None:
+def test_shards_are_merged_into_one_nightly_result(tmp_path: Path) -> None:
     inventory = nights.written(tmp_path, "core", "[nightly]\nworkers = 2\n")
     (tmp_path / "features/water/spilt.feature").write_text(
         with_ids(FEATURE.replace("@conformance", "@disruptive"), "water/spilt")
@@ -102,7 +102,7 @@ def test_shards_are_one_night(tmp_path: Path) -> None:
     assert runs == ["0", "1", "2"], "each scenario has run once, and the disruptive one at the end"
 
 
-def test_a_missing_shard_makes_the_night_unknown(tmp_path: Path) -> None:
+def test_a_missing_shard_makes_the_nightly_run_unknown(tmp_path: Path) -> None:
     nights.written(tmp_path, "core", "[nightly]\nworkers = 1\n")
     (tmp_path / "generation").write_text("the lab runs")
     assert nights.night(tmp_path, "--shard=1/2@a").returncode == 0
@@ -113,7 +113,7 @@ def test_a_missing_shard_makes_the_night_unknown(tmp_path: Path) -> None:
     assert "- 1 pinned scenario was not recorded: water-" in done.stdout
 
 
-def test_a_night_in_a_window_is_saved_and_plants_no_fault(tmp_path: Path) -> None:
+def test_nightly_run_in_a_maintenance_window_is_saved_and_injects_no_fault(tmp_path: Path) -> None:
     start, end = (datetime.now(UTC) + timedelta(hours=each) for each in (-1, 1))
     window = f'maintenance = [{{start = {start.isoformat()}, end = {end.isoformat()}, reason = "disks"}}]'
     nights.written(tmp_path, "core", f"[nightly]\nworkers = 1\n{window}\n")
@@ -152,7 +152,7 @@ def has_data(copy):
 """
 
 
-def test_nights_take_the_drills_in_turn_and_miss_no_pinned_one(tmp_path: Path) -> None:
+def test_nightly_runs_rotate_through_the_pinned_restore_tests(tmp_path: Path) -> None:
     inventory = nights.written(tmp_path, "core", "[nightly]\nworkers = 2\n")
     (tmp_path / "features/water/restores.feature").write_text(DRILLS)
     (tmp_path / "steps/water/restores.py").write_text(STAND_IN)

@@ -17,7 +17,7 @@ WAIT = """host.set_slowdown({})
         eventually(lambda: 0, bool, expected="hot water", timeouts=Timeouts(60), clock=host)"""
 
 
-def test_report_blames_the_host_only_at_the_cap(suite: Suite) -> None:
+def test_report_blames_the_host_only_at_the_maximum_slowdown(suite: Suite) -> None:
     for name, slowdown in (("busy", 2), ("overloaded", 10)):
         steps = then(WAIT.format(slowdown)).replace("kettle, eventually", "kettle, eventually, host")
         suite.add(f"load/{name}", feature(name, "@conformance"), IMPORTS + steps)

@@ -37,7 +37,7 @@ def pots(suite: Suite) -> Suite:
     ],
     ids=["one_more", "one_less", "moved"],
 )
-def test_a_collection_without_a_run_is_held_against_the_pins(
+def test_collect_only_fails_if_scenarios_differ_from_the_pins(
     pots: Suite, arguments: tuple[str, ...], lines: tuple[str, ...], said: str
 ) -> None:
     pots.pin(*lines)
@@ -48,7 +48,7 @@ def test_a_collection_without_a_run_is_held_against_the_pins(
 
 
 @pytest.mark.parametrize("arguments", [(), ("-m", "conformance")], ids=str)
-def test_a_run_with_older_pins_runs_these_and_leads_with_what_is_new(
+def test_a_run_with_outdated_pins_runs_them_and_reports_new_scenarios(
     pots: Suite, arguments: tuple[str, ...]
 ) -> None:
     pots.pin(f"{KETTLE}: run")
@@ -61,7 +61,7 @@ def test_a_run_with_older_pins_runs_these_and_leads_with_what_is_new(
 
 
 @pytest.mark.parametrize("named", [f"--scenario={POT}", "steps/water/pot.py", "-k warm"])
-def test_a_new_scenario_runs_if_it_is_asked_for(pots: Suite, named: str) -> None:
+def test_an_unpinned_scenario_runs_if_it_is_selected(pots: Suite, named: str) -> None:
     pots.pin(f"{KETTLE}: run")
     result = pots.run(named)
     assert (result.ret, pots.verdicts()) == (0, {"It is warm": "pass"})
@@ -70,7 +70,7 @@ def test_a_new_scenario_runs_if_it_is_asked_for(pots: Suite, named: str) -> None
 
 @pytest.mark.parametrize("arguments", [(), ("-m", "smoke")], ids=str)
 @pytest.mark.parametrize(("pinned", "status"), [("run", 1), ("planned", 0), ("unsupported no power", 0)])
-def test_a_pin_without_a_scenario_stops_no_run_and_is_red_if_that_has_watched(
+def test_a_pin_without_a_scenario_fails_the_run_only_if_pinned_to_run(
     pots: Suite, arguments: tuple[str, ...], pinned: str, status: int
 ) -> None:
     pots.add("water/kettle", FEATURE.replace("@conformance", "@conformance @smoke"))
@@ -90,7 +90,9 @@ def test_a_scenario_that_has_changed_its_profile_is_expected_in_the_new_one(pots
 @pytest.mark.parametrize(
     ("tags", "profile", "status"), [("@health", "smoke", 0), ("@health", "conformance", 1), ("", "smoke", 1)]
 )
-def test_smoke_names_what_a_check_would_not_judge(pots: Suite, tags: str, profile: str, status: int) -> None:
+def test_unsupported_health_scenario_is_listed_but_tolerated_only_in_smoke(
+    pots: Suite, tags: str, profile: str, status: int
+) -> None:
     pots.add("water/kettle", FEATURE.replace("@conformance", "@conformance @smoke"))
     pots.add("water/dry", FEATURE.replace("@conformance", f"@conformance @smoke {tags}"), ACCUSING)
     pots.add("water/pot", FEATURE.replace("@conformance", "@disruptive"))
@@ -100,7 +102,7 @@ def test_smoke_names_what_a_check_would_not_judge(pots: Suite, tags: str, profil
     assert "not checked: 1 scenario: there is no water" in result.stdout.str()
 
 
-def test_as_pinned_is_green_and_the_record_has_the_pins(pots: Suite) -> None:
+def test_run_that_matches_its_pins_passes_and_records_them(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run()
     assert result.ret == 0, result.stdout.str()
@@ -112,7 +114,7 @@ def test_as_pinned_is_green_and_the_record_has_the_pins(pots: Suite) -> None:
     }
 
 
-def test_a_tier_is_complete_by_its_own_pins(pots: Suite) -> None:
+def test_smoke_run_expects_only_the_pins_of_its_tier(pots: Suite) -> None:
     pots.add("water/pan", FEATURE.replace("@conformance", "@conformance @smoke"))
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-pan-3: run")
     result = pots.run("-m", "smoke")
@@ -127,7 +129,7 @@ def test_a_tier_is_complete_by_its_own_pins(pots: Suite) -> None:
     )
 
 
-def test_a_part_of_the_specification_misses_nothing(pots: Suite) -> None:
+def test_selection_by_path_does_not_fail_on_omitted_pins(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run("steps/water/kettle.py")
     assert result.ret == 0
@@ -135,7 +137,7 @@ def test_a_part_of_the_specification_misses_nothing(pots: Suite) -> None:
 
 
 @pytest.mark.parametrize("option", ["--ignore=steps/water/pot.py", "--deselect=steps/water/pot.py", "-k hot"])
-def test_what_narrows_a_run_is_said(pots: Suite, option: str) -> None:
+def test_options_that_narrow_a_run_are_reported(pots: Suite, option: str) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run(option)
     assert result.ret == 0
@@ -143,7 +145,7 @@ def test_what_narrows_a_run_is_said(pots: Suite, option: str) -> None:
     assert "green: 1 of 1 scenario passed" in result.stdout.lines
 
 
-def test_a_selection_by_name_misses_nothing_of_what_was_collected(pots: Suite) -> None:
+def test_selection_by_keyword_does_not_fail_on_omitted_pins(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     result = pots.run("-k", "warm")
     assert result.ret == 0
@@ -151,7 +153,7 @@ def test_a_selection_by_name_misses_nothing_of_what_was_collected(pots: Suite) -
     assert "1 scenario outside the selection (-k) was left out." in result.stdout.str()
 
 
-def test_one_more_unsupported_is_red_and_unsupported_is_listed_by_reason(pots: Suite) -> None:
+def test_newly_unsupported_scenario_fails_the_run_and_is_listed_by_reason(pots: Suite) -> None:
     pots.add("water/cold", OFF)
     pots.add("water/ice", OFF)
     pots.pin(*(f"{each}: run" for each in (KETTLE, POT, "water-cold-3")), "water-ice-3: unsupported no power")
@@ -182,14 +184,14 @@ def test_without_a_pin_file_one_line_says_how_to_make_one(pots: Suite) -> None:
         ("[water]", "[[]water] is not one of bootstrap, conformance"),
     ],
 )
-def test_a_line_that_is_no_pin_is_one_clear_error(pots: Suite, line: str, said: str) -> None:
+def test_malformed_pin_line_is_a_usage_error(pots: Suite, line: str, said: str) -> None:
     pots.pin(line)
     result = pots.run()
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     result.stderr.fnmatch_lines([f"ERROR: *lab.pins: line *{said}*"])
 
 
-def test_pins_are_written_as_far_as_the_inventory_tells_and_hold(pots: Suite) -> None:
+def test_pins_are_derived_from_the_inventory_without_building_the_lab(pots: Suite) -> None:
     pots.add("water/cold", OFF)
     pots.add("water/abroad", FEATURE.replace("@conformance", "@conformance @needs:probe"), ABROAD)
     pots.add("water/later", FEATURE.replace("@conformance", "@conformance @planned"))
@@ -207,7 +209,7 @@ def test_pins_are_written_as_far_as_the_inventory_tells_and_hold(pots: Suite) ->
     assert pots.run("--collect-only").ret == 0
 
 
-def test_what_only_a_run_tells_is_pinned_from_it_and_stays(pots: Suite) -> None:
+def test_result_pinned_from_a_run_survives_pinning_again(pots: Suite) -> None:
     pots.add("water/dry", steps=ACCUSING)
     assert pots.run("--pin").ret == 0
     assert "water-dry-3: run" in pots.pins
@@ -220,20 +222,20 @@ def test_what_only_a_run_tells_is_pinned_from_it_and_stays(pots: Suite) -> None:
     assert dry in pots.pins
 
 
-def test_a_known_failure_is_kept_where_pins_are_written(pots: Suite) -> None:
+def test_pinning_again_keeps_a_known_failure(pots: Suite) -> None:
     pots.pin(f"{KETTLE}: known-failure water-boiled-away")
     assert pots.run("--pin").ret == 0
     assert pots.pins == [f"{KETTLE}: known-failure water-boiled-away", f"{POT}: run"]
 
 
-def test_pins_need_the_whole_and_valid_specification(pots: Suite) -> None:
+def test_pinning_requires_the_complete_and_valid_specification(pots: Suite) -> None:
     assert pots.run("--pin", "steps/water/kettle.py").ret == pytest.ExitCode.USAGE_ERROR
     pots.add("water/empty", FEATURE.replace("Then it is hot", "And a kettle"))
     assert pots.run("--pin").ret == COLLECTION_FAILED
     assert not (pots.root / "inventories/lab.pins").exists()
 
 
-def test_a_known_failure_makes_no_run_red_while_its_incident_is_seen_and_one_that_holds_does(
+def test_known_failure_is_tolerated_only_while_it_fails_with_its_incident(
     pots: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pots.add("water/leak", steps=STEPS.replace("> 90", "> 900"))
@@ -287,7 +289,7 @@ PLACES = STEPS.replace("import given,", "import given, parsers,") + (
 )
 
 
-def test_rows_are_made_from_the_inventory_each_once(suite: Suite) -> None:
+def test_each_tag_generates_one_row_per_inventory_node(suite: Suite) -> None:
     suite.write("features/water/kettle.feature", ROWS)
     suite.write("steps/water/kettle.py", PLACES)
     assert suite.run("--pin").ret == 0
@@ -309,7 +311,7 @@ def test_rows_are_made_from_the_inventory_each_once(suite: Suite) -> None:
     assert "“It is cold at <nth>”: @each:kettle is not known" in result.stdout.str()
 
 
-def test_a_tag_declares_what_a_scenario_or_a_table_needs(suite: Suite) -> None:
+def test_needs_tag_applies_to_a_scenario_or_an_examples_table(suite: Suite) -> None:
     feature = """\
 @conformance
 Feature: Water boils
@@ -338,7 +340,7 @@ Feature: Water boils
     assert suite.verdicts() == {"It is hot in town": "pass", "It is hot in Alps": "unsupported"}
 
 
-def test_an_unknown_need_is_refused_before_anything_is_built(suite: Suite) -> None:
+def test_an_unknown_needs_tag_is_refused_before_anything_is_built(suite: Suite) -> None:
     suite.add("water/kettle", FEATURE.replace("@conformance", "@conformance @needs:dsn"))
     done = suite.run()
     done.stdout.fnmatch_lines(["*the tag @needs:dsn is not known; did you mean @needs:dns?"])
@@ -350,7 +352,7 @@ def plan(suite: Suite, *words: str) -> None:
     suite.write("inventories/lab.toml", text.replace("[cluster]\n", f"[cluster]\nplanned = {list(words)}\n"))
 
 
-def test_what_the_inventory_plans_stays_in_its_profile_and_is_not_red(pots: Suite) -> None:
+def test_scenario_planned_in_the_inventory_stays_in_its_profile_and_does_not_fail(pots: Suite) -> None:
     pots.add("water/pot", FEATURE.replace("It is hot", "It is warm"), STEPS.replace("100", "20"))
     plan(pots, "water/pot")
     assert pots.run("--pin").ret == 0
@@ -363,7 +365,7 @@ def test_what_the_inventory_plans_stays_in_its_profile_and_is_not_red(pots: Suit
     }
 
 
-def test_a_plan_that_names_no_scenario_is_refused(pots: Suite) -> None:
+def test_a_planned_entry_that_matches_no_scenario_is_refused(pots: Suite) -> None:
     plan(pots, "water/pots")
     result = pots.run()
     assert (result.ret, pots.built) == (COLLECTION_FAILED, 0)
@@ -371,7 +373,7 @@ def test_a_plan_that_names_no_scenario_is_refused(pots: Suite) -> None:
     assert said in result.stdout.str()
 
 
-def test_a_planned_scenario_that_the_inventory_has_built_is_pinned_to_run_and_can_fail(pots: Suite) -> None:
+def test_a_planned_scenario_listed_as_built_is_pinned_to_run_and_can_fail(pots: Suite) -> None:
     feature = FEATURE.replace("It is hot", "It is warm").replace("@conformance", "@planned")
     pots.add("water/pot", feature, STEPS.replace("100", "20"))
     text = (pots.root / "inventories/lab.toml").read_text()

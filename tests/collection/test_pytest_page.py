@@ -28,7 +28,7 @@ def hot_in(kettle, attach, place):
 """
 
 
-def test_the_report_links_to_the_page_and_that_to_the_evidence(suite, monkeypatch):
+def test_report_links_to_the_pytest_page_which_links_to_the_evidence(suite, monkeypatch):
     monkeypatch.setenv("GITLAB_CI", "true")
     monkeypatch.setenv("CI_REPOSITORY_URL", "https://ci:token-of-the-job@git.example")
     suite.add("water/kettle", FEATURE, STEPS + MORE)

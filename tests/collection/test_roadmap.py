@@ -13,14 +13,14 @@ def prepare(suite, word):
     suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", '[cluster]\nroadmap = "plans.toml"'))
 
 
-def test_a_line_holds_by_the_scenarios_of_a_feature(suite):
+def test_roadmap_line_is_met_when_the_scenarios_of_its_feature_pass(suite):
     prepare(suite, "water/kettle")
     assert suite.run().ret == 0
     (line,) = suite.results()["roadmap"]["lines"]
     assert (line["state"], line["scenarios"]) == ("holds", ["water-kettle-3"])
 
 
-def test_a_word_that_names_nothing_is_refused_before_anything_is_built(suite):
+def test_unknown_roadmap_selector_is_refused_before_anything_is_built(suite):
     prepare(suite, "water/ketle")
     result = suite.run()
     assert result.ret == pytest.ExitCode.INTERRUPTED
@@ -28,7 +28,7 @@ def test_a_word_that_names_nothing_is_refused_before_anything_is_built(suite):
     assert suite.built == 0
 
 
-def test_a_word_of_an_alternative_is_checked_too(suite):
+def test_unknown_roadmap_selector_in_an_alternative_is_reported(suite):
     prepare(suite, "water/kettle")
     suite.write(
         "inventories/plans.toml", PLANS.format("water/kettle") + 'either = [["water"], ["water/ketle"]]'

@@ -47,7 +47,7 @@ def test_the_target_is_built_once_and_removed(suite: Suite) -> None:
     assert not list(suite.root.glob("reports/out/runs/*/turns"))
 
 
-def test_keep_leaves_it(suite: Suite) -> None:
+def test_keep_option_does_not_destroy_the_target(suite: Suite) -> None:
     suite.add("water/kettle")
     assert suite.run("--keep", "--no-report").ret == 0
     assert suite.built == 1
@@ -55,14 +55,14 @@ def test_keep_leaves_it(suite: Suite) -> None:
     assert not (suite.root / "reports").exists(), "--no-report leaves nothing"
 
 
-def test_the_last_failures_run_alone(suite: Suite) -> None:
+def test_last_failed_option_reruns_only_the_failed_scenario(suite: Suite) -> None:
     suite.add("water/kettle", steps=STEPS.replace("> 90", "> 900"))
     suite.add("water/pot", profile("conformance", "It is warm"))
     assert suite.run().ret == 1
     suite.run("--lf").assert_outcomes(failed=1)
 
 
-def test_nothing_is_built_for_scenarios_that_do_not_look_at_it(suite: Suite) -> None:
+def test_nothing_is_built_for_scenarios_that_do_not_use_the_target(suite: Suite) -> None:
     suite.add("water/kettle", steps=STEPS.replace("def kettle(target)", "def kettle()"))
     assert suite.run().ret == 0
     assert suite.built == 0
@@ -76,7 +76,7 @@ def test_ordinary_tests_build_and_record_nothing(suite: Suite) -> None:
     assert not (suite.root / "reports").exists()
 
 
-def test_a_broken_bootstrap_is_said_once_and_nothing_is_run(suite: Suite) -> None:
+def test_a_broken_bootstrap_is_reported_once_and_nothing_is_run(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.add("water/pot", profile("conformance", "It is warm"))
     result = suite.run("--trouble", "broken")
@@ -106,7 +106,7 @@ def test_a_broken_bootstrap_is_said_once_and_nothing_is_run(suite: Suite) -> Non
     ],
     ids=["inventory", "target", "fault", "machine"],
 )
-def test_what_the_user_must_change_is_one_clear_error_before_anything_starts(
+def test_invalid_option_is_a_usage_error_before_anything_starts(
     suite: Suite, arguments: tuple[str, ...], said: str
 ) -> None:
     suite.add("water/kettle")
@@ -150,21 +150,21 @@ def test_an_existing_cluster_is_neither_built_nor_destroyed(suite: Suite) -> Non
     assert not (suite.root / "destroyed").exists()
 
 
-def test_an_existing_cluster_that_does_not_answer_is_a_finding(suite: Suite) -> None:
+def test_an_unreachable_existing_cluster_fails_the_run_and_runs_no_scenario(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.write("inventories/lab.toml", EXISTING)
     assert suite.run("--trouble", "unreachable").ret == pytest.ExitCode.TESTS_FAILED
     assert suite.verdicts() == {"It is hot": "not-run"}
 
 
-def test_a_worker_has_the_cluster_that_was_lost_after_the_run_began(suite: Suite) -> None:
+def test_a_worker_still_attaches_if_the_cluster_is_lost_after_the_run_began(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.write("inventories/lab.toml", EXISTING)
     suite.run_alone("--trouble", "lost", "-n", "2")
     assert suite.verdicts() == {"It is hot": "pass"}
 
 
-def test_an_existing_cluster_is_not_disrupted_without_its_name(suite: Suite) -> None:
+def test_an_existing_cluster_is_not_disrupted_without_confirmation(suite: Suite) -> None:
     suite.add("water/kettle", profile("disruptive", "It is cooled"))
     suite.write("inventories/lab.toml", EXISTING)
     result = suite.run()
@@ -203,7 +203,7 @@ def test_an_error_on_this_machine_gets_no_cause_and_no_evidence(suite: Suite) ->
     assert not scenario.get("attachments")
 
 
-def test_turns_are_taken_in_order(suite: Suite) -> None:
+def test_bootstrap_scenarios_run_first_and_disruptive_scenarios_last(suite: Suite) -> None:
     suite.add("a/last", profile("disruptive", "C"))
     suite.add("b/middle", profile("planned", "B"))
     suite.add("c/first", profile("bootstrap", "A"))
@@ -227,7 +227,7 @@ def test_steps_get_the_bootstraps_of_the_run(suite: Suite) -> None:
     assert suite.built == 2
 
 
-def test_a_long_wait_is_in_the_file_that_the_last_line_names(suite: Suite) -> None:
+def test_progress_of_a_long_wait_goes_to_the_details_file_only(suite: Suite) -> None:
     suite.add("water/kettle", steps=WAIT)
     line = "s of 2 s, It is hot: hot water; now: 20"
     result = suite.run()
@@ -249,7 +249,7 @@ def test_waits_for_a_refresh_are_announced_and_left_out_by_one_option(suite: Sui
     assert "outside the selection (--without-refresh)" in result.stdout.str()
 
 
-def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
+def test_parallel_run_keeps_the_phase_order_and_records_the_same_results(suite: Suite) -> None:
     stamp = 'def kettle(target, request):\n    open("order", "a").write(request.node.name + "\\n")'
     steps = STEPS.replace("def kettle(target):", stamp)
     suite.add("a/last", profile("disruptive", "C"), steps)
@@ -273,7 +273,7 @@ def test_workers_take_turns_and_leave_the_same_record(suite: Suite) -> None:
     assert essence(suite.record()) == essence(spread)
 
 
-def test_one_worker_runs_all_that_judge_a_snapshot_one_after_another(suite: Suite) -> None:
+def test_snapshot_scenarios_run_consecutively_on_one_worker(suite: Suite) -> None:
     judging = [SCENARIOS[check].id for check in ("workloads", "services", "nodes")]
     for number, name in enumerate((judging[0], "tea", "soup", judging[1], "eggs", "rice", judging[2])):
         feature = profile("conformance", name).replace("  Scenario:", f"  @id:{name}\n  Scenario:")
@@ -288,7 +288,7 @@ def test_one_worker_runs_all_that_judge_a_snapshot_one_after_another(suite: Suit
     assert (len({workers[name] for name in judging}), len(set(workers.values()))) == (1, 2)
 
 
-def test_the_record_has_the_rights_that_each_scenario_needed(suite: Suite) -> None:
+def test_the_record_has_the_permissions_that_each_scenario_needed(suite: Suite) -> None:
     """Also with workers, and without those of what happened between two scenarios."""
     record_permissions = "from clusterspec.probes.cluster.rights import Right, need\n" + STEPS
     for name in ("pods", "nodes"):
@@ -333,7 +333,7 @@ def test_the_scenario_of_a_dead_worker_is_unknown_and_blocks_no_other(suite: Sui
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM], ids=["Ctrl-C", "SIGTERM"])
-def test_an_interrupt_keeps_what_was_seen_and_removes_what_was_built(suite: Suite, number: int) -> None:
+def test_an_interrupt_keeps_the_verdicts_and_destroys_the_target(suite: Suite, number: int) -> None:
     suite.add("a/kettle", FEATURE)
     suite.add("b/slow", profile("conformance", "It takes long"), STEPS.replace(HOT, "input(); assert kettle"))
     suite.add("c/pot", profile("conformance", "It is warm"))

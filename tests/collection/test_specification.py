@@ -167,7 +167,7 @@ def sections(text: str) -> list[tuple[str, str]]:
     return [(part.split("\n", 1)[0], part.split("\n", 1)[-1]) for part in parts[1:]]
 
 
-def test_a_then_may_judge_in_another_way(suite: Suite) -> None:
+def test_a_then_step_may_use_a_checking_helper_instead_of_assert(suite: Suite) -> None:
     bodies = {
         "eventually": 'eventually(lambda: 1, bool, expected="one", patience="quick")',
         "holds": 'holds(lambda: 1, bool, expected="one", patience="quick")',
@@ -181,7 +181,7 @@ def test_a_then_may_judge_in_another_way(suite: Suite) -> None:
     assert suite.run("--collect-only").ret == 0
 
 
-def test_discovery_needs_no_list_and_collecting_alone_builds_nothing(suite: Suite) -> None:
+def test_features_are_discovered_automatically_and_collect_only_builds_nothing(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.add("fire/stove", FEATURE.replace("It is hot", "It burns"))
     result = suite.run("--collect-only", "-q")
@@ -191,7 +191,7 @@ def test_discovery_needs_no_list_and_collecting_alone_builds_nothing(suite: Suit
     assert not (suite.root / "reports").exists()
 
 
-def test_complaints_come_through_from_workers(suite: Suite) -> None:
+def test_collection_errors_from_workers_are_reported(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.write("features/water/orphan.feature", with_ids(FEATURE, "orphan"))
     result = suite.run_alone("-n", "1")

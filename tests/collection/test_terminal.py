@@ -44,7 +44,7 @@ def test_a_log_has_units_phases_and_failures_but_no_line_for_a_scenario_that_pas
     assert "PASS It is hot [water-pot-3]" in details.read_text()
 
 
-def test_a_first_run_has_the_shipped_durations_and_renews_them(suite, monkeypatch):
+def test_a_first_run_uses_the_shipped_durations_and_can_update_them(suite, monkeypatch):
     shipped = reference.ReferenceTimings(
         reference.benchmark_machine(), 120.0, scenarios={"water-kettle-3": 480.0}
     )
@@ -69,7 +69,7 @@ def test_a_first_run_has_the_shipped_durations_and_renews_them(suite, monkeypatc
     assert renewed.scenarios["water-kettle-3"] < 480
 
 
-def test_a_run_without_a_lab_renews_nothing(suite, capsys, monkeypatch):
+def test_reference_durations_are_not_updated_from_an_incomplete_run(suite, capsys, monkeypatch):
     monkeypatch.setattr(reference, "FILE", suite.root / "reference.json")
     suite.add("water/kettle")
     assert suite.run("--trouble", "broken").ret == pytest.ExitCode.TESTS_FAILED
@@ -77,7 +77,7 @@ def test_a_run_without_a_lab_renews_nothing(suite, capsys, monkeypatch):
     assert "is no complete run on a new lab" in capsys.readouterr().err
 
 
-def test_no_time_is_named_while_a_long_phase_has_no_durations(suite):
+def test_no_time_estimate_is_shown_while_a_long_phase_has_no_durations(suite):
     def outline(tag, rows):
         table = "".join(f"      | {each} |\n" for each in ("row", *range(rows)))
         text = FEATURE.replace("conformance", tag).replace(

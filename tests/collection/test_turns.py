@@ -114,7 +114,7 @@ TIMES = 10
 
 
 @pytest.mark.parametrize(("line", "title"), [(3, "Vault is stirred"), (21, "Vault and etcd are stirred")])
-def test_what_overlaps_is_never_together_whichever_comes_first(suite: Suite, line: int, title: str) -> None:
+def test_scenarios_that_touch_the_same_component_never_overlap(suite: Suite, line: int, title: str) -> None:
     rows = "\n".join(["      | row |", *(f"      | {number} |" for number in range(TIMES))])
     suite.add("water/kettle", FEATURE.format(rows=rows), STEPS)
     known = {f"water-kettle-{line}[{number}]": 9.0 for number in range(TIMES)}
@@ -135,19 +135,21 @@ def test_one_worker_runs_all_scenarios_with_a_browser(suite: Suite) -> None:
     assert workers["water-a-3"] == workers["water-b-3"] == workers["water-c-3"] != workers["water-kettle-3"]
 
 
-def test_what_touches_nothing_in_common_runs_side_by_side(suite: Suite) -> None:
+def test_scenarios_that_touch_different_components_run_in_parallel(suite: Suite) -> None:
     suite.add("water/kettle", MEET, MEETING)
     assert suite.run_alone("-n", "2").ret == 0, suite.verdicts()
 
 
-def test_what_is_not_known_cannot_be_touched(suite: Suite) -> None:
+def test_unknown_touches_tag_is_refused(suite: Suite) -> None:
     suite.add("water/kettle", MEET.replace("touches:vault", "touches:valut"), MEETING)
     result = suite.run()
     assert result.ret != 0
     assert "one of checkout, etcd, ingress" in result.stdout.str() + result.stderr.str()
 
 
-def test_durations_are_known_to_the_next_run(suite: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_saved_durations_order_and_estimate_the_next_run(
+    suite: Suite, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr("clusterspec.provisioning.terminal.display._MIN_OBSERVED_SECONDS", 0.0)
     for name in "abc":
         suite.add(f"water/{name}", KETTLE.replace("It is hot", f"{name} is hot"))

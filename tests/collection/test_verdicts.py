@@ -97,7 +97,7 @@ def scenario(suite: Suite) -> dict[str, Any]:
     return found
 
 
-def test_every_end_has_its_verdict_and_what_is_red_is_red_for_pytest_too(suite: Suite) -> None:
+def test_each_outcome_gets_its_verdict_and_a_matching_pytest_result(suite: Suite) -> None:
     for name, end in ENDS.items():
         suite.add(f"ends/{name}", feature(name, end.tags), IMPORTS + end.steps)
     result = suite.run("-rA")
@@ -119,14 +119,14 @@ def test_every_end_has_its_verdict_and_what_is_red_is_red_for_pytest_too(suite: 
 
 
 @pytest.mark.parametrize("name", ["is_otherwise", "is_not_seen", "expects_to_fail"])
-def test_what_is_red_makes_a_run_red_alone(suite: Suite, name: str) -> None:
+def test_a_single_failed_or_unknown_scenario_fails_the_run(suite: Suite, name: str) -> None:
     suite.add("water/kettle")
     suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     assert suite.run().ret == pytest.ExitCode.TESTS_FAILED
     assert suite.results()["verdict"] != "pass"
 
 
-def test_what_is_not_promised_leaves_a_run_green(suite: Suite) -> None:
+def test_unsupported_and_planned_scenarios_leave_a_run_green(suite: Suite) -> None:
     for name in ("holds", "needs_power", "says_unsupported", "is_planned", "is_planned_and_passes"):
         suite.add(f"ends/{name}", feature(name, ENDS[name].tags), IMPORTS + ENDS[name].steps)
     result = suite.run("-v")
@@ -137,7 +137,7 @@ def test_what_is_not_promised_leaves_a_run_green(suite: Suite) -> None:
     assert (suite.root / "reports/out/index.html").exists()
 
 
-def test_no_traceback_is_formatted_for_what_is_unsupported(suite: Suite) -> None:
+def test_no_traceback_is_formatted_for_unsupported_scenarios(suite: Suite) -> None:
     for name in ("holds", "needs_power", "says_unsupported", "looks_from_nowhere"):
         suite.add(f"ends/{name}", feature(name, ENDS[name].tags), IMPORTS + ENDS[name].steps)
     with pytest.MonkeyPatch.context() as patch:
@@ -146,7 +146,7 @@ def test_no_traceback_is_formatted_for_what_is_unsupported(suite: Suite) -> None
     assert "green: 1 of 1 scenario passed; 3 unsupported" in result.stdout.lines
 
 
-def test_a_wait_and_the_inventory_are_in_the_results(suite: Suite) -> None:
+def test_wait_durations_and_inventory_settings_are_in_the_results(suite: Suite) -> None:
     suite.add("water/kettle", FEATURE, then(WAIT.replace("20", "95").replace("quick", "vault")))
     assert suite.run().ret == 0
     results = suite.results()
@@ -175,7 +175,7 @@ def test_an_empty_specification_is_red(suite: Suite) -> None:
     assert suite.run().ret == pytest.ExitCode.NO_TESTS_COLLECTED
 
 
-def test_the_story_of_each_step_is_on_record(suite: Suite) -> None:
+def test_verdict_observations_and_attachments_of_each_step_are_recorded(suite: Suite) -> None:
     steps = STEPS.replace("def hot(kettle)", "def hot(kettle, observed, attach)").replace(
         HOT,
         f'observed("the water", 100, "the kitchen"); attach("steam.txt", "hiss"); {HOT.replace("90", "190")}',
@@ -200,7 +200,7 @@ def test_the_story_of_each_step_is_on_record(suite: Suite) -> None:
     assert [(each["name"], each["text"]) for each in last["attachments"]] == [("steam.txt", "hiss")]
 
 
-def test_what_explains_a_red_scenario_is_on_record(suite: Suite) -> None:
+def test_evidence_for_a_failed_scenario_is_recorded(suite: Suite) -> None:
     for name in ("is_otherwise", "is_not_seen", "never_happens", "breaks"):
         suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     suite.run()
@@ -238,7 +238,7 @@ def test_scenarios_that_fail_together_share_their_evidence(
     assert len(first) == len(load_category_modules())
 
 
-def test_rows_of_an_outline_have_names_of_their_own(suite: Suite) -> None:
+def test_rows_of_an_outline_have_distinct_names(suite: Suite) -> None:
     outline = FEATURE.replace("Scenario: It", "Scenario Outline: It").replace("a kettle", "a <thing>")
     steps = STEPS.replace('@given("a kettle"', '@given(parsers.parse("a {thing}")').replace(
         "import given", "import given, parsers"

@@ -102,7 +102,7 @@ def test_a_conftest_is_executed_once(suite: Suite) -> None:
     assert suite.run_alone("-n", "2").ret == 0
 
 
-def test_a_first_worker_that_cannot_start_holds_up_nothing(
+def test_startup_error_of_the_first_worker_is_reported_without_hanging(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("PYTEST_XDIST_WORKER", raising=False)  # this test may itself run in gw0
@@ -124,7 +124,7 @@ def test_without_forks_each_worker_collects(suite: Suite) -> None:
     assert len(lines(suite.root / "imported")) == 2
 
 
-def test_no_scenario_lies_behind_one_that_waits(suite: Suite) -> None:
+def test_no_scenario_is_queued_behind_a_waiting_scenario(suite: Suite) -> None:
     add(
         suite, ("@conformance", "a", "e comes"), *(("@conformance", name, f"{name} comes") for name in "bcde")
     )
@@ -133,13 +133,13 @@ def test_no_scenario_lies_behind_one_that_waits(suite: Suite) -> None:
     assert workers[0] not in workers[1:]
 
 
-def test_smoke_is_first_however_long_the_others_are(suite: Suite) -> None:
+def test_smoke_scenarios_run_before_longer_scenarios(suite: Suite) -> None:
     add(suite, ("@conformance", "a", "b comes"), ("@conformance @smoke", "b", "a has not come"))
     suite.write("cache/clusterspec/durations/fake.json", json.dumps({"water-kettle-3": 600.0}))
     assert suite.run_alone("-n", "1").ret == 0
 
 
-def test_only_what_changes_no_object_runs_beside_the_second_bootstrap_of_the_lab(suite: Suite) -> None:
+def test_only_read_only_scenarios_run_during_the_second_bootstrap(suite: Suite) -> None:
     add(
         suite,
         ("@bootstrap @requires:second-bootstrap", "second", "reader comes\n    And writer has not come"),
@@ -158,7 +158,7 @@ def test_only_what_changes_no_object_runs_beside_the_second_bootstrap_of_the_lab
     assert set(suite.verdicts().values()) == {"pass"}
 
 
-def test_a_fixture_of_the_session_that_is_not_cleaned_up_is_red(suite: Suite) -> None:
+def test_failed_cleanup_of_a_session_fixture_fails_the_run(suite: Suite) -> None:
     ring(suite, "ab")
     suite.write("stuck", "")
     result = suite.run_alone("-n", "2")
@@ -175,7 +175,7 @@ def test_a_selection_that_is_refused_is_one_plain_error(suite: Suite) -> None:
 
 
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM], ids=["killed", "terminated"])
-def test_no_worker_outlives_the_owner(suite: Suite, number: signal.Signals) -> None:
+def test_no_worker_outlives_the_main_process(suite: Suite, number: signal.Signals) -> None:
     add(suite, *(("@conformance", name, "nobody comes") for name in "abc"))
     command = [sys.executable, "-m", "pytest", "-n", "3"]
     with subprocess.Popen(command, cwd=suite.root, env=os.environ | suite.environment) as owner:

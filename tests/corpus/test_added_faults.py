@@ -182,13 +182,13 @@ def test_no_fault_improves_the_verdict_on_the_corpus(file):
 @pytest.mark.parametrize(
     "name", ["notgreen-nothing-runs-and-one-warning.yaml", "notgreen-services-only.json"]
 )
-def test_no_failing_example_at_all_turns_unknown_into_green(name):
+def test_no_added_fault_turns_unknown_into_green(name):
     snapshot = health.load(SAMPLES[0].with_name(name))
     assert colour(snapshot) == "unknown"
     assert [*improvements(snapshot, random.Random(name), len(failing_examples()))] == []
 
 
-def test_a_warning_does_not_end_the_start_of_a_workload():
+def test_a_starting_workload_stays_a_coverage_gap_despite_a_warning():
     snapshot = health.load(SAMPLES[0].with_name("notgreen-nothing-runs-and-one-warning.yaml"))
     seen = coverage.measure_coverage(snapshot, "workloads")
     assert seen.why.endswith("is still starting, and nothing else runs")

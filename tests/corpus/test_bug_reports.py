@@ -55,7 +55,7 @@ def test_the_advice_addresses_the_cause(name, advice):
     assert advice in only_cause(health.load(REPORTS / f"{name}.yaml")).remediation
 
 
-def test_a_program_that_never_started_has_no_log_to_read():
+def test_advice_for_a_container_that_never_started_is_to_describe_the_pod():
     items = read_items("cilium-capability-denied")
     (status,) = select_kind(items, "Pod")[0]["status"]["initContainerStatuses"]
     status["lastState"]["terminated"]["message"] = "runc create failed: error setting rlimit"
@@ -66,7 +66,7 @@ def test_a_program_that_never_started_has_no_log_to_read():
     ("namespace", "phase", "level"),
     [("apps", "Running", "warning"), ("apps", "Succeeded", "problem"), ("other", "Running", "problem")],
 )
-def test_the_pod_of_an_unlisted_job_may_be_the_first_backup(namespace, phase, level):
+def test_overdue_backup_is_only_a_warning_while_a_job_pod_runs_in_its_namespace(namespace, phase, level):
     items = read_items("volsync-copy-method-unset")
     mover = copy.deepcopy(select_kind(items, "Pod")[0])
     owner = {"apiVersion": "batch/v1", "kind": "Job", "name": "mover", "controller": True}
@@ -84,7 +84,7 @@ def test_the_pod_of_an_unlisted_job_may_be_the_first_backup(namespace, phase, le
         ("Failed to start monitors: no free node", "HEALTH_ERR", False),
     ],
 )
-def test_only_a_condition_without_a_cause_is_extended(message, ceph_health, is_extended):
+def test_ceph_error_details_are_added_only_to_a_condition_without_a_cause(message, ceph_health, is_extended):
     items = read_items("rook-monitors-unreachable")
     status = select_kind(items, "CephCluster")[0]["status"]
     status["conditions"][0]["message"], status["ceph"]["health"] = message, ceph_health
@@ -108,7 +108,7 @@ def analyze(items):
     return only_cause(health.snapshot_from_objects(items, taken=NOW))
 
 
-def test_a_device_that_is_offered_but_taken_needs_capacity():
+def test_advice_for_an_allocated_device_is_to_lower_the_requests():
     items = read_items("jellyfin-gpu-plugin-missing")
     select_kind(items, "Node")[0]["status"]["allocatable"]["gpu.intel.com/i915"] = "1"
     assert analyze(items).remediation.startswith("Lower its requests")
@@ -125,7 +125,7 @@ def test_a_failing_device_plugin_explains_only_the_devices_of_its_vendor(name, i
     assert roots == ({name} if is_cause else {name, "jellyfin"})
 
 
-def test_the_workload_that_uses_a_host_port_is_not_told_to_stop():
+def test_advice_for_a_host_port_conflict_is_to_use_another_port():
     items = read_items("k3s-load-balancer-port-is-taken")
     for pod in select_kind(items, "Pod"):
         pod["metadata"]["labels"].pop("svccontroller.k3s.cattle.io/svcname", None)
@@ -154,7 +154,7 @@ def test_the_advice_for_a_webhook_depends_on_the_error(error, has_host_network, 
     assert advice in analyze(items).remediation
 
 
-def test_a_helper_pod_without_a_log_is_the_next_step():
+def test_advice_for_a_helper_pod_without_a_log_is_to_describe_it():
     assert (
         "describe pod/helper-pod-create-pvc-"
         in analyze(read_items("local-path-helper-is-denied")).remediation

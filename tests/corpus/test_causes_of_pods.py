@@ -37,7 +37,7 @@ CAUSES = {
 
 
 @pytest.mark.parametrize("name", CAUSES)
-def test_a_sample_gets_its_cause(name):
+def test_each_sample_gets_the_expected_root_cause_and_advice(name):
     named, words, advice = CAUSES[name]
     (root,) = health.find_root_causes(health.load(Path(__file__).with_name("samples") / f"{name}.yaml"))
     assert f"{root.finding.object}: {root.finding.reason}" == named

@@ -10,7 +10,7 @@ PROGRAMS_FOR_A_WARNING = 10
 FEWEST_PROGRAMS = 20
 
 
-def test_healthy_programs_raise_no_problem_and_hardly_a_warning():
+def test_healthy_programs_raise_no_problem_and_few_warnings():
     measured = figures.measure((), recording.files(recording.HEALTHY))
     said = "\n".join(figures.details(measured))
     warnings = measured.alarms_that_are(problems=False)
@@ -19,7 +19,7 @@ def test_healthy_programs_raise_no_problem_and_hardly_a_warning():
     assert len(warnings) * PROGRAMS_FOR_A_WARNING <= len(measured.programs), said
 
 
-def test_most_incidents_keep_their_cause():
+def test_most_recorded_incidents_are_traced_to_their_cause():
     measured = figures.measure(recording.files(recording.INCIDENTS), ())
     counted = [result.incident.name for result in measured.results]
     assert len(set(counted)) == len(counted) >= FEWEST_INCIDENTS

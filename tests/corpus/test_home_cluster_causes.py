@@ -187,7 +187,7 @@ def test_talos_log_belongs_to_the_pod_on_its_node(tmp_path, node_folder, file_na
     assert [(log.pod, log.text) for log in files.load(tmp_path).logs] == [(ref_of(pod), "fatal: no device")]
 
 
-def test_cluster_in_a_cnpg_report_gets_its_kind():
+def test_kind_of_a_cluster_in_a_cnpg_report_is_inferred():
     path = "report/manifests/cluster.yaml"
     kind = object_kinds.infer_kind({"spec": {"instances": 1, "postgresql": {}}}, path)
     assert (kind.version, kind.name) == ("postgresql.cnpg.io/v1", "Cluster")

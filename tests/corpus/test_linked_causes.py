@@ -94,7 +94,7 @@ def test_a_volume_is_not_traced_to_another_driver(tmp_path):
     assert len(causes(report.load())) == 2
 
 
-def test_a_node_without_the_node_plugin_is_named(tmp_path):
+def test_advice_names_the_node_that_lacks_the_csi_node_plugin(tmp_path):
     report = Report(CSI, tmp_path)
     report.remove(
         [pod for pod in report.find("Pod", "proxmox-csi-plugin-node") if pod["spec"]["nodeName"] == "w3"]
@@ -103,7 +103,7 @@ def test_a_node_without_the_node_plugin_is_named(tmp_path):
     assert "has no pod on Node w3" in only_cause(report.load()).remediation
 
 
-def test_an_attachment_that_fails_is_the_cause_of_its_pod(tmp_path):
+def test_failed_volume_attachment_is_the_root_cause_of_a_stuck_pod(tmp_path):
     report = Report(DETACH, tmp_path)
     (attachment,) = report.find("VolumeAttachment")
     del attachment["metadata"]["deletionTimestamp"]
@@ -169,7 +169,9 @@ def test_the_advice_for_pod_security_depends_on_the_violation(violation, advice,
     ("created", "status", "count"),
     [("11:00:00", {}, 1), ("11:59:50", {}, 0), ("11:00:00", {"readyToUse": True}, 0)],
 )
-def test_a_volume_snapshot_must_get_a_status(created, status, count, tmp_path):
+def test_a_volume_snapshot_without_a_status_is_reported_after_the_grace_period(
+    created, status, count, tmp_path
+):
     report = Report("service-is-reported-twice", tmp_path)
     report.remove(report.find("Service", "gitea-tailnet"))
     metadata = {"name": "daily", "namespace": "forge", "creationTimestamp": f"2030-03-10T{created}Z"}

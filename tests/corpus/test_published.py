@@ -10,5 +10,5 @@ from bench.corpus import disguise, recording
 @pytest.mark.parametrize(
     "file", sorted(recording.CORPUS.rglob(f"*{recording.SUFFIX}")), ids=lambda file: file.name
 )
-def test_a_recording_has_no_credential_and_no_name_of_this_machine(file):
+def test_a_recording_contains_no_credential_and_no_local_hostname(file):
     assert disguise.leaks(recording.load(file)) == []

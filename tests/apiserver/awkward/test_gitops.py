@@ -22,7 +22,7 @@ URL = "ssh://git@git.example.org/cluster"
 NOW = datetime.now(UTC)
 
 
-def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
+def test_scenario_git_sources_reference_credentials_without_copying_them(api, server, space, tmp_path):
     space.custom("GitRepository", "flux-system", {"url": URL, "secretRef": {"name": "personal"}})
     key, hosts = tmp_path / "key", tmp_path / "hosts"
     key.write_text("the owner's key")
@@ -64,11 +64,11 @@ def test_a_scenario_s_sources_copy_no_login(api, server, space, tmp_path):
         ({"semver": "1.x", "branch": "main"}, ""),
     ],
 )
-def test_the_branch_is_the_reference_that_flux_prefers(ref, branch):
+def test_branch_is_read_from_the_ref_field_that_flux_prefers(ref, branch):
     assert branch_of({"ref": ref}) == branch
 
 
-def test_a_source_of_flux_operator_has_its_history(api, space):
+def test_applied_revisions_are_found_for_a_source_with_a_full_ref_name(api, space):
     url = f"{URL}/{space.name}"
     space.custom("GitRepository", "all", {"url": url, "ref": {"name": "refs/heads/main"}})
     spec = {"sourceRef": {"kind": "GitRepository", "name": "all"}}
@@ -77,7 +77,7 @@ def test_a_source_of_flux_operator_has_its_history(api, space):
     assert flux_history.list_applied_revisions(api, url, NOW) == {"main@sha1:abc"}
 
 
-def test_behind_a_network_policy_the_downloads_of_flux_count(api, space, monkeypatch):
+def test_blocked_artifact_download_falls_back_to_the_kustomization_status(api, space, monkeypatch):
     monkeypatch.setattr(
         flux,
         "try_artifact_download",
@@ -112,7 +112,9 @@ def revision(number, status, hours, values="same"):
     ],
     ids=["forced", "post-renderer", "retry", "long-ago"],
 )
-def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, history, edited, restless):
+def test_only_unexplained_helm_upgrades_count_as_an_upgrade_loop(
+    api, server, space, history, edited, restless
+):
     space.custom("HelmRelease", "app", {"interval": "1h"}, history=history)
     if edited:
         path = f"/apis/helm.toolkit.fluxcd.io/v2/namespaces/{space.name}/helmreleases/app"
@@ -122,7 +124,7 @@ def test_only_an_upgrade_without_a_reason_is_restless(api, server, space, histor
     assert release.has_upgrade_loop(NOW - timedelta(hours=3), NOW - timedelta(days=2)) is restless
 
 
-def test_a_new_cluster_has_not_settled_while_anything_of_flux_is_pending(api, space):
+def test_a_new_cluster_has_not_settled_while_a_flux_object_is_pending(api, space):
     def pending():
         found = settling.observe(api, f"{space.name}/root", helm=True).pending
         return [each for each in found if f" {space.name}/" in each]
@@ -143,7 +145,7 @@ def test_a_new_cluster_has_not_settled_while_anything_of_flux_is_pending(api, sp
     ]
 
 
-def test_a_custom_resource_is_named_with_its_own_message(api, space):
+def test_unready_custom_resource_is_reported_with_its_condition_message(api, space):
     failed = condition("Apply", "False", "TerraformAppliedFail", "503 Service Unavailable")
     unchanged = condition("Plan", "False", "TerraformPlannedNoChanges")
     space.custom("Terraform", "fine", conditions=[unchanged, condition("Ready", "True")])
@@ -168,7 +170,7 @@ def test_a_custom_resource_is_named_with_its_own_message(api, space):
     ]
 
 
-def test_only_tools_of_persons_leave_objects_beside_git(api, space):
+def test_only_objects_created_with_manual_tools_are_reported_as_unowned(api, space):
     managers = {
         "cilium": "terraform-provider-helm_v3.1.0_x5",
         "manifest": "Terraform",
@@ -183,7 +185,7 @@ def test_only_tools_of_persons_leave_objects_beside_git(api, space):
     assert found == [f"ConfigMap {space.name}/installed", f"ConfigMap {space.name}/typed"]
 
 
-def test_the_release_of_the_cni_is_not_beside_git(api, space):
+def test_helm_release_of_the_cni_plugin_is_not_reported_as_unowned(api, space):
     for release, manager in (("cilium", "helm"), ("wiki", "helm"), ("calico", "kubectl-edit")):
         metadata = {"name": release, "annotations": {"meta.helm.sh/release-name": release}}
         space.create(f"configmaps?fieldManager={manager}", {"metadata": metadata})
@@ -191,7 +193,7 @@ def test_the_release_of_the_cni_is_not_beside_git(api, space):
     assert found == [f"ConfigMap {space.name}/calico", f"ConfigMap {space.name}/wiki"]
 
 
-def test_the_disk_of_a_killed_run_is_freed_and_no_other(api, server):
+def test_only_provisioned_volumes_of_a_killed_run_are_deleted(api, server):
     claims = {
         "pvc-1": ("clusterspec-00000001-dead-gwx1", "1"),
         "pvc-2": ("clusterspec-00000001-alive-gwx1", "2"),

@@ -33,7 +33,7 @@ def entry(name, key, **remote):
     return {"secretKey": name, "remoteRef": {"key": key, "property": name, **remote}}
 
 
-def test_values_are_compared_through_templates(api, space, monkeypatch):
+def test_templated_external_secret_values_are_compared_with_vault(api, space, monkeypatch):
     stored = {"id": "gitea", "secret": "new", "on": True, "none": None, "list": [{"b": 1, "a": "<é"}]}
     digests = {key: vault._digest(value) for key, value in stored.items()}
     in_vault = {("kv", "sso/app"): vault.KvSecret(1, digests, datetime(2026, 1, 1, tzinfo=UTC))}
@@ -59,7 +59,7 @@ def test_values_are_compared_through_templates(api, space, monkeypatch):
     assert [one.name for one in every if not one.reads_store] == ["generated"]
 
 
-def test_a_store_with_a_token_needs_no_login_by_kubernetes(api, space):
+def test_secret_store_with_a_token_does_not_require_kubernetes_auth(api, space):
     def unsupported(why):
         raise Unsupported(why)
 
@@ -78,7 +78,7 @@ def workload(space, name, plural="deployments", labels=None, volumes=(), **spec)
     )
 
 
-def test_an_add_on_is_not_its_operator_and_values_are_a_dependency(api, space):
+def test_dependency_graph_separates_add_ons_from_operators_and_includes_helm_values(api, space):
     workload(space, "cert-manager")
     workload(space, "cert-manager-webhook")
     workload(space, "cert-manager-webhook-pdns", volumes=[{"name": "tls", "secret": {"secretName": "tls"}}])
@@ -93,7 +93,7 @@ def test_an_add_on_is_not_its_operator_and_values_are_a_dependency(api, space):
     assert found.reach(f"Deployment {at}/synapse") == {f"HelmRelease {at}/synapse", f"Secret {at}/oidc"}
 
 
-def test_a_claim_replaces_the_volume_of_its_name(api, space):
+def test_volume_claim_template_replaces_the_pod_volume_of_the_same_name(api, space):
     space.create("serviceaccounts", {"metadata": {"name": "default"}})
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
     claims = [{"metadata": {"name": "data"}, "spec": claim}]
@@ -104,7 +104,7 @@ def test_a_claim_replaces_the_volume_of_its_name(api, space):
     )
 
 
-def test_the_token_of_talos_is_permanent_and_its_group_is_no_secret(api, server, space):
+def test_sole_talos_bootstrap_token_may_be_permanent_and_its_group_is_not_a_secret(api, server, space):
     def token(name, **more):
         data = {"token-id": name, "token-secret": f"{name}0123456789", **more}
         body = {"metadata": {"name": f"bootstrap-token-{name}"}, "type": "bootstrap.kubernetes.io/token"}
@@ -123,7 +123,7 @@ def test_the_token_of_talos_is_permanent_and_its_group_is_no_secret(api, server,
     ]
 
 
-def test_cilium_has_the_ranges_that_pods_get(api, server):
+def test_pod_cidrs_of_a_cilium_node_override_the_node_spec(api, server):
     for name, cidr in (("one", "10.244.1.0/24"), ("two", "10.244.2.0/24")):
         server.request("POST", "/api/v1/nodes", {"metadata": {"name": name}, "spec": {"podCIDR": cidr}})
     node = {"apiVersion": "cilium.io/v2", "kind": "CiliumNode", "metadata": {"name": "one"}}
