@@ -19,7 +19,7 @@ SOME = "(address or routes or sealing or pools or services)"
 """Some scenarios of every chapter, including those that observe the machines."""
 
 
-def test_the_verdicts_do_not_depend_on_who_attached(kept: Kept) -> None:
+def test_verdicts_are_the_same_for_an_attached_run_and_the_building_run(kept: Kept) -> None:
     attached = kept.specification("-m", PROFILE, "-k", SOME, workers=WORKERS)
     built = _by_the_builder(kept, attached.verdicts) or _as_lab(kept)
     assert attached.verdicts == {name: built.verdicts[name] for name in attached.verdicts}

@@ -46,14 +46,14 @@ def test_the_lab_passes_every_scenario_of_a_check(green):
     assert {"workloads-available", "nodes-ready", "flux-running", "secret-stores-ready"} <= verdicts.keys()
 
 
-def test_the_whole_check_of_the_network_is_green_and_has_signed_in(green, network):
+def test_full_network_check_is_green_and_includes_the_sign_in_scenarios(green, network):
     verdicts = {each["id"]: each["verdict"] for each in green("check", *network)["scenarios"]}
     assert set(verdicts.values()) <= {"pass", "unsupported"}
     passed = {name.partition("[")[0] for name, verdict in verdicts.items() if verdict == "pass"}
     assert passed >= WEBSITES | SIGN_IN
 
 
-def test_verify_asks_the_websites_and_is_green(green, network, tmp_path):
+def test_verify_checks_the_websites_and_is_green(green, network, tmp_path):
     """Without an earlier run, every website may have changed."""
     green("verify", *network)
     results = json.loads((tmp_path / "reports/out/results.json").read_text())

@@ -137,7 +137,7 @@ def application(kept):
 
 @pytest.mark.usefixtures("application")
 @pytest.mark.parametrize("area", CASES)
-def test_steps_pass_and_fail(kept, tmp_path, area):
+def test_infrastructure_steps_pass_and_fail_as_expected(kept, tmp_path, area):
     (tmp_path / "inventory.toml").write_text(kept.inventory.read_text())
     options = ("--profile=disruptive", "--confirm-target=lab") if area == "restarts" else ()
     written = run_cases(tmp_path, CASES[area], *options, conftest=EXAMPLE_STEPS)

@@ -112,7 +112,7 @@ def _end(build: Build) -> None:
 
 
 @pytest.mark.parametrize("moment", MOMENTS, ids=str)
-def test_a_killed_build_leaves_nothing_that_cannot_be_removed(
+def test_a_killed_build_can_be_removed_completely(
     moment: Moment, chance: random.Random, start: Start
 ) -> None:
     _begun(moment, chance, start).kill()
@@ -120,7 +120,7 @@ def test_a_killed_build_leaves_nothing_that_cannot_be_removed(
 
 
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGTERM], ids=["SIGINT", "SIGTERM"])
-def test_a_build_that_is_asked_to_end_does_and_leaves_nothing_either(
+def test_an_interrupted_build_exits_promptly_and_can_be_removed_completely(
     how: signal.Signals, chance: random.Random, start: Start
 ) -> None:
     build = _begun(MOMENTS[1], chance, start)

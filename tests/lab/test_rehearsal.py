@@ -37,7 +37,7 @@ def _complete() -> list[Journal]:
 
 
 @pytest.mark.usefixtures("kept")
-def test_without_the_state_of_layer_00_the_script_would_make_it_anew_and_a_rebuild_is_refused() -> None:
+def test_rebuild_is_refused_without_the_state_of_the_persistent_layer() -> None:
     state = provider().persistent / "terraform.tfstate"
     aside = state.rename(state.with_suffix(".aside"))
     try:

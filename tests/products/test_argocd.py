@@ -107,7 +107,7 @@ class Live:
 
 
 @pytest.mark.parametrize("name", argocd_stories.STORIES)
-def test_a_story(name, argo, tmp_path, monkeypatch, capfd):
+def test_live_argo_cd_sequence_gets_the_expected_verdicts(name, argo, tmp_path, monkeypatch, capfd):
     (checkout := tmp_path / "checkout").mkdir()
     monkeypatch.chdir(checkout)
     monkeypatch.setenv("KUBECONFIG", str(argo.server.kubeconfig))

@@ -48,7 +48,7 @@ def _built():
         yield
 
 
-def test_all_that_is_built_passes():
+def test_all_implemented_backlog_scenarios_pass():
     outcome = LAB.specification("healthy", "-n3", only=("planned", *sorted(PROMISED)))
     assert red(outcome) == {}
     assert {name for name, verdict in outcome.verdicts.items() if verdict == "pass"} >= BUILT

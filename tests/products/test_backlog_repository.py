@@ -109,13 +109,13 @@ def owner(tmp_path, server):
     return Owner(tmp_path, server)
 
 
-def test_they_pass_and_leave_the_checkout_as_it_is(owner):
+def test_hook_key_and_lint_scenarios_pass_and_leave_the_checkout_unchanged(owner):
     before = sorted(owner.checkout.rglob("*"))
     assert owner.run(CONSENT, HOOK, KEYS, LINT) == dict.fromkeys((HOOK, KEYS, LINT), ("pass", ""))
     assert sorted(owner.checkout.rglob("*")) == before
 
 
-def test_each_fails_by_its_fault(owner):
+def test_hook_key_and_lint_scenarios_each_fail_under_their_fault(owner):
     for fault in (faults.HOOK_IGNORES_VIOLATIONS, faults.KEYS_REPLACED_ALWAYS, faults.LINT_RULES_DISABLED):
         owner.inject(fault)
     assert owner.run(CONSENT, HOOK, KEYS, LINT) == {
@@ -125,7 +125,7 @@ def test_each_fails_by_its_fault(owner):
     }
 
 
-def test_other_ways_in_which_they_do_not_hold(owner):
+def test_rejecting_hook_new_key_and_lint_issue_are_each_reported(owner):
     hook = "#!/bin/sh\nprintf 'hooks:\\nno commits today\\n'\nseq 1000\nexit 1\n"
     (owner.checkout / ".githooks/pre-commit").write_text(hook)
     owner.commands["plan"] = ["sh", "-c", f"../headscale preauthkeys create && tofu -chdir={ROOT} plan"]
@@ -139,14 +139,14 @@ def test_other_ways_in_which_they_do_not_hold(owner):
     assert found[LINT] == ("fail", [(f"File {ROOT}/unused.tf", "LintIssue")])
 
 
-def test_no_hook_and_no_plan_runs_without_consent(owner):
+def test_no_hook_and_no_plan_runs_without_confirm_target(owner):
     owner.commands["environment"] = ["touch", "ran"]
     done = owner.command(HOOK, KEYS)
     assert "--confirm-target=home" in done.stdout + done.stderr
     assert not (owner.checkout / "ran").exists()
 
 
-def test_without_their_commands_they_need_no_consent(owner):
+def test_scenarios_without_their_commands_are_unsupported_and_need_no_confirmation(owner):
     owner.commands.clear()
     assert {verdict for verdict, _ in owner.run(HOOK, KEYS, LINT).values()} == {"unsupported"}
 

@@ -92,7 +92,7 @@ def sql(statement, namespace):
     return kubectl("exec", f"{database.NAME}-1", "--container=postgres", "--", *psql, namespace=namespace)
 
 
-def test_the_plugin_restores_the_rows_of_backup_and_archive():
+def test_barman_plugin_restores_the_rows_from_the_backup_and_the_wal_archive():
     sql("insert into orders select max(id) + 1, gen_random_uuid() from orders", store.NAMESPACE)
     segment = sql("select pg_walfile_name(pg_switch_wal())", store.NAMESPACE)
     archived = f"select last_archived_wal >= '{segment}' from pg_stat_archiver"

@@ -234,7 +234,7 @@ class TestVelero:
         (run,) = items(f"backups.velero.io/{name}", namespace="velero")
         assert run["status"]["phase"] == "Completed"
 
-    def test_a_good_backup_is_green_and_only_one_request_is_made_elsewhere(self, suite):
+    def test_velero_restore_test_passes_and_writes_only_pod_volume_restores(self, suite):
         self.back_up()
         kinds = (
             "schedules.velero.io,backups.velero.io,podvolumebackups,backuprepositories,backupstoragelocations"
@@ -244,13 +244,13 @@ class TestVelero:
         assert changing_rights("velero", "velero.io") == {"podvolumerestores": ["create", "delete", "patch"]}
 
     @pytest.mark.parametrize(("lost", "reason"), [("p*", "BackupDamaged"), ("*", "RepositoryMissing")])
-    def test_what_the_bucket_has_lost_is_red_and_is_not_made_anew(self, suite, lost, reason):
+    def test_velero_restore_test_fails_if_the_bucket_has_lost_data(self, suite, lost, reason):
         self.back_up()
         with without(*(BUCKETS / self.NAME / "kopia" / self.NAME).glob(lost)):
             causes, _ = red(suite, f"velero-{reason}", self.DATA)
         assert (self.PLAN, reason) in causes
 
-    def test_a_killed_drill_is_in_no_backup_and_the_next_run_removes_it(self, suite):
+    def test_a_killed_restore_test_is_excluded_from_backups_and_cleaned_up_by_the_next(self, suite):
         def requests():
             return [name for name in leftovers() if name.startswith("PodVolumeRestore")]
 
@@ -287,7 +287,7 @@ class TestVelero:
         assert (self.PLAN, "BackupLacksFiles") in causes
         assert "albums" in said
 
-    def test_a_completed_run_without_the_claim_is_red(self, suite):
+    def test_a_completed_velero_backup_without_the_pvc_is_red(self, suite):
         self.back_up()
         kubectl("scale", "deployment/web", "--replicas=0", namespace=self.NAME)
         wait(lambda: items("pods", namespace=self.NAME), [])
@@ -321,13 +321,13 @@ class TestK8up:
         path = '--output=jsonpath={.status.conditions[?(@.type=="Completed")].reason}'
         wait(lambda: kubectl("get", run, path, namespace=cls.NAME), "Succeeded")
 
-    def test_files_in_the_operators_repository_are_green(self, suite):
+    def test_k8up_restore_test_of_files_passes(self, suite):
         kinds = "deployments,replicasets,pods,pvc,jobs,schedules.k8up.io,backups.k8up.io,snapshots.k8up.io"
         record(self.NAME, (kinds, self.NAME), ("deployment/k8up", "k8up-system"))
         green(suite, "k8up", f"{self.NAME}/web", FILES)
         assert changing_rights("k8up", "k8up.io") == {}
 
-    def test_the_dump_of_a_pods_command_is_green(self, suite):
+    def test_k8up_restore_test_of_a_database_dump_passes(self, suite):
         green(suite, "k8up-dump", f"{self.NAME}/database", ROWS)
 
     @pytest.fixture(scope="class")
@@ -339,13 +339,13 @@ class TestK8up:
         cls.back_up()
 
     @pytest.mark.usefixtures("_useless_run")
-    def test_a_file_that_it_could_not_read_is_red(self, suite):
+    def test_a_file_that_k8up_could_not_read_is_red(self, suite):
         causes, said = red(suite, "k8up-incomplete", f"{self.NAME}/web", FILES[:1])
         assert (self.PLAN, "BackupLacksFiles") in causes
         assert "diary.txt" in said
 
     @pytest.mark.usefixtures("_useless_run")
-    def test_a_dump_that_is_cut_short_is_red(self, suite):
+    def test_a_truncated_dump_is_red(self, suite):
         causes, _ = red(suite, "k8up-truncated", f"{self.NAME}/database")
         assert (self.PLAN, "DumpTruncated") in causes
 
@@ -381,7 +381,7 @@ class TestBarmanCloud:
             wait(lambda: cls.sql("select last_archived_wal from pg_stat_archiver") >= segment, wanted=True)
             yield
 
-    def test_a_copy_has_the_rows_of_backup_and_archive_and_does_not_reach_the_store(self, suite):
+    def test_restored_database_has_the_archived_rows_and_cannot_reach_the_store(self, suite):
         record(
             self.NAME,
             ("clusters,objectstores,scheduledbackups,backups.postgresql.cnpg.io,pods,pvc", self.NAME),

@@ -12,7 +12,7 @@ from tests.products.backups_lab import LAB
 pytestmark = pytest.mark.usefixtures("backups_lab")
 
 
-def test_what_is_backed_up_returns_and_nearly_all_that_returns_is_backed_up():
+def test_reported_backup_coverage_agrees_with_real_restores():
     options = [f"--out={LAB.reports / 'restores'}", *["--record"] * bool(os.environ.get("RECORD"))]
     done = subprocess.run(
         [sys.executable, "-m", "bench.restores", *options],

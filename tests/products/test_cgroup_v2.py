@@ -209,7 +209,7 @@ def test_the_minimal_lab_bootstraps_and_transfers_its_zone(guest: qemu.Guest) ->
 
 
 @pytest.mark.parametrize("guest", [copy_workstation], indirect=True, ids=["container"])
-def test_the_minimal_lab_does_the_same_in_a_container(guest: qemu.Guest) -> None:
+def test_the_minimal_lab_bootstraps_and_transfers_its_zone_in_a_container(guest: qemu.Guest) -> None:
     assert guest.run("stat -fc %T /sys/fs/cgroup; cat /proc/1/comm").split() == ["cgroup2fs", "systemd"]
     # The Python environment in the volume belongs to the checkout's path.
     folder = Path(guest.run("cat /workstation/path"))

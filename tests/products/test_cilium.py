@@ -76,7 +76,7 @@ def before():
         yield found
 
 
-def test_each_agent_is_kept_to_its_machine(before):
+def test_each_agent_attaches_programs_only_to_the_cgroup_of_its_node(before):
     assert of_this_machine() == before[0]
     own, nodes = unified() / "clusterspec" / LAB.name, [node.name for node in TARGET.inventory.nodes]
     assert (on_connect(own.parent), on_connect(own)) == (0, 0)
@@ -96,7 +96,7 @@ def test_a_fault_is_named_with_its_object(fault):
 
 
 @from_nothing
-def test_nothing_stays(before):
+def test_lab_down_leaves_no_files_or_bpf_programs(before):
     ours = programs() - before[1]
     assert ours
     LAB.command("down")

@@ -53,7 +53,7 @@ def test_the_lab_starts_after_both_power_cuts(kept: Kept, blackout: Path) -> Non
     ("fault", "scenario"),
     [(fault, one) for fault in BY_COLD_START for one in BOTH if one in FAULTS[fault].must_fail],
 )
-def test_a_cold_start_notices(
+def test_each_cold_start_fault_fails_its_scenario_with_the_expected_cause(
     kept: Kept, blackout: Path, monkeypatch: pytest.MonkeyPatch, fault: str, scenario: str
 ) -> None:
     monkeypatch.setenv(choosing.VARIABLE, str(LONGEST))

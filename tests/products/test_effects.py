@@ -76,7 +76,7 @@ def route(name, **settings):
     return {"matchers": [f"alertname={name}"], **settings}
 
 
-def test_the_alerts_that_are_said_to_be_held_back_now_are_those_that_do_not_arrive(tmp_path):
+def test_alerts_reported_as_muted_are_exactly_those_that_are_not_delivered(tmp_path):
     whole_day = {"times": [{"start_time": "00:00", "end_time": "24:00"}]}
     intervals = {
         "always": [whole_day],
@@ -202,7 +202,7 @@ def exposed(*names):
     return "".join(f"# HELP {name} it\n# TYPE {name} gauge\n{name} 1\n" for name in names)
 
 
-def test_series_that_are_dropped_or_renamed_are_named_and_those_that_nobody_offers_are_not(tmp_path):
+def test_dropped_or_renamed_series_are_reported_but_never_exported_ones_are_not(tmp_path):
     machine = exposed("node_scrape_collector_success", *series.HOST_METRICS)
     pages = {
         "/metrics": machine + exposed("queue_depth", "unread", "backup_age") + "# TYPE job_failed gauge\n"
@@ -282,7 +282,7 @@ def test_series_are_compared_with_those_of_earlier_runs(tmp_path, page, reasons)
         assert [finding.reason for finding in found] == reasons
 
 
-def test_a_receiver_that_refuses_is_noticed_while_another_accepts(tmp_path):
+def test_a_failing_receiver_is_reported_while_another_receiver_works(tmp_path):
     def failing():
         return notifications.find_failing_integrations(metrics, Ref("Service", "", "alerts"), time.time())
 

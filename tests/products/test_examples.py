@@ -145,7 +145,7 @@ def wait_for_ready_pods(api):
 
 
 @pytest.mark.parametrize("application", LAB_APPLICATIONS)
-def test_it_passes_twenty_times_in_a_row(suite, application):
+def test_each_example_passes_twenty_times_in_a_row(suite, application):
     text = (EXAMPLES / application / f"features/{application}.feature").read_text()
     # Without this, only the first repetition would sign in.
     text = re.sub(r"is signed in to .*", r"\g<0> in a fresh session", text)
@@ -159,7 +159,7 @@ def test_it_passes_twenty_times_in_a_row(suite, application):
 
 
 @pytest.mark.parametrize("application", LAB_APPLICATIONS)
-def test_it_fails_while_all_pods_are_ready(kept, suite, inject, application):
+def test_each_example_detects_its_fault_while_all_pods_are_ready(kept, suite, inject, application):
     api, fault = target_access.connect_api(kept.target()), FAULTS[application]
     with inject(fault):
         wait_for_ready_pods(api)

@@ -91,7 +91,7 @@ def run(inventory, report, *words):
     return outcome
 
 
-def test_the_platform_has_nothing_of_the_first():
+def test_variant_shares_no_nodes_classes_or_app_namespaces_with_the_default_lab():
     def names(kinds):
         argv = [LAB.home / "workstation", "kubectl", "get", "--all-namespaces", "--output=json", kinds]
         return {item["metadata"]["name"] for item in json.loads(subprocess.check_output(argv))["items"]}
@@ -109,7 +109,7 @@ def test_the_platform_has_nothing_of_the_first():
     assert names("ingresses,ingressclasses") == set()
 
 
-def test_a_run_has_no_red_and_no_unknown_and_decides_every_promise(inventory):
+def test_a_run_has_no_red_and_no_unknown_and_passes_every_requirement(inventory):
     outcome = run(inventory, "healthy", "-n2")
     assert red(outcome) == {}
     assert {name: outcome.verdicts.get(name) for name in PROMISES} == dict.fromkeys(PROMISES, "pass")
@@ -119,12 +119,12 @@ def test_a_run_has_no_red_and_no_unknown_and_decides_every_promise(inventory):
     assert set(LINES) - holding == set()
 
 
-def test_a_check_of_the_network_needs_no_inventory():
+def test_network_check_passes_without_an_inventory():
     done = clusterspec("check", "--network", f"--run-dir={LAB.reports / 'check'}")
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-def test_there_are_twelve_faults():
+def test_variant_has_at_least_twelve_faults():
     assert len(LAB.faults) >= 12
 
 
@@ -165,7 +165,7 @@ def test_a_rebuild_is_refused_for_a_backup_store_behind_a_gateway(owner):
     assert (status != 0, "--confirm-plan" in said, owner.runs) == (True, False, [])
 
 
-def test_a_rebuild_by_two_commands_returns_the_sentinels_and_a_user_signs_in(owner):
+def test_a_two_command_rebuild_restores_the_sentinels_and_a_user_signs_in(owner):
     """The last test: afterwards it is another cluster than the draft describes."""
     old, out = owner.identity, LAB.reports / "rebuild"
     (out / "results.json").unlink(missing_ok=True)

@@ -64,7 +64,7 @@ def connect_canary(session: Session, values: dict[str, object]) -> GiteaReposito
     return GiteaRepository(Ref("Host", "", HOST), values, session)
 
 
-def test_each_moved_store_is_a_loss_except_for_an_earlier_canary(
+def test_canary_detects_each_moved_store_but_an_older_canary_does_not(
     tmp_path: Path, authority: Authority
 ) -> None:
     values: dict[str, object] = {"unique": "0123456789ab"}

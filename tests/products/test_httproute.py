@@ -96,7 +96,7 @@ def moved(lab, checkout):
         lab.kubectl("delete", "--namespace=test-app", "--ignore-not-found", "secret/website-tls")
 
 
-def test_the_scenarios_of_a_website_stay_green_when_it_moves(kept, tmp_path):
+def test_website_scenarios_stay_green_after_a_move_from_ingress_to_httproute(kept, tmp_path):
     lab, reports = target_access.require_lab(kept.target()), labs.REPORTS / "httproute"
     # In one folder, so that the second run compares with the first.
     before = kept.specification("-m", "conformance", only=OF_WEBSITES, workers=2, out=reports)

@@ -114,7 +114,7 @@ def pods(image: BuiltImage, tmp_path_factory: pytest.TempPathFactory) -> Iterato
     shutil.rmtree(folder)
 
 
-def test_it_starts_python_in_the_checkout_as_its_own_user(pods: Pods) -> None:
+def test_entry_point_starts_python_in_the_checkout_as_the_image_user(pods: Pods) -> None:
     settings = json.loads((pods.bundle / "image.json").read_text())
     assert settings["process"]["user"]["uid"] == USER
     assert settings["process"]["cwd"] == "/opt/clusterspec"
@@ -131,14 +131,14 @@ def test_a_pod_sees_only_the_image(pods: Pods) -> None:
     assert "Read-only file system" in pods.run("-c", "open('/opt/clusterspec/new', 'w')").stderr
 
 
-def test_decisions_are_checked_and_reported(pods: Pods) -> None:
+def test_repository_checks_run_and_are_reported(pods: Pods) -> None:
     done = pods.run("-m", "pytest", "-q", "-m", "decision", "--repository=/repository")
     assert done.returncode == 0, done.stdout + done.stderr
     results = json.loads((pods.mounts[RESULTS] / "results.json").read_text())
     assert results["counts"]["pass"] > 20
 
 
-def test_a_night_reports_that_the_cluster_does_not_answer(pods: Pods) -> None:
+def test_scheduled_run_reports_an_unreachable_cluster_as_unknown(pods: Pods) -> None:
     done = pods.run(
         "-m",
         "nightly",
@@ -155,18 +155,20 @@ def test_chromium_opens_a_page(pods: Pods) -> None:
     assert "(HTTP 200, 'a page')" in done.stdout, done.stderr
 
 
-def test_it_has_the_programs_of_a_run(pods: Pods) -> None:
+def test_required_programs_are_in_the_image(pods: Pods) -> None:
     wanted = sorted({"bash", "git", "ssh", *(program.name for program in REQUIRED_PROGRAMS)} - LACKING)
     find = f"import shutil; print(*[each for each in {wanted} if not shutil.which(each)])"
     assert pods.run("-c", find).stdout == "\n"
 
 
-def test_a_user_without_an_account_connects_by_ssh(pods: Pods) -> None:
+def test_ssh_starts_for_a_uid_without_a_passwd_entry(pods: Pods) -> None:
     ssh = "import subprocess; subprocess.run(['ssh', '-p', '1', '127.0.0.1'])"
     assert "port 1: Connection refused" in pods.run("-c", ssh).stderr
 
 
-def test_it_is_pushed_to_a_registry(image: BuiltImage, tmp_path: Path, authority: Authority) -> None:
+def test_pushed_image_has_the_same_digest_in_the_registry(
+    image: BuiltImage, tmp_path: Path, authority: Authority
+) -> None:
     port, pem = free_port(), certificate(authority, "127.0.0.1")
     (tmp_path / "registry.yaml").write_text(
         json.dumps(

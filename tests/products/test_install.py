@@ -51,7 +51,7 @@ def test_install_the_wheel_that_uv_builds_from_the_source_distribution(user, api
     require_a_verdict(user, apiserver, "from-sdist")
 
 
-def test_install_with_the_extras_knows_the_lab_and_the_decisions(user):
+def test_install_with_the_extras_provides_the_lab_and_repository_checks(user):
     user.install_by_uv(f"{user.wheel()}[lab,nightly]")
     plan = user.clusterspec("lab", "plan")
     assert plan.returncode == 0, plan.stderr

@@ -17,7 +17,7 @@ def _built():
         yield
 
 
-def test_the_chapter_holds():
+def test_all_supported_observability_scenarios_pass():
     outcome = LAB.specification("healthy", "-n4", only=("observability", "planned-tracing"))
     others = {name: verdict for name, verdict in outcome.verdicts.items() if verdict != "pass"}
     assert others.pop("planned-tracing") in {"unsupported", "planned"}

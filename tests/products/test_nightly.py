@@ -197,7 +197,7 @@ STOPS = {
 
 
 @pytest.mark.parametrize(("site", "stop"), STOPS.items(), ids=STOPS, indirect=["site"])
-def test_the_owner_learns_that_nights_have_stopped(
+def test_an_alert_fires_when_nightly_runs_stop(
     site: Site, stop: Stop, capsys: pytest.CaptureFixture[str]
 ) -> None:
     assert site.night() == 0
@@ -216,7 +216,7 @@ def test_the_owner_learns_that_nights_have_stopped(
         )
 
 
-def test_nights_that_take_place_raise_no_alert(site: Site) -> None:
+def test_regular_nightly_runs_raise_no_alert(site: Site) -> None:
     begun = time.monotonic()
     while time.monotonic() - begun < 1.2 * DAY:
         assert site.night() == 0

@@ -17,7 +17,7 @@ from tests.unit.nightly.test_reporting import changed, order
 __all__ = ["config", "order", "watchers"]
 
 
-def test_alerts_end_with_their_cause(order, tmp_path, monkeypatch):
+def test_alerts_resolve_when_their_cause_is_gone(order, tmp_path, monkeypatch):
     def night(of, made, ago=0.0):
         now = time.time() - ago
         return [*channels.report_outcome(of, replace(made, started=now, finished=now))]

@@ -83,9 +83,7 @@ def test_the_report_is_in_the_bucket(tmp_path: Path, url: str) -> None:
             answer.close()
 
 
-def test_what_the_server_refuses_is_reported(
-    tmp_path: Path, url: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_upload_errors_are_reported(tmp_path: Path, url: str, monkeypatch: pytest.MonkeyPatch) -> None:
     run = published(tmp_path)
     assert [*bucket.upload_reports(order(tmp_path, url, "none"), run)] == [
         "The bucket failed: the response is AccessDenied."

@@ -35,12 +35,12 @@ def cluster(tmp_path_factory, monkeypatch):
         yield server
 
 
-def test_it_takes_six_commands_at_most():
+def test_first_setup_takes_at_most_six_commands():
     saving_the_inventory = 1
     assert saving_the_inventory + len(first_night.STEPS) <= 6
 
 
-def test_on_an_api_server_and_then_only_changes_are_told(folder, cluster):
+def test_documented_setup_works_and_notifies_only_about_changes(folder, cluster):
     night = first_night.NIGHT[-1][0]
     with first_night.user(folder) as user:
         user.follows_the_manual()
@@ -54,7 +54,7 @@ def test_on_an_api_server_and_then_only_changes_are_told(folder, cluster):
         assert ("Deployment wiki/wiki" in red, " is green" in green) == (True, True), (red, green)
 
 
-def test_on_the_variant_gateway(folder):
+def test_documented_setup_works_on_the_gateway_variant(folder):
     lab = VariantLab("gateway")
     with lab.built():
         argv = [lab.home / "workstation", sys.executable, "-m", "tests.products.first_night", folder]

@@ -68,7 +68,7 @@ def written(nights, server, folder):
     machine.run("chown", "-R", "ada:", HOME)
 
 
-def test_nights_begin_only_after_a_heartbeat_and_report_the_users_own_scenario(authority, tmp_path):
+def test_timer_is_enabled_only_after_a_heartbeat_and_reports_a_user_scenario(authority, tmp_path):
     (tmp_path / "api").mkdir()
     with booted(tmp_path) as machine, prepared(machine, "shop", authority) as nights, ExitStack() as stack:
         server = nights.there(lambda: stack.enter_context(started(tmp_path / "api")))

@@ -112,7 +112,7 @@ def test_text_from_the_cluster_mentions_nobody_and_links_nothing(forge, url):
     assert [each["body"] for each in forge.ask("GET", "/2/comments")] == [GREEN.text]
 
 
-def test_a_repository_that_was_renamed_swallows_no_issue(forge, url):
+def test_renamed_repository_is_a_delivery_error_and_gets_no_issue(forge, url):
     name = as_ops("PATCH", f"{url}/api/v1/repos/{forge.tracker.repository}", name="renamed")["full_name"]
     with pytest.raises(NotDelivered, match="a redirect"):
         forge.hears(RED)

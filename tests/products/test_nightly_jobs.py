@@ -124,7 +124,7 @@ def test_an_evicted_pod_is_run_again_and_a_failed_scenario_is_not(nights: Cluste
 
 
 @pytest.mark.parametrize(("step", "status"), [("before", 0), ("after", 1)])
-def test_the_gate_of_an_upgrade_ends_as_its_pod(nights: Cluster, step: str, status: int) -> None:
+def test_upgrade_gate_exits_with_the_status_of_its_pod(nights: Cluster, step: str, status: int) -> None:
     environment = {
         "PATH": f"{nights.kubectl.parent}:{os.environ['PATH']}",
         "KUBECONFIG": str(nights.kubeconfig),

@@ -365,7 +365,7 @@ def _settings_accepting(kept: Kept, *patterns: str) -> str:
     return settings.read_text()
 
 
-def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights) -> None:
+def test_in_cluster_cronjob_gets_the_verdicts_of_an_outside_run(kept: Kept, nights: Nights) -> None:
     nights.suspend(suspended=False)
     (job,) = eventually(
         lambda: [each["metadata"]["name"] for each in nights.ask("get", "jobs", "--output=json")["items"]],
@@ -398,7 +398,9 @@ def test_the_cronjob_finds_what_is_found_from_outside(kept: Kept, nights: Nights
     assert (len(nights.messages()), nights.issues()) == (1, [])
 
 
-def test_a_failed_scenario_is_not_run_again_and_the_owner_hears_of_it(nights: Nights, watch: Watch) -> None:
+def test_a_failed_scenario_is_not_rerun_and_triggers_a_message_an_issue_and_an_alert(
+    nights: Nights, watch: Watch
+) -> None:
     text = nights.inventory["data"]["cluster.toml"]
     expected = text.replace('environment = "production"', 'environment = "staging"')
     assert expected != text
@@ -423,15 +425,13 @@ def test_any_number_of_shards_is_green_and_only_the_change_is_reported(nights: N
     assert nights.issues() == ["closed"]
 
 
-def test_the_suspended_cronjob_is_noticed_from_the_vps(nights: Nights, watch: Watch) -> None:
+def test_a_suspended_cronjob_triggers_an_alert_on_the_vps(nights: Nights, watch: Watch) -> None:
     assert nights.ask("get", "cronjob", CRONJOB, "--output=json")["spec"]["suspend"]
     eventually(lambda: watch.alerts("lab"), lambda now: not now, expected="no alert fires", timeouts=SOON)
     watch.await_alert("lab", "ClusterspecNoNight")
 
 
-def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(
-    kept: Kept, nights: Nights
-) -> None:
+def test_in_cluster_conformance_run_matches_the_pins_of_an_outside_run(kept: Kept, nights: Nights) -> None:
     nights.apply(*WIDE)
     accepted = nights.copy_inventory("accepted", {SETTINGS: _settings_accepting(kept, *OWN_OBJECTS)})
     job = nights.start("conformance", 3, inventory=accepted, tier="conformance")
@@ -443,7 +443,7 @@ def test_the_whole_conformance_has_the_verdicts_that_are_pinned_for_outside(
     assert len(inside & DRILLS) == 1
 
 
-def test_a_night_from_outside_notices_its_planted_fault(kept: Kept, tmp_path: Path) -> None:
+def test_scheduled_run_from_outside_detects_its_injected_fault(kept: Kept, tmp_path: Path) -> None:
     night = ("-m", "nightly", f"--inventory={labs.INVENTORY}", "--tier=smoke", f"--run-dir={tmp_path}")
     done = subprocess.run([sys.executable, *night], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

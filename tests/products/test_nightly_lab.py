@@ -29,7 +29,7 @@ def described(nights, attached, folder):
     return file
 
 
-def test_the_owner_hears_of_a_red_night_and_of_the_green_one_after_it(kept, authority, tmp_path):
+def test_red_run_and_the_following_green_run_are_both_announced(kept, authority, tmp_path):
     with booted(tmp_path, NETNS, LABS_DIR) as machine, prepared(machine, "lab", authority) as nights:
         done = nights.install(described(nights, kept.impatient, tmp_path))
         assert done.returncode == 0, done.stdout + done.stderr

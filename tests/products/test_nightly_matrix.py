@@ -50,7 +50,7 @@ def server(tmp_path_factory):
         yield f"127.0.0.1:{port}"
 
 
-def test_the_worst_night_arrives_as_text_and_highlights_nobody(server):
+def test_notification_with_markup_and_mentions_arrives_as_text_and_highlights_nobody(server):
     def ask(method, path, token="", **body):
         url, headers = f"http://{server}/_matrix/client/v3{path}", {"Authorization": f"Bearer {token}"}
         answer = requests.request(method, url, json=body, headers=headers if token else {}, timeout=120)

@@ -70,7 +70,9 @@ def run(night: Pods, container: dict[str, Any], index: int) -> subprocess.Comple
     return night.run(*arguments.split(), user=USER, **variables)
 
 
-def test_each_pod_has_all_that_its_command_needs(night: Pods, container: dict[str, Any]) -> None:
+def test_each_shard_pod_has_the_mounts_and_files_that_its_command_needs(
+    night: Pods, container: dict[str, Any]
+) -> None:
     assert {each["mountPath"] for each in container["volumeMounts"]} == {*night.mounts, "/tmp"}
     shard = run(night, container, 1)
     assert shard.returncode == 2, shard.stdout + shard.stderr

@@ -50,7 +50,7 @@ def inventory() -> str:
     return tomli_w.dumps(document)
 
 
-def test_the_timer_starts_a_night_that_reports(machine: Machine) -> None:
+def test_systemd_timer_starts_a_nightly_run_that_reports_its_result(machine: Machine) -> None:
     # Readable for the service, as an inventory contains no secret.
     machine.run("install", "-D", "-m", "644", "/dev/stdin", "/etc/clusterspec/core.toml", given=inventory())
     pins = (ROOT / "inventories/lab.pins").read_text()

@@ -105,7 +105,7 @@ def alert(name, expression="vector(1)", **labels):
     return {"alert": name, "expr": expression, "labels": labels}
 
 
-def test_targets_monitors_and_rules_are_named(tmp_path):
+def test_failing_targets_monitors_and_rules_are_reported(tmp_path):
     jobs = {"serviceMonitor/shop/wiki/0": [], "podMonitor/shop/db/0": [closed := free_port()]}
     broken = {"record": "joined", "expr": "up * on () up"}
     full = alert(
@@ -154,7 +154,7 @@ def test_targets_monitors_and_rules_are_named(tmp_path):
     ],
     ids=["as promised", "young", "lost", "young and lost"],
 )
-def test_a_young_prometheus_is_told_from_one_that_lost_its_samples(tmp_path, holds, installed, found):
+def test_a_new_prometheus_is_distinguished_from_one_that_lost_its_samples(tmp_path, holds, installed, found):
     now = time.time()
     samples = "".join(f'up{{job="old"}} 1 {now - age:.0f}\n' for age in (holds, holds - 60))
     (tmp_path / "samples").write_text(f"{samples}# EOF\n")
@@ -310,7 +310,7 @@ def test_a_receiver_that_fails_is_a_finding_and_an_alert(tmp_path):
         (["severity=critical", "alertname!=Watchdog"], 1, "that names no alert and no object"),
     ],
 )
-def test_silences(tmp_path, matchers, days, why):
+def test_overlong_or_overbroad_silences_are_reported(tmp_path, matchers, days, why):
     with an_alertmanager(
         tmp_path, {"route": {"receiver": "null"}, "receivers": [{"name": "null"}]}
     ) as server:
@@ -321,7 +321,7 @@ def test_silences(tmp_path, matchers, days, why):
     assert found == ([why] if why else [])
 
 
-def test_victorialogs_answers_the_question_for_its_tenant(tmp_path):
+def test_victorialogs_queries_return_only_the_lines_of_their_tenant(tmp_path):
     port, now = free_port(), time.time()
     program = built.of_the_lab("victoria-logs") / "victoria-logs"
     flags = (

@@ -9,7 +9,7 @@ from clusterspec.provisioning.lab.artifacts import pins
 from tests import shared_lab as labs
 
 
-def test_nodes_and_workloads_hold_on_the_oldest_kubernetes(tmp_path):
+def test_node_and_workload_scenarios_pass_on_the_oldest_kubernetes(tmp_path):
     newest, *_, oldest = (one.version for one in pins.load().condas if one.name == "kubernetes")
     inventory = tmp_path / "oldest.toml"
     inventory.write_text(labs.INVENTORY.read_text().replace(f'"{newest}"', f'"{oldest}"'))

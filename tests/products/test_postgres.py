@@ -147,7 +147,7 @@ def causes(outcome):
     return [(cause["object"], cause["reason"]) for cause in outcome.scenarios["orders-restore"]["diagnosis"]]
 
 
-def test_the_row_has_what_the_operator_says():
+def test_backup_table_row_matches_the_status_from_the_operator():
     status, row, problems = table()
     assert (status, problems) == (0, set())
     assert (row["name"], row["state"], row["size"], row["replicas"]) == ("orders", "backed up", "1Gi", 2)
@@ -164,7 +164,7 @@ def test_a_check_is_green():
     assert "not ready yet" not in done.stdout
 
 
-def test_a_drill_gives_the_rows_of_backup_and_archive_and_reaches_and_leaves_nothing(suite):
+def test_restore_test_recovers_archived_rows_in_isolation_and_leaves_nothing(suite):
     later, segment = write_an_order()
     wait(lambda: sql("select last_archived_wal from pg_stat_archiver"), segment)
     assert sql(CONNECT) == "0"
@@ -214,7 +214,7 @@ def archives_now():
 
 
 @pytest.mark.parametrize(("fault", "says"), [(wrong_key, "403"), (store_gone, "Could not connect")])
-def test_a_store_that_takes_nothing_fails_the_row_and_the_drill(suite, fault, says):
+def test_an_unusable_store_fails_the_backup_row_and_the_restore_test(suite, fault, says):
     with fault():
         wait(archives_now, "False")
         status, row, problems = table()
@@ -240,7 +240,7 @@ def test_a_schedule_that_has_stopped_is_overdue(tmp_path):
     assert found == {1: (0, "backed up", set()), 4: (1, "failing", {(SCHEDULE, "Overdue")})}
 
 
-def test_a_copy_that_would_reach_its_node_needs_consent(suite):
+def test_restore_test_is_unsupported_without_consent_if_a_pod_can_reach_its_node(suite):
     outcome = drill(suite, "no-consent", settings="")
     assert outcome.verdicts == {"orders-restore": "unsupported"}, outcome.end
     assert "a pod reaches the API server and its own node" in outcome.scenarios["orders-restore"]["reason"]
@@ -333,12 +333,12 @@ class TestOnASmallDisk:
         assert outcome.verdicts == {"orders-restore": "pass"}, outcome.end
 
     @pytest.mark.parametrize("writer", FILLING)
-    def test_what_writes_without_end_is_stopped_at_the_reserve(self, suite, disk, writer):
+    def test_an_endless_writer_is_stopped_at_the_disk_reserve(self, suite, disk, writer):
         outcome = drill(suite, f"filling-{writer}", feature=FILLING[writer], settings=disk.SETTINGS)
         assert causes(outcome) == [("StorageClass small", "NoRoomForRestore")], outcome.end
         assert disk.least < 0.3
 
-    def test_a_killed_restore_is_stopped_too(self, suite, disk):
+    def test_writer_of_a_killed_restore_test_is_still_stopped(self, suite, disk):
         namespace = kill_a_drill(suite, "killed", FILLING["command"], disk.SETTINGS, disk.files)
         assert disk.least > 0.5
         # Its watch exits with 0, so the kubelet may call the evicted pod Succeeded, and drop the reason.
@@ -350,7 +350,7 @@ class TestOnASmallDisk:
         assert disk.files() == []
         self.run_again(suite, "killed")
 
-    def test_a_killed_copy_is_emptied_at_its_deadline(self, suite, disk):
+    def test_data_of_a_killed_restore_test_is_removed_at_its_deadline(self, suite, disk):
         feature = by_command(ONE_NOTE, STARTED)
         namespace = kill_a_drill(suite, "killed", feature, disk.SETTINGS, lambda: "log" in disk.files())
         (pod,) = kubectl("get", "pods", "--output=name", namespace=namespace).split()
@@ -361,7 +361,9 @@ class TestOnASmallDisk:
         assert kubectl("get", "pvc", "-ojsonpath={..phase}", namespace=namespace) == "Bound"
         self.run_again(suite, "killed")
 
-    def test_a_killed_recovery_reaches_nothing_and_ends_by_itself(self, suite, disk):
+    def test_database_of_a_killed_restore_test_stays_isolated_and_is_removed_at_its_deadline(
+        self, suite, disk
+    ):
         def clusters():
             return kubectl("get", "clusters", "--all-namespaces", "--output=name").split()[1:]
 

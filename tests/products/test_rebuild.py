@@ -69,7 +69,7 @@ def _layer_00() -> dict[str, bytes]:
     return {file.name: file.read_bytes() for file in provider().persistent.iterdir() if file.is_file()}
 
 
-def test_the_bootstrap_scenarios_rebuild_the_lab_as_an_owners_cluster(kept: Kept, tmp_path: Path) -> None:
+def test_bootstrap_scenarios_rebuild_the_lab_through_the_terraform_target(kept: Kept, tmp_path: Path) -> None:
     described = f"--inventory={rehearsal.describe(provider().lab())}"
     options = ("-m", "bootstrap", "--target=terraform", "--confirm-target=lab", f"--run-dir={tmp_path}")
     run = ("layers", "env", f"--chdir={labs.ROOT}", sys.executable, "-m", "pytest", described, *options)

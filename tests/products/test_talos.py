@@ -63,7 +63,7 @@ def _configuration(file: Path, roots: str, pem: str) -> Path:
     return file
 
 
-def test_a_healthy_member(node: Node) -> None:
+def test_healthy_etcd_member_reports_its_status_and_members_and_no_alarms(node: Node) -> None:
     configuration = node("well")
     assert talos.etcd_status(HERE, NODE, configuration) == Status(FIRST, FIRST, "3.6.5")
     assert talos.etcd_alarms(HERE, NODE, configuration) == ()
@@ -73,19 +73,19 @@ def test_a_healthy_member(node: Node) -> None:
     assert sorted(one.name for one in members) == sorted(row["HOSTNAME"] for row in listed)
 
 
-def test_a_member_with_an_alarm_and_without_a_leader(node: Node) -> None:
+def test_etcd_member_reports_its_alarm_and_missing_leader(node: Node) -> None:
     configuration = node("full")
     errors = ("memberID:9372538179322589801 alarm:NOSPACE", "etcdserver: no leader")
     assert talos.etcd_status(HERE, NODE, configuration) == Status(FIRST, "", "3.6.5", errors=errors)
     assert talos.etcd_alarms(HERE, NODE, configuration) == (Alarm(FIRST, "NOSPACE"),)
 
 
-def test_a_member_that_does_not_answer(node: Node) -> None:
+def test_unresponsive_etcd_member_is_reported_as_a_refusal(node: Node) -> None:
     why = "failed to query etcd status: context deadline exceeded"
     assert talos.etcd_status(HERE, NODE, node("silent")) == EtcdRefused(1, why)
 
 
-def test_services(node: Node) -> None:
+def test_service_states_are_parsed_from_talosctl(node: Node) -> None:
     done = HERE.run(("/bin/sh", "-c", talos.build_services_command(NODE, node("well"))))
     found = {one.name: one.state for one in talos.parse(done.stdout, datetime.now(UTC))}
     assert found == {

@@ -140,7 +140,9 @@ def test_a_node_that_is_off_leaves_no_scenario_green(cluster: Cluster, tmp_path:
     assert run(cluster, tmp_path, *OBSERVING).verdicts == dict.fromkeys(OBSERVING, "unknown") | red
 
 
-def test_a_refusal_is_no_pass_if_the_operator_is_refused_too(cluster: Cluster, tmp_path: Path) -> None:
+def test_all_scenarios_are_unknown_if_the_operators_talosconfig_is_refused(
+    cluster: Cluster, tmp_path: Path
+) -> None:
     """As with the talosconfig from before a rebuild."""
     former = Authority.made(tmp_path, "former")
     config = stand_in.talosconfig(tmp_path / "former", former.file, certificate(former, "admin"))
@@ -148,7 +150,7 @@ def test_a_refusal_is_no_pass_if_the_operator_is_refused_too(cluster: Cluster, t
     assert results.verdicts == dict.fromkeys(OBSERVING, "unknown")
 
 
-def test_the_table_has_the_checks_of_talosctl_and_each_is_broken_here(cluster: Cluster) -> None:
+def test_every_talosctl_health_check_has_a_rule_and_a_failing_case(cluster: Cluster) -> None:
     assert talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS).passed == tuple(
         talos_health.RULE_BY_CHECK
     )
@@ -175,7 +177,7 @@ def test_a_reader_can_neither_check_kubernetes_nor_reboot(cluster: Cluster) -> N
         talos_api.reboot(HERE, WORKERS[0], cluster.talosconfig)
 
 
-def test_no_node_is_blamed_if_talosctl_cannot_ask_kubernetes(cluster: Cluster) -> None:
+def test_no_node_is_blamed_if_talosctl_cannot_query_kubernetes(cluster: Cluster) -> None:
     handed = cluster.folder / "kubeconfig"
     before = handed.read_text()
     handed.write_text(before.replace(cluster.server.tokens["admin"], "void"))
@@ -202,7 +204,7 @@ def _stuck(cluster: Cluster) -> None:
     ],
     ids=["returns", "ignores", "moves", "unready", "stuck"],
 )
-def test_a_rebooted_worker(
+def test_reboot_scenario_passes_only_if_the_worker_returns_correctly(
     cluster: Cluster, tmp_path: Path, returns: Callable[[Cluster], None], reason: str
 ) -> None:
     def machine() -> None:

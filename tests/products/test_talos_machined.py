@@ -62,7 +62,9 @@ class TestANodeThatWaitsForItsImages:
             )
             yield made
 
-    def test_it_is_as_planned_and_closed_but_has_not_booted(self, talosconfig: Path, tmp_path: Path) -> None:
+    def test_node_matches_the_inventory_but_fails_the_boot_and_health_scenarios(
+        self, talosconfig: Path, tmp_path: Path
+    ) -> None:
         results = run(tmp_path, talosconfig, PLANNED, *OBSERVING)
         red = {
             "talos-booted": ("NotBooted", "booting"),
@@ -73,7 +75,9 @@ class TestANodeThatWaitsForItsImages:
         for scenario, (reason, words) in red.items():
             assert words in results.causes(scenario)[IT, reason]
 
-    def test_another_plan_is_red(self, talosconfig: Path, tmp_path: Path) -> None:
+    def test_version_and_extensions_that_differ_from_the_inventory_are_red(
+        self, talosconfig: Path, tmp_path: Path
+    ) -> None:
         planned = '[talos]\nversion = "v1.9.1"\nextensions = ["zfs"]\n'
         results = run(tmp_path, talosconfig, planned, "talos-version", "talos-extensions")
         assert results.causes("talos-version") | results.causes("talos-extensions") == {
@@ -82,7 +86,7 @@ class TestANodeThatWaitsForItsImages:
             (IT, "ExtensionUnplanned"): "its image also has tailscale",
         }
 
-    def test_the_node_steps_read_it(self, talosconfig: Path) -> None:
+    def test_node_steps_read_sysctls_paths_mounts_modules_and_services(self, talosconfig: Path) -> None:
         system = TalosSystem(NODE.name, WORKSTATION, NODE.address, talosconfig)
         assert (system.read_sysctl("kernel.ostype"), system.read_sysctl("kernel.absent")) == ("Linux", None)
         assert (system.has_path("/etc"), system.has_path("/etc/absent")) == (True, False)
@@ -90,7 +94,7 @@ class TestANodeThatWaitsForItsImages:
         assert (system.has_module("printk"), system.has_module("print")) == (True, False)
         assert system.read_service_state("apid") is ServiceState.RUNNING
 
-    def test_the_probes_of_other_scenarios_read_it(self, talosconfig: Path) -> None:
+    def test_probes_read_services_dns_servers_and_extensions(self, talosconfig: Path) -> None:
         found = list_services(shell_host(WORKSTATION), "talos", node=NODE.address, talosconfig=talosconfig)
         running = {one.name for one in found if one.state is ServiceState.RUNNING}
         assert running & {"apid", "containerd", "machined", "kubelet"} == {"apid", "containerd", "machined"}
@@ -102,7 +106,7 @@ class TestANodeThatWaitsForItsImages:
             talos_api.reboot(WORKSTATION, NODE.address, talosconfig)
 
 
-def test_a_pod_network_over_that_of_the_nodes_is_a_diagnostic(tmp_path: Path) -> None:
+def test_pod_network_that_overlaps_the_node_network_is_a_diagnostic(tmp_path: Path) -> None:
     with node.booted(tmp_path / "node", network={"podSubnets": ["192.0.0.0/16"]}) as talosconfig:
         eventually(
             lambda: talos_api.diagnostics(WORKSTATION, NODE.address, talosconfig),
@@ -117,7 +121,9 @@ def test_a_pod_network_over_that_of_the_nodes_is_a_diagnostic(tmp_path: Path) ->
 @pytest.mark.parametrize(
     ("namespaces_", "why"), [((), "not the first process"), (("--pid", "--fork"), "shares its net namespace")]
 )
-def test_the_start_script_refuses_a_machine_that_is_not_apart(tmp_path: Path, namespaces_, why: str) -> None:
+def test_boot_script_refuses_to_run_without_isolated_namespaces(
+    tmp_path: Path, namespaces_, why: str
+) -> None:
     """The root is empty, so there is no machined that a broken guard could start."""
     command = ["unshare", "--mount", "--uts", *namespaces_, "sh", node.BOOT, tmp_path]
     variables = {"PATH": os.environ["PATH"], "STARTER": str(os.getpid())}

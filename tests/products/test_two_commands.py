@@ -239,7 +239,7 @@ def owner(built):
     assert [file for file in leaks if file.suffix != ".log" or file.stat().st_mode & 0o077] == []
 
 
-def test_what_lives_in_the_cluster_is_a_refusal(built):
+def test_state_or_git_server_inside_the_cluster_prevents_a_rebuild(built):
     built.describe()
     file = built.folder / "inventory.toml"
     file.write_text(file.read_text().replace("states = [", 'states = ["inner", '))
@@ -261,7 +261,7 @@ def test_what_lives_in_the_cluster_is_a_refusal(built):
     ], said
 
 
-def test_the_command_rebuilds_it_and_its_plan_is_used_up(owner):
+def test_command_rebuilds_the_cluster_and_its_plan_cannot_be_reused(owner):
     plan = owner.plan()
     assert owner.runs == []
     assert ("the state of terraform (pg, workspace default) is at 127.0.0.1" in owner.said) == (
@@ -290,7 +290,7 @@ def _scenarios(owner):
     return status, said, {each["id"]: each["verdict"] for each in results if each["verdict"] != "unsupported"}
 
 
-def test_the_scenarios_rebuild_it(owner):
+def test_bootstrap_scenarios_rebuild_the_cluster(owner):
     status, said, verdicts = _scenarios(owner)
     assert (status, verdicts, owner.runs) == (
         0,
@@ -299,7 +299,7 @@ def test_the_scenarios_rebuild_it(owner):
     ), said
 
 
-def test_a_build_that_fails_turns_them_red_and_the_command_goes_on(owner):
+def test_a_failed_build_fails_the_scenarios_and_the_suggested_command_resumes(owner):
     (owner.site / "fail-before-bootstrap").touch()
     status, said, verdicts = _scenarios(owner)
     (owner.site / "fail-before-bootstrap").unlink()
@@ -309,7 +309,7 @@ def test_a_build_that_fails_turns_them_red_and_the_command_goes_on(owner):
     assert (status, owner.runs) == (0, ["reset", "bootstrap"]), said
 
 
-def test_it_is_killed_after_each_entry_of_its_journal(owner):
+def test_resume_completes_after_a_kill_at_each_journal_entry(owner):
     points = owner.folder / "points"
     points.write_text("")
     words = [*REBUILD, owner.plan()]
@@ -322,7 +322,7 @@ def test_it_is_killed_after_each_entry_of_its_journal(owner):
     assert (owner.journal.incomplete, owner.runs) == (False, ["reset", "bootstrap"])
 
 
-def test_it_is_killed_while_each_command_runs(owner):
+def test_resume_completes_after_a_kill_during_each_command(owner):
     words = ("clusterspec", *REBUILD, owner.plan())
     for point, more in {"before-reset": (), "before-bootstrap": ("--resume",)}.items():
         with owner.held(point, *words, *more):
@@ -332,7 +332,7 @@ def test_it_is_killed_while_each_command_runs(owner):
     assert (status, owner.runs) == (0, ["reset", "bootstrap"]), said
 
 
-def test_the_power_is_cut_while_each_command_runs(owner):
+def test_resume_reports_the_interruption_after_a_power_cut_during_each_command(owner):
     words = ("clusterspec", *REBUILD, owner.plan())
     with owner.held("before-reset", *words) as group:
         _cut_the_power(group)

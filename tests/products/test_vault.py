@@ -199,7 +199,7 @@ def _some(found: Any) -> tuple[vault.Peer, ...]:
 
 
 @pytest.mark.parametrize(("shares", "threshold"), [(1, 1), (5, 3)])
-def test_unseal_keys_are_tried_without_sealing(
+def test_unseal_keys_are_verified_without_sealing_the_server(
     start: Callable[[str], Server], shares: int, threshold: int
 ) -> None:
     server = start("first")
@@ -219,7 +219,7 @@ def test_unseal_keys_are_tried_without_sealing(
     server.becomes(State.ACTIVE)
 
 
-def test_tokens_roles_and_settings_are_judged(start: Callable[[str], Server]) -> None:
+def test_tokens_roles_and_settings_are_checked(start: Callable[[str], Server]) -> None:
     def built(name: str) -> tuple[Server, str]:
         server = start(name)
         token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()

@@ -81,7 +81,7 @@ def _kubeconfig(kept: Kept, target: Target, token: str) -> Path:
     return file
 
 
-def test_without_rights_nothing_is_known(kept: Kept, blind: Path) -> None:
+def test_without_permissions_every_api_scenario_is_unknown(kept: Kept, blind: Path) -> None:
     inventory = kept.variant("blind", {"credentials": {"kubeconfig": {"file": str(blind)}}})
     outcome = kept.specification("-m", "conformance", only=LOOKS_AT_THE_API, inventory=inventory, workers=6)
     assert len(outcome.verdicts) > 10, outcome.end
@@ -104,7 +104,7 @@ def test_without_a_cluster_nothing_is_run(kept: Kept) -> None:
     assert outcome.code != 0
 
 
-def test_the_token_of_another_cluster_is_none(kept: Kept) -> None:
+def test_with_an_invalid_token_no_scenario_is_run(kept: Kept) -> None:
     """With an invalid token the API answers 401 instead of 403."""
     invalid = base64.urlsafe_b64encode(b"invalid").decode()
     file = _kubeconfig(kept, kept.target(), f"{invalid}.{invalid}.{invalid}")

@@ -10,7 +10,7 @@ FAULT = "node_role_missing"
 LONG, TURNED = "nodes-ready", "nodes-have-roles"
 
 
-def test_what_a_killed_run_left_broken_is_mended_by_the_next(kept: Kept) -> None:
+def test_fault_left_by_a_killed_run_is_reverted_by_the_next_run(kept: Kept) -> None:
     journal = get_journal_dir(kept.target()) / f"{FAULT}.json"
     run = kept.begin("-m", "conformance", faults=[FAULT], only=[LONG])
     try:

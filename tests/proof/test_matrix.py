@@ -99,7 +99,7 @@ def _wanted(runs: Iterable[Batch]) -> list[Batch]:
     return [batch for batch in runs if any(fault.slug in WANTED for fault in batch)]
 
 
-def test_no_fault_is_left_out() -> None:
+def test_every_fault_is_assigned_to_a_run() -> None:
     assert set(FAULTS) >= WANTED, f"{VARIABLE} names an unknown fault"
     runs = (*BATCHES, *map(_batch, (*BY_DISRUPTION, BY_BOOTSTRAP, *BY_COLD_START, *BY_NEXT_NODE)))
     assert {fault.slug for batch in runs for fault in batch} == set(FAULTS)

@@ -41,7 +41,7 @@ def test_the_second_node_waits_while_the_first_is_cordoned(kept: Kept) -> None:
     assert stopping.keys() <= {"nodes-in-service", "moved-pods-start"}
 
 
-def test_the_second_node_may_go_once_the_first_is_back(kept: Kept) -> None:
+def test_the_second_node_may_be_drained_once_the_first_is_back(kept: Kept) -> None:
     assert _stopping(_between_nodes(kept)) == {}
 
 

@@ -82,7 +82,7 @@ def resume(owner: Owner, plan: str | None = None, procedure: str | None = None) 
     return "".join(told)
 
 
-def test_the_plan_has_the_cluster_the_commands_and_the_losses(owner: Owner) -> None:
+def test_plan_lists_the_cluster_the_commands_and_the_data_to_be_lost(owner: Owner) -> None:
     (owner.outside / "claim-photos").touch()
     said = str(owner.planned())
     assert [
@@ -138,7 +138,7 @@ def test_a_failed_fetch_does_not_leave_the_cluster_down(owner: Owner) -> None:
     assert runs(owner) == ["reset", "bootstrap"]
 
 
-def test_another_checkout_cannot_rebuild_it_meanwhile(owner: Owner) -> None:
+def test_concurrent_rebuild_of_the_same_cluster_is_refused(owner: Owner) -> None:
     with (
         journal.lock_directory(journal.create_journals_dir(NAME)),
         pytest.raises(UserError, match="another rebuild"),
@@ -146,7 +146,7 @@ def test_another_checkout_cannot_rebuild_it_meanwhile(owner: Owner) -> None:
         owner.planned()
 
 
-def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) -> None:
+def test_a_cluster_replaced_just_before_the_destroy_command_is_not_destroyed(owner: Owner) -> None:
     with start.rebuild(owner.inventory(), Consent(NAME, owner.planned().digest), NullListener()) as run:
         (owner.outside / "identity").write_text(OTHER)
         with pytest.raises(UserError, match="no command was run"):
@@ -162,7 +162,7 @@ def test_a_cluster_that_is_replaced_just_before_the_command_stays(owner: Owner) 
         ("trap 'exit 0' INT; while :; do sleep 0.1; done", "was interrupted"),
     ],
 )
-def test_a_command_that_has_spared_the_cluster_runs_again_only_by_a_new_consent(
+def test_destroy_command_that_left_the_cluster_running_needs_a_new_confirmation(
     owner: Owner, line: str, said: str
 ) -> None:
     owner.edit("[rebuild]", '[rebuild]\nsilence = "3s"' if "trap" in line else "[rebuild]")
@@ -187,7 +187,7 @@ def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner
     assert runs(owner) == ["reset", "bootstrap"]
 
 
-def test_a_new_consent_is_not_used_once_the_cluster_is_gone(owner: Owner) -> None:
+def test_a_new_confirmation_is_refused_once_the_cluster_is_gone(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
     with pytest.raises(UserError, match="exited with status 3"):
         owner.rebuild(owner.planned().digest)
@@ -198,14 +198,14 @@ def test_a_new_consent_is_not_used_once_the_cluster_is_gone(owner: Owner) -> Non
     assert runs(owner) == ["reset"]
 
 
-def test_a_cluster_is_not_gone_because_its_kubeconfig_is(owner: Owner) -> None:
+def test_a_deleted_kubeconfig_does_not_count_as_a_destroyed_cluster(owner: Owner) -> None:
     also(owner, "reset", "rm kubeconfig; exit 0")
     with pytest.raises(UserError, match="API server still responds"):
         owner.rebuild(owner.planned().digest)
     assert runs(owner) == ["reset"]
 
 
-def test_a_cluster_that_was_built_by_hand_is_judged_and_never_destroyed(owner: Owner) -> None:
+def test_a_manually_built_cluster_is_checked_and_never_destroyed(owner: Owner) -> None:
     also(owner, "reset", "exit 3")
     plan = owner.planned().digest
     with pytest.raises(UserError, match="exited with status 3"):
@@ -222,7 +222,7 @@ def test_a_cluster_that_was_built_by_hand_is_judged_and_never_destroyed(owner: O
     assert (runs(owner), journal.find_unfinished(NAME)) == (["reset"], None)
 
 
-def test_a_procedure_that_has_failed_runs_again_and_another_one_takes_a_new_consent(owner: Owner) -> None:
+def test_failed_procedure_can_be_retried_but_a_changed_one_needs_a_new_confirmation(owner: Owner) -> None:
     also(owner, "bootstrap", '[ "$2" ] || exit 4')
     plan = owner.planned().digest
     for again in (False, True):
@@ -250,7 +250,9 @@ def test_an_older_cluster_is_not_taken_for_the_new_one(owner: Owner, monkeypatch
         owner.rebuild(owner.planned().digest)
 
 
-def test_what_git_gave_to_the_old_cluster_must_return(owner: Owner, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_resources_that_were_ready_in_the_old_cluster_must_be_ready_in_the_new_one(
+    owner: Owner, monkeypatch: pytest.MonkeyPatch
+) -> None:
     owner.edit("[rebuild]", '[rebuild]\ndeadline = "3s"')
     monkeypatch.setattr(
         arrival, "list_ready_resources", lambda _: ["Kustomization a/apps"] * (owner.identity == OLD)

@@ -23,7 +23,7 @@ def _untouched(owner: Owner) -> None:
     owner.refuses = True
 
 
-def test_the_dry_run_says_what_is_lost_and_what_will_fail(
+def test_dry_run_lists_the_data_to_be_lost_and_the_expected_failures(
     owner: Owner, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (owner.outside / "claim-repositories").touch()
@@ -67,7 +67,7 @@ def test_the_dry_run_has_the_last_proven_restore_of_this_cluster_only(
     ]
 
 
-def test_a_backup_is_not_called_missing_and_must_still_be_there_at_the_consent(owner: Owner) -> None:
+def test_a_backup_that_disappears_after_the_plan_voids_the_confirmation(owner: Owner) -> None:
     (owner.outside / "backups").touch()
     plan = owner.planned()
     assert "NO BACKUP" not in str(plan)
@@ -76,7 +76,7 @@ def test_a_backup_is_not_called_missing_and_must_still_be_there_at_the_consent(o
         owner.rebuild(plan.digest)
 
 
-def test_a_draft_is_made_from_the_plans_and_fits_them(
+def test_drafted_rebuild_settings_match_the_terraform_plans(
     owner: Owner, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(

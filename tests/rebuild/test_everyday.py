@@ -73,7 +73,7 @@ def test_a_replaced_machine_is_red_with_the_attributes_that_force_it(judged):
         (plan(), ("--resume",), 4),
     ],
 )
-def test_verdicts(judged, content, options, status):
+def test_exit_status_depends_on_the_planned_actions_and_options(judged, content, options, status):
     assert judged(content, *options)[0] == status
 
 
@@ -89,13 +89,13 @@ def test_verdicts(judged, content, options, status):
         "talos_machine_configuration_apply libvirt_cloudinit_disk aws_s3_bucket_policy digitalocean_domain",
     }.items(),
 )
-def test_what_a_type_is(what, kinds):
+def test_resource_types_are_classified_by_name(what, kinds):
     assert {kind: valuables.classify_resource(kind, {}) for kind in kinds.split()} == dict.fromkeys(
         kinds.split(), what
     )
 
 
-def test_the_attributes_tell_what_a_name_does_not():
+def test_an_unknown_resource_type_is_classified_by_its_attributes():
     assert valuables.classify_resource("acme_box", {"cores": 2, "memory": 2048}) == "machine"
     assert valuables.classify_resource("acme_launch_template", {"cores": 2, "memory": 2048}) == ""
 
@@ -139,7 +139,7 @@ def disks(*interfaces):
         ({"image_id": "a"}, {"image_id": SECRET}, 2),
     ],
 )
-def test_what_an_update_takes_from_a_machine(judged, before, after, status):
+def test_an_update_that_removes_or_shrinks_a_disk_is_red(judged, before, after, status):
     assert judged(plan("proxmox_vm_qemu", ["update"], before, after))[0] == status
 
 
@@ -167,18 +167,18 @@ def test_what_an_update_takes_from_a_machine(judged, before, after, status):
         ("acme_policy", {"purge_on_destroy": True}, 2),
     ],
 )
-def test_the_attributes_tell_what_a_deletion_destroys(judged, kind, before, status):
+def test_a_deletion_is_red_only_if_its_attributes_make_it_destructive(judged, kind, before, status):
     assert judged(plan(kind, ["delete"], before))[0] == status
 
 
-def test_an_unknown_type_is_not_judged_until_it_is_allowed(judged):
+def test_an_unknown_resource_type_is_not_checked_until_it_is_allowed(judged):
     status, printed = judged(plan("github_repository"))
     assert status == 2
     assert 'not checked: github_repository.a["cp"] is replaced' in printed
     assert judged(plan("github_repository"), "--allow=github_repository.*")[0] == 0
 
 
-def test_a_resource_with_a_provisioner_is_not_judged(judged):
+def test_a_resource_with_a_provisioner_is_not_checked(judged):
     resources = [{"address": "terraform_data.a", "provisioners": [{"type": "local-exec"}]}]
     assert judged(plan("terraform_data"))[0] == 0
     assert judged(plan("terraform_data", configuration={"root_module": {"resources": resources}}))[0] == 2
@@ -193,7 +193,7 @@ def test_a_kind_is_known_only_in_its_own_group(judged, version, status):
 @pytest.mark.parametrize(
     ("replicas", "policy", "status"), [(1, "Delete", 1), (1, "Retain", 0), (10, "Delete", 0)]
 )
-def test_fewer_replicas_may_take_their_claims_along(judged, replicas, policy, status):
+def test_scaling_down_a_stateful_set_is_red_if_it_deletes_pvcs(judged, replicas, policy, status):
     def typed(count):
         return {
             "spec": [

@@ -94,7 +94,7 @@ def test_a_cluster_that_runs_after_a_failed_procedure_is_reported_and_kept(owner
     assert (owner.identity, owner.runs()) == (made, 1)
 
 
-def test_data_that_the_new_cluster_lacks_is_named_after_a_pause_without_a_credential(
+def test_lost_sentinels_are_reported_after_a_resume_without_a_credential_file(
     owner: Owner, capsys: pytest.CaptureFixture[str]
 ) -> None:
     made_by_a_layer = owner.outside / "talosconfig"

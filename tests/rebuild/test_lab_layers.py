@@ -80,7 +80,7 @@ def kept(operations: LabOperations) -> dict[str, bytes]:
 @pytest.mark.parametrize(
     "options", ["--force", "02-services", "--start-from", "--start-from=02", "--start-from .."]
 )
-def test_the_script_refuses_what_it_does_not_know(options: str) -> None:
+def test_bootstrap_script_refuses_unknown_options(options: str) -> None:
     argv = [str(REPOSITORY / "bootstrap.sh"), *options.split()]
     done = subprocess.run(argv, capture_output=True, text=True, check=False)
     assert (done.returncode, "usage:" in done.stderr) == (2, True)
@@ -92,7 +92,7 @@ def test_every_type_is_in_the_layer_of_its_unit() -> None:
         assert f'resource "lab_{name}"' in (REPOSITORY / f"terraform/{layers[kind.unit]}/main.tf").read_text()
 
 
-def test_a_failed_unit_is_named_and_ends_the_script(
+def test_a_failed_unit_is_named_and_stops_the_script(
     operations: LabOperations, capfd: pytest.CaptureFixture[str]
 ) -> None:
     failed = bootstrap(operations)
@@ -108,7 +108,7 @@ def test_start_from_leaves_the_layers_below_alone(operations: LabOperations) -> 
     assert kept(operations) == {}
 
 
-def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: LabOperations) -> None:
+def test_hurry_defers_the_last_layer_until_catch_up(operations: LabOperations) -> None:
     operations.hurry()
     operations.converge(str(max(Layer)))
     assert ran(operations) == []
@@ -117,7 +117,7 @@ def test_a_hurried_script_ends_before_the_last_layer_has_converged(operations: L
     assert raised.value.layer is max(Layer)
 
 
-def test_layer_00_is_adopted_and_then_never_changes(operations: LabOperations) -> None:
+def test_persistent_layer_is_adopted_and_then_never_changes(operations: LabOperations) -> None:
     operations.converge(str(FIRST))
     keys = kept(operations)
     bootstrap(operations)
@@ -130,7 +130,7 @@ def test_layer_00_is_adopted_and_then_never_changes(operations: LabOperations) -
     assert kept(operations) == adopted
 
 
-def test_a_plan_observes_and_a_saved_plan_deletes(operations: LabOperations) -> None:
+def test_plan_detects_drift_and_a_saved_destroy_plan_deletes_the_volume(operations: LabOperations) -> None:
     disk, only = operations.lab.root("worker0"), "-target=lab_volume.root"
     assert tofu(operations, SECOND, "init") == 0
     assert tofu(operations, SECOND, "apply", "-auto-approve", only) == 0
@@ -145,7 +145,7 @@ def test_a_plan_observes_and_a_saved_plan_deletes(operations: LabOperations) -> 
     assert not disk.exists()
 
 
-def test_an_interrupt_ends_the_script_and_all_that_it_started(
+def test_an_interrupt_stops_the_script_and_its_children(
     operations: LabOperations, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     running: list[int] = []

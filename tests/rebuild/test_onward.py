@@ -53,7 +53,9 @@ def agreed(owner: Owner) -> list[str]:
     return named(owner, f"--confirm-plan={owner.planned().digest}")
 
 
-def test_a_dead_token_and_then_a_script_that_fails_at_its_very_end(owner: Owner, typed: Type) -> None:
+def test_suggested_commands_recover_from_an_invalid_token_and_a_late_script_failure(
+    owner: Owner, typed: Type
+) -> None:
     (owner.outside / "dead-wait").touch()
     # Any plan since the last apply has left a void token in the state.
     plan = ["../../enter", "tofu", "plan"]
@@ -72,7 +74,9 @@ def test_a_dead_token_and_then_a_script_that_fails_at_its_very_end(owner: Owner,
     assert (owner.identity, owner.runs(), journal.find_unfinished(NAME)) == (made, 1, None)
 
 
-def test_more_than_was_agreed_to_and_then_a_layer_that_fails(owner: Owner, typed: Type) -> None:
+def test_suggested_commands_recover_from_an_unconfirmed_deletion_and_a_failed_layer(
+    owner: Owner, typed: Type
+) -> None:
     (owner.outside / "volume-1").mkdir()  # which the clean-up cannot remove
     owner.edit('forgets = ["terraform_data.volumes"]', "")
     said = typed(agreed(owner)).has(1, "01-infrastructure was not destroyed", "partly destroyed")
@@ -100,7 +104,9 @@ def test_more_than_was_agreed_to_and_then_a_layer_that_fails(owner: Owner, typed
     assert (owner.runs(), owner.machines()) == (1, MACHINES)
 
 
-def test_a_pause_services_that_do_not_start_and_a_layer_that_changes(owner: Owner, typed: Type) -> None:
+def test_suggested_commands_recover_from_a_pause_unready_services_and_a_changing_layer(
+    owner: Owner, typed: Type
+) -> None:
     (owner.outside / "starting").write_text("x" * 1000)
     owner.edit(', "output ready_at"]', "]")
     said = typed([*agreed(owner), "--destroy-only"]).has(0, "was destroyed")
@@ -119,7 +125,7 @@ def test_a_pause_services_that_do_not_start_and_a_layer_that_changes(owner: Owne
     assert owner.runs() == 2
 
 
-def test_a_clean_up_that_could_not_ask_the_cluster_is_not_forgotten(owner: Owner, typed: Type) -> None:
+def test_cleanup_that_could_not_reach_the_cluster_is_retried_on_resume(owner: Owner, typed: Type) -> None:
     owner.edit("echo {value} >", "touch ../outside/api-is-down; echo {value} >")
     said = typed(agreed(owner)).has(1, "it may have left volumes", "API does not answer")
     assert "terraform_data.volumes" in states.read(owner.state(1)).addresses

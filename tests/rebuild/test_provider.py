@@ -56,7 +56,7 @@ def bootstrap(owner: Owner, made: RebuildProvider) -> Bootstrap:
     return Bootstrap(from_nothing=True, planned=planned, phases=phases, finished=datetime.now(UTC))
 
 
-def test_a_procedure_that_fails_is_never_repeated_and_its_cluster_is_judged(owner: Owner) -> None:
+def test_a_failed_procedure_is_repeated_only_on_request_and_its_cluster_is_checked(owner: Owner) -> None:
     chosen = provider(owner, owner.planned().digest)
     chosen.destroy()
     (owner.outside / "untidy").touch()

@@ -15,7 +15,7 @@ from tests.rebuild.conftest import NAME, Owner
 
 
 @pytest.mark.parametrize("system", ["Linux", "macOS"])
-def test_a_rebuild_leaves_the_persistent_layer_and_makes_another_cluster(
+def test_a_rebuild_keeps_the_persistent_layer_and_creates_a_new_cluster(
     owner: Owner, system: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if system == "macOS":
@@ -88,7 +88,7 @@ def settle() -> None:
             time.sleep(0.05)
 
 
-def test_a_procedure_that_fails_is_repaired_and_the_rebuild_goes_on(owner: Owner) -> None:
+def test_a_rebuild_resumes_after_its_failed_procedure_is_fixed(owner: Owner) -> None:
     plan, works = owner.planned().digest, '["./bootstrap.sh"]'
     # The third one hides the status of a layer that fails, as nothing can be read outside.
     apply = "tofu -chdir=terraform/01-infrastructure apply -auto-approve"

@@ -131,7 +131,7 @@ WRONG: dict[str, tuple[Callable[[Owner], object], str]] = {
 
 
 @pytest.mark.parametrize("case", WRONG)
-def test_what_is_wrong_is_said_before_anything_is_planned_or_destroyed(owner: Owner, case: str) -> None:
+def test_invalid_setup_is_refused_before_anything_is_planned_or_destroyed(owner: Owner, case: str) -> None:
     spoil, said = WRONG[case]
     spoil(owner)
     with pytest.raises(UserError, match=said) as refused:
@@ -140,7 +140,7 @@ def test_what_is_wrong_is_said_before_anything_is_planned_or_destroyed(owner: Ow
 
 
 @pytest.mark.parametrize("name", ["TF_CLI_ARGS", "TF_CLI_ARGS_apply", "TF_WORKSPACE", "TF_DATA_DIR"])
-def test_a_variable_that_misleads_the_tool_is_refused(name: str) -> None:
+def test_environment_variable_that_alters_terraform_is_refused(name: str) -> None:
     with pytest.raises(UserError, match=f"{name} would change"):
         tool.build_environment({name: "-target=x"})
 
@@ -155,7 +155,7 @@ def test_nothing_is_destroyed_without_the_name_and_the_hash(owner: Owner) -> Non
         owner.rebuild(plan)
 
 
-def test_what_was_agreed_to_must_still_be_what_is_destroyed(owner: Owner) -> None:
+def test_a_plan_modified_after_confirmation_is_refused(owner: Owner) -> None:
     plan = owner.planned().digest
     (journal,) = Journal.all(NAME)
     first, second = journal.folder / "02-services.tfplan", journal.folder / "01-infrastructure.tfplan"
@@ -180,7 +180,7 @@ def test_a_sealed_plan_cannot_be_changed(tmp_path: Path) -> None:
                 change()
 
 
-def test_a_state_that_a_process_works_on_is_refused_and_a_forgotten_lock_file_is_not(owner: Owner) -> None:
+def test_a_locked_state_is_refused_but_a_stale_lock_file_is_not(owner: Owner) -> None:
     (owner.layer(1) / ".terraform.tfstate.lock.info").write_text("{}")
     owner.planned()
     lock = "import fcntl, sys; it = open(sys.argv[1], 'r+'); fcntl.lockf(it, fcntl.LOCK_EX); print(flush=True); input()"

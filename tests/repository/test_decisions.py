@@ -125,7 +125,7 @@ def changed(root: Path, changes: list[dict[str, str]], original: Path = OBEYS) -
     return root
 
 
-def test_every_rule_has_a_violation() -> None:
+def test_every_rule_has_a_violating_test_case() -> None:
     assert {case.values[0] for case in CASES} == set(RULES)
 
 

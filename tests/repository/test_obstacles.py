@@ -14,7 +14,7 @@ spec:
 """
 
 
-def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
+def test_a_health_check_that_flux_ignores_is_not_a_bootstrap_blocker(tmp_path):
     file = tmp_path / "k8s/flux-system/gotk-sync.yaml"
     file.parent.mkdir(parents=True)
     file.write_text(KUSTOMIZATION)
@@ -24,6 +24,6 @@ def test_a_health_check_is_no_obstacle_where_flux_ignores_it(tmp_path):
     assert obstacles.find_bootstrap_blockers(tmp_path) == []
 
 
-def test_settings_that_cannot_be_read_are_said(tmp_path):
+def test_unreadable_settings_are_reported_as_not_checked(tmp_path):
     (tmp_path / "clusterspec-decisions.toml").write_text("enable = ")
     assert obstacles.find_bootstrap_blockers(tmp_path)[0].startswith("not checked: ")

@@ -22,7 +22,7 @@ def test_the_priority_is_raised_only_inside_the_block() -> None:
 
 
 @pytest.mark.skipif(not OWN_GROUP.exists(), reason="this kernel has no autogroups")
-def test_only_the_session_of_the_browser_is_raised(browser: Browser) -> None:
+def test_only_the_browser_session_gets_a_higher_priority(browser: Browser) -> None:
     protocol: Any = browser._ensure_started().new_browser_cdp_session()  # pyright: ignore[reportPrivateUsage]
     process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
     group = Path(f"/proc/{process['id']}/autogroup").read_text()

@@ -131,7 +131,7 @@ def option(pair, of_mariadb, of_postgresql):
     return of_mariadb if pair.engine == "mariadb" else of_postgresql
 
 
-def test_a_whole_dump(pair):
+def test_a_complete_dump_has_no_losses(pair):
     result = pair.compared("")
     assert (result.same, result.later, result.losses, result.doubts) == (6, 0, [], [])
 
@@ -144,14 +144,14 @@ def test_a_whole_dump(pair):
     ],
     ids=["written", "migrated"],
 )
-def test_what_has_happened_since_is_no_loss(pair, since):
+def test_changes_after_the_backup_are_not_losses(pair, since):
     result = pair.compared("", since)
     assert result.same
     assert not result.losses, str(result)
 
 
 @pytest.mark.parametrize("since", ["", WRITES], ids=["idle", "busy"])
-def test_a_dump_of_the_schema(pair, since):
+def test_a_schema_only_dump_is_reported_as_lost_rows(pair, since):
     lost = sides.lost(pair.compared(option(pair, "--no-data", "--schema-only"), since))
     assert "1 of 1 row of " in lost
     assert "notes" in lost
@@ -166,7 +166,7 @@ def test_a_table_that_is_left_out_is_red_unless_that_is_declared(pair):
     assert "configured to exclude" in str(declared.doubts)
 
 
-def test_characters_that_the_dump_has_lost(pair):
+def test_characters_corrupted_by_the_dump_are_reported_as_a_loss(pair):
     dump = option(pair, "--default-character-set=utf8mb3", "| sed 's/🫖/?/'")
     lost = sides.lost(
         pair.compared(dump, scope=ComparisonScope(selection=BackupExclusions(dumps=True)), hours=2)
@@ -190,7 +190,7 @@ def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
     assert "1 of 4 rows of" in str(result.doubts)
 
 
-def test_a_table_that_is_dropped_while_it_is_read_hides_no_other(pair, monkeypatch):
+def test_a_table_dropped_during_the_read_does_not_hide_other_tables(pair, monkeypatch):
     pair.compared("")
     server = READERS_BY_ENGINE[pair.engine](pair.shells[0], "a server")
     columns = server.columns("shop")
@@ -305,14 +305,14 @@ def drilled(backed_up, shell, folder, damage):
     return results
 
 
-def test_gitea_has_all_that_it_had(backed_up, busybox, tmp_path):
+def test_intact_gitea_backup_has_no_losses(backed_up, busybox, tmp_path):
     results = drilled(backed_up, busybox, tmp_path, "true")
     assert [(result.losses, result.doubts) for result in results[1:]] == [([], [])] * 3
     assert not results[0].losses
     assert [(result.same, result.later) for result in results[2:]] == [(2, 2), (3, 1)]
 
 
-def test_gitea_has_lost_a_repository_and_the_files_of_another(backed_up, busybox, tmp_path):
+def test_gitea_backup_with_a_missing_repository_and_git_object_has_losses(backed_up, busybox, tmp_path):
     forget = "delete from repository where name = 'busy'"
     blob = "$(git --git-dir=git/ada/quiet.git rev-parse HEAD:second | sed 's|..|&/|')"
     damage = f'/usr/bin/sqlite3 gitea.db "{forget}"; rm git/ada/quiet.git/objects/{blob}'
@@ -326,7 +326,7 @@ def test_gitea_has_lost_a_repository_and_the_files_of_another(backed_up, busybox
     assert "1 item is missing" in listed
 
 
-def test_gitea_has_an_earlier_commit(backed_up, busybox, tmp_path):
+def test_gitea_backup_without_the_last_commit_has_a_loss(backed_up, busybox, tmp_path):
     damage = "git --git-dir=git/ada/quiet.git update-ref refs/heads/main HEAD~"
     assert "lacks the last commit of ada/quiet (main)" in sides.lost(
         drilled(backed_up, busybox, tmp_path, damage)[2]

@@ -143,7 +143,7 @@ def test_expired_batch_reads_no_further_table(session, monkeypatch):
     assert line_counts == [3004, 3003, 3]
 
 
-def test_no_table_is_sorted(session):
+def test_comparison_queries_need_no_sort(session):
     server = servers.READERS_BY_ENGINE[session.engine](session.shell, "a server")
 
     def needs_sort(query):

@@ -29,7 +29,7 @@ def stack() -> Iterator[ExitStack]:
         yield undo
 
 
-def test_of_a_lab_that_never_was_nothing_is_left(state: Path) -> None:
+def test_a_lab_that_never_existed_has_no_leftovers(state: Path) -> None:
     found = find_leftovers("cs-probes-never", state)
     assert found == Leftovers("cs-probes-never")
     assert found.nothing
@@ -85,7 +85,7 @@ def test_finds_namespaces_links_and_mounts(state: Path, stack: ExitStack) -> Non
     assert f"links (1): {link}" in str(found)
 
 
-def test_finds_files_and_does_not_list_them_without_end(state: Path) -> None:
+def test_finds_files_and_lists_at_most_one_hundred(state: Path) -> None:
     state.mkdir(parents=True)
     assert find_leftovers(LAB, state).files == (str(state),)  # an empty folder is left, too
     for number in range(150):
@@ -95,7 +95,7 @@ def test_finds_files_and_does_not_list_them_without_end(state: Path) -> None:
     assert "files (100 and more)" in str(found)
 
 
-def test_what_cannot_be_read_is_said_and_is_not_nothing(tmp_path: Path, state: Path) -> None:
+def test_unreadable_process_data_is_reported_and_does_not_count_as_clean(tmp_path: Path, state: Path) -> None:
     process = tmp_path / "proc" / "77"
     (process / "environ").mkdir(parents=True)  # reading a folder fails even for root
     (tmp_path / "proc" / "self").mkdir()

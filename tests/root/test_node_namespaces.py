@@ -20,7 +20,7 @@ for key in ("kernel/shmmax", "kernel/domainname", "net/core/somaxconn"):
 """
 
 
-def test_sysctls_are_the_nodes_and_a_pod_without_host_pid_is_unknown():
+def test_sysctls_are_read_from_the_node_and_a_pod_without_host_pid_is_unknown():
     node = ("unshare", "--pid", "--fork", "--mount-proc", "--ipc", "--uts", "--net")
     process = subprocess.run(
         [*node, sys.executable, "-c", SCRIPT], capture_output=True, text=True, check=True

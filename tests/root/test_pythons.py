@@ -14,7 +14,7 @@ from tests.unit.artifacts.test_trees import TASK, application
 __all__ = ["application"]
 
 
-def test_an_applications_library_is_compiled_for_files_without_times(
+def test_python_library_is_compiled_to_hash_based_bytecode(
     application: PythonTree, tmp_path: Path, system: Path
 ) -> None:
     into = tmp_path / "into"

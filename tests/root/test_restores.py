@@ -76,30 +76,30 @@ def job(tmp_path, path, empty_repository):
         "cd {0}/claim; restic backup .",
     ],
 )
-def test_each_way_to_name_the_claim_is_restored_to_its_root_and_writes_nothing(job, script):
+def test_each_path_form_is_restored_to_the_pvc_root_without_writing_to_the_store(job, script):
     repository = job.run(script.format(job.claim))
     before = {file: file.stat().st_mtime_ns for file in job.store.rglob("*")}
     assert job.restored(repository) == ["claim/file"]
     assert {file: file.stat().st_mtime_ns for file in job.store.rglob("*")} == before
 
 
-def test_a_newer_snapshot_of_another_backup_is_left(job):
+def test_a_newer_snapshot_of_another_backup_is_ignored(job):
     repository = job.run(f"restic backup --tag shop {job.claim}")
     job.run(f"echo new >{job.claim}/other; restic backup --tag wiki {job.claim}")
     assert job.restored(repository) == ["claim/file"]
 
 
-def test_a_wrong_password(job):
+def test_a_wrong_repository_password_is_a_finding(job):
     with pytest.raises(Found, match="CronJob shop/backup: RepositoryPasswordWrong"):
         job.run(f"restic backup {job.claim}", RESTIC_PASSWORD="wrong").newest()
 
 
-def test_a_password_that_only_the_script_finds_is_no_failure(job):
+def test_a_password_known_only_to_the_script_makes_the_backup_untestable(job):
     with pytest.raises(CannotDrill, match="do not show its repository and password"):
         job.run(f"restic backup {job.claim}", RESTIC_PASSWORD="").newest()
 
 
-def test_an_empty_folder_and_then_no_repository(job):
+def test_an_empty_backup_and_a_missing_repository_are_findings(job):
     repository = job.run(f"rm {job.claim}/claim/file; restic backup {job.claim}")
     with pytest.raises(Found, match="BackupEmpty"):
         repository.newest()
@@ -108,7 +108,7 @@ def test_an_empty_folder_and_then_no_repository(job):
         repository.newest()
 
 
-def test_a_damaged_pack(job):
+def test_a_damaged_pack_file_is_a_finding(job):
     repository = job.run(f"restic backup {job.claim}")
     pack = max((job.store / "data").glob("*/*"), key=lambda file: file.stat().st_size)
     pack.write_bytes(bytes(100) + pack.read_bytes()[100:])

@@ -38,7 +38,7 @@ wait "$containerd" || true
 """
 
 
-def test_an_image_runs_from_a_planted_root(tmp_path: Path, system: Path) -> None:
+def test_an_image_runs_from_a_preloaded_containerd_root(tmp_path: Path, system: Path) -> None:
     images = tuple(image for image in definitions.load() if image.name == "busybox")
     versions = debian.versions(pins.load().packages, system)
     archive, prepared, node = (tmp_path / name for name in ("archive", "seed", "node"))

@@ -31,6 +31,6 @@ def test_a_socket_belongs_to_the_namespace_and_to_the_cgroup(network: Network, g
     assert f"cgroup:/{group.name}" in listed
 
 
-def test_without_its_cgroup_nothing_is_observed(network: Network, group: Path) -> None:
+def test_dialing_from_a_missing_cgroup_cannot_be_observed(network: Network, group: Path) -> None:
     with pytest.raises(CannotObserve, match="absent"):
         replace(network.client, cgroup=group / "absent").dial(network.address, 9)

@@ -22,7 +22,9 @@ def shell(system: Path, script: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 
-def test_a_program_has_the_systems_usr_and_this_machines_other_files(system: Path, tmp_path: Path) -> None:
+def test_a_program_sees_usr_of_the_debian_system_and_other_files_of_the_host(
+    system: Path, tmp_path: Path
+) -> None:
     before = Path("/proc/self/mountinfo").read_text().count(" /usr ")
     (tmp_path / "file").write_text("mine\n")
     done = shell(system, f"stat -c %i /usr; cut -c1-3 /etc/debian_version; cat {tmp_path}/file")
@@ -31,12 +33,12 @@ def test_a_program_has_the_systems_usr_and_this_machines_other_files(system: Pat
 
 
 @pytest.mark.parametrize("folder", ["/usr", "/etc"])
-def test_no_program_changes_the_system(system: Path, folder: str) -> None:
+def test_usr_and_etc_of_the_debian_system_are_read_only(system: Path, folder: str) -> None:
     assert shell(system, f"test -d {folder} && ! test -w {folder}").returncode == 0
 
 
 @pytest.mark.parametrize("variant", variants.list_names())
-def test_it_has_the_files_that_a_variant_takes_from_it(system: Path, variant: str) -> None:
+def test_debian_system_has_the_files_that_each_variant_copies_from_it(system: Path, variant: str) -> None:
     """A variant with packages of its own has a system of its own, which has these too."""
     pinned = pins.load(variants=[variant])
     own = {str(program) for package in pinned.packages for program in package.programs}
@@ -47,7 +49,7 @@ def test_it_has_the_files_that_a_variant_takes_from_it(system: Path, variant: st
     assert [name for name in wanted if not systems.file(system, name).exists()] == []
 
 
-def test_it_keeps_nothing_of_this_machine(system: Path) -> None:
+def test_debian_system_contains_no_host_specific_files(system: Path) -> None:
     assert (system / "etc/resolv.conf").read_text() == (system / "etc/hostname").read_text() == ""
     for pattern in ("etc/apt/sources.list", "etc/apt/*.d/*mmdebstrap*", "etc/ssh/ssh_host*", "../scratch"):
         assert list(system.glob(pattern)) == []
@@ -89,7 +91,7 @@ def test_a_purge_leaves_no_folder(left: Path) -> None:
     assert sorted(path.name for path in left.rglob("*")) == ["file", "kept", "my cache"]
 
 
-def test_a_purge_follows_no_mount(left: Path) -> None:
+def test_a_purge_refuses_to_cross_a_mount_point(left: Path) -> None:
     point = cache.default_root() / "source/a/b"
     subprocess.run(["mount", "--bind", left / "kept", point], check=True)
     try:
@@ -102,7 +104,7 @@ def test_a_purge_follows_no_mount(left: Path) -> None:
     assert (left / "labs/persistent/lab").exists()
 
 
-def test_a_purge_does_not_disturb_a_build(left: Path) -> None:
+def test_a_purge_is_refused_during_a_build(left: Path) -> None:
     with (left / "labs/persistent/lab/lock").open() as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         with pytest.raises(Refusal, match="another process is building"):

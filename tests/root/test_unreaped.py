@@ -8,7 +8,7 @@ from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.provisioning.lab import machine
 
 
-def test_a_process_that_has_ended_is_no_leftover(tmp_path):
+def test_a_zombie_process_is_not_a_leftover(tmp_path):
     lab = f"test-{secrets.token_hex(4)}"
     group = machine.socket_cgroup(lab, "host")
     group.mkdir(parents=True)

@@ -180,7 +180,7 @@ def vantage(request: pytest.FixtureRequest, network: Network, tmp_path: Path) ->
     return exec_vantage(network, tmp_path)
 
 
-def test_connects(network: Network, vantage: Vantage) -> None:
+def test_tcp_connection_succeeds_from_each_vantage_point(network: Network, vantage: Vantage) -> None:
     with listening(network, silent):
         assert tcp.connect(vantage, network.address, PORT) == tcp.Connected()
 
@@ -194,7 +194,7 @@ def test_connects(network: Network, vantage: Vantage) -> None:
         ("nowhere", Unreachable("Network is unreachable")),
     ],
 )
-def test_tells_failures_apart(
+def test_refused_timed_out_and_unreachable_connections_are_distinguished(
     network: Network, vantage: Vantage, address: str, outcome: NetworkFailure
 ) -> None:
     began = time.monotonic()
@@ -221,7 +221,9 @@ def test_a_slow_reader_gets_all_of_a_large_answer(network: Network, tmp_path: Pa
             assert len(answer.read(len(large))) == len(large)
 
 
-def test_speaks_http_and_says_who_answered(network: Network, vantage: Vantage) -> None:
+def test_http_response_includes_the_peer_address_if_connected_directly(
+    network: Network, vantage: Vantage
+) -> None:
     with listening(network, hello):
         answer = http.get(vantage, f"http://{network.address}:{PORT}/")
     direct = isinstance(vantage, NamespaceVantage)
@@ -274,13 +276,13 @@ def test_a_namespace_that_is_not_there_cannot_be_observed() -> None:
             look()
 
 
-def test_on_a_machine_that_is_off_nothing_runs(network: Network) -> None:
+def test_running_a_program_on_a_powered_off_machine_cannot_be_observed(network: Network) -> None:
     off = replace(network.client, whole=True)
     with pytest.raises(CannotObserve, match="the machine is off"):
         off.run(("true",))
 
 
-def test_programs_run_on_the_whole_machine_that_lives_in_a_namespace(network: Network) -> None:
+def test_whole_machine_vantage_runs_programs_in_the_namespaces_of_the_machine(network: Network) -> None:
     """Its PID 1 is the first process of a pid namespace of its own."""
     machine = replace(network.client, whole=True)
     entered = (
@@ -354,7 +356,9 @@ def test_runs_a_program_behind_a_prefix(vantage: Vantage) -> None:
     assert vantage.run(("true",)).stderr == ""
 
 
-def test_who_can_send_udp(here: LocalVantage, network: Network, from_pod: ExecVantage) -> None:
+def test_local_and_namespace_vantages_support_udp_but_a_pod_vantage_does_not(
+    here: LocalVantage, network: Network, from_pod: ExecVantage
+) -> None:
     assert isinstance(here, DatagramVantage)
     assert isinstance(network.client, DatagramVantage)
     assert not isinstance(from_pod, DatagramVantage)
