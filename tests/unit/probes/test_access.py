@@ -17,7 +17,9 @@ from tests.unit.provisioning.kubeconfigs import written
 REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 
 
-def test_a_review_names_the_resource_and_its_part(web: WebServer, tmp_path: Path) -> None:
+def test_access_review_sends_resource_and_subresource_and_returns_the_decision(
+    web: WebServer, tmp_path: Path
+) -> None:
     api = Api(written(tmp_path, {}, web.url), LocalVantage("here"))
     web.replies[REVIEWS] = (201, {"kind": "SelfSubjectAccessReview", "status": {"allowed": True}})
     assert can_perform(api, "create", "pods/exec", namespace="vault")

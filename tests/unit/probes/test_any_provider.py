@@ -84,7 +84,9 @@ LEADING: Mapping[str, Answers] = {
 
 
 @pytest.mark.parametrize("answers", LEADING.values(), ids=LEADING)
-def test_a_login_is_followed_to_its_provider(visit: Visit, served: Sites, answers: Answers) -> None:
+def test_login_redirects_are_followed_to_the_oidc_provider(
+    visit: Visit, served: Sites, answers: Answers
+) -> None:
     entrance = visit(answers).entrance(FRONT)
     assert str(entrance) == f"{FRONT} leads to {ENDPOINT} as the client 'app'"
     assert "s3cr3t" not in repr(entrance)
@@ -92,7 +94,7 @@ def test_a_login_is_followed_to_its_provider(visit: Visit, served: Sites, answer
 
 
 @pytest.mark.parametrize("back", [f"rd={quote(FRONT, safe='')}", f"url={b64encode(FRONT.encode()).decode()}"])
-def test_a_portal_is_a_login_without_a_request(visit: Visit, back: str) -> None:
+def test_a_login_portal_is_detected_without_an_authorization_request(visit: Visit, back: str) -> None:
     entrance = visit({FRONT: redirect(f"https://{PORTAL}/?{back}"), f"https://{PORTAL}/": SHELL}).entrance(
         FRONT
     )
@@ -118,7 +120,7 @@ WITHOUT: Mapping[str, tuple[Answers, bool]] = {
 
 
 @pytest.mark.parametrize(("answers", "needs_browser"), WITHOUT.values(), ids=WITHOUT)
-def test_what_leads_to_no_provider(
+def test_a_site_without_a_provider_has_no_login_and_no_other_host_is_contacted(
     visit: Visit, served: Sites, answers: Answers, *, needs_browser: bool
 ) -> None:
     entrance = visit(answers).entrance(FRONT)
@@ -126,7 +128,7 @@ def test_what_leads_to_no_provider(
     assert {asked.headers["Host"] for asked in served.asked} == {APP}
 
 
-def test_the_portal_of_another_owner_is_not_asked(visit: Visit, served: Sites) -> None:
+def test_a_login_portal_in_a_foreign_domain_is_not_contacted(visit: Visit, served: Sites) -> None:
     stranger = visit({FRONT: redirect(f"https://{OTHER}/access/login/{APP}")})
     assert stranger.entrance(FRONT).provider == OTHER
     assert [asked.url for asked in served.asked] == [FRONT]
@@ -164,7 +166,9 @@ REPLIES: Mapping[str, tuple[Answers, bool, bool]] = {
 
 
 @pytest.mark.parametrize(("answers", "refuses", "is_outage"), REPLIES.values(), ids=REPLIES)
-def test_the_reply_to_a_request(visit: Visit, answers: Answers, *, refuses: bool, is_outage: bool) -> None:
+def test_an_authorization_response_is_classified_as_refusal_or_outage(
+    visit: Visit, answers: Answers, *, refuses: bool, is_outage: bool
+) -> None:
     reply = authorization.follow_authorization(visit(answers), request())
     assert (reply.refuses, reply.is_outage) == (refuses, is_outage)
 
@@ -182,7 +186,9 @@ def provider(accepts: Callable[[str], bool], refusal: Said, *, knows_prompt: boo
 
 @pytest.mark.parametrize("knows_prompt", [True, False])
 @pytest.mark.parametrize("refusal", [page("no", 400), page("no"), page("no", 500), redirect("/done?error=x")])
-def test_a_foreign_redirect_uri_is_refused(visit: Visit, refusal: Said, *, knows_prompt: bool) -> None:
+def test_a_provider_that_rejects_foreign_redirect_uris_is_recognized(
+    visit: Visit, refusal: Said, *, knows_prompt: bool
+) -> None:
     stranger = visit(provider(CALLBACK.__eq__, refusal, knows_prompt=knows_prompt))
     found = authorization.try_foreign_redirects(stranger, request())
     assert str(found) == f"for the client 'app', {PROVIDER} refuses all foreign redirect URIs"
@@ -192,7 +198,9 @@ def test_a_foreign_redirect_uri_is_refused(visit: Visit, refusal: Said, *, knows
     ("prefix", "host"),
     [("", "clusterspec-foreign.invalid"), (f"https://{APP}", f"{APP}.clusterspec-foreign.invalid")],
 )
-def test_a_foreign_redirect_uri_is_accepted(visit: Visit, served: Sites, prefix: str, host: str) -> None:
+def test_a_provider_that_accepts_a_foreign_redirect_uri_is_detected(
+    visit: Visit, served: Sites, prefix: str, host: str
+) -> None:
     stranger = visit(provider(lambda uri: uri.startswith(prefix), page("no", 400), knows_prompt=True))
     assert (
         authorization.try_foreign_redirects(stranger, request()).accepted == f"https://{host}/oauth2/callback"
@@ -202,13 +210,15 @@ def test_a_foreign_redirect_uri_is_accepted(visit: Visit, served: Sites, prefix:
 
 
 @pytest.mark.parametrize("always", [SHELL, page(FORM)])
-def test_a_provider_that_checks_after_the_login_decides_nothing(visit: Visit, always: Said) -> None:
+def test_redirect_uri_check_is_undecided_if_the_provider_validates_after_login(
+    visit: Visit, always: Said
+) -> None:
     found = authorization.try_foreign_redirects(visit({ENDPOINT: always}), request())
     assert (found.accepted, found.undecided) == ("", "checks a redirect URI only after a login, if at all")
 
 
 @pytest.mark.parametrize(("prefix", "is_open"), [(CALLBACK, False), ("", True)])
-def test_a_session_decides_what_is_checked_after_the_login(
+def test_redirect_uri_check_uses_a_session_if_the_provider_validates_after_login(
     visit: Visit, prefix: str, *, is_open: bool
 ) -> None:
     def late(asked: Asked) -> Said:
@@ -227,7 +237,7 @@ def test_a_session_decides_what_is_checked_after_the_login(
 
 
 @pytest.mark.parametrize("status", [400, 429, 500, 503])
-def test_a_refusal_needs_the_own_uri_as_its_witness(visit: Visit, status: int) -> None:
+def test_redirect_uri_check_is_unknown_if_the_registered_uri_also_fails(visit: Visit, status: int) -> None:
     with pytest.raises(CannotObserve):
         authorization.try_foreign_redirects(visit({ENDPOINT: page("no", status)}), request())
 
@@ -243,7 +253,9 @@ def test_a_refusal_needs_the_own_uri_as_its_witness(visit: Visit, status: int) -
         ("/application/o/authorize/", "/application/o/app/", "Zu8kQ2"),
     ],
 )
-def test_the_document_is_found_from_a_request(visit: Visit, endpoint: str, issuer: str, client: str) -> None:
+def test_discovery_document_is_located_from_the_authorization_request(
+    visit: Visit, endpoint: str, issuer: str, client: str
+) -> None:
     endpoint, issuer = f"https://{PROVIDER}{endpoint}", f"https://{PROVIDER}{issuer}"
     stranger = visit(
         {
@@ -259,7 +271,7 @@ def test_the_document_is_found_from_a_request(visit: Visit, endpoint: str, issue
     assert (found.issuer, [*issuers.document_findings(found), *issuers.key_findings(found)]) == (issuer, [])
 
 
-def test_a_search_ends_without_a_document_or_at_an_outage(visit: Visit) -> None:
+def test_provider_search_returns_none_without_a_document_and_reports_an_outage(visit: Visit) -> None:
     stranger = visit({DOCUMENT: SHELL})
     assert issuers.find_provider(stranger, stranger.entrance(FRONT)) is None
     stranger = visit({DOCUMENT: page("", 503)})
@@ -297,7 +309,9 @@ DESCRIBED: Mapping[str, tuple[Answers, list[str]]] = {
 
 
 @pytest.mark.parametrize(("answers", "reasons"), DESCRIBED.values(), ids=DESCRIBED)
-def test_the_document_and_the_keys_are_judged(visit: Visit, answers: Answers, reasons: list[str]) -> None:
+def test_faults_in_the_discovery_document_and_signing_keys_are_reported(
+    visit: Visit, answers: Answers, reasons: list[str]
+) -> None:
     found = issuers.fetch_configured_provider(visit(answers), ISSUER)
     findings = [*issuers.document_findings(found), *issuers.key_findings(found)]
     assert [finding.reason for finding in findings] == reasons
@@ -343,7 +357,7 @@ FORGED: Mapping[str, tuple[Answers, list[str]]] = {
 
 
 @pytest.mark.parametrize(("answers", "opening"), FORGED.values(), ids=FORGED)
-def test_which_forgeries_open_a_website(
+def test_forged_identity_headers_that_bypass_the_login_are_identified(
     visit: Visit, served: Sites, answers: Answers, opening: list[str]
 ) -> None:
     stranger = visit(answers)
@@ -358,18 +372,18 @@ def test_which_forgeries_open_a_website(
 
 
 @pytest.mark.parametrize("front", [NOTES, page("", 403), page("", 404), page("", 503)])
-def test_a_website_that_asks_for_no_login_is_no_witness(visit: Visit, front: Said) -> None:
+def test_a_website_without_a_login_prompt_does_not_count_as_protected(visit: Visit, front: Said) -> None:
     assert not forgeries.is_closed(visit({FRONT: front}).entrance(FRONT))
 
 
 @pytest.mark.parametrize("status", [429, 502, 503])
-def test_a_forgery_without_an_answer_is_not_refused(visit: Visit, status: int) -> None:
+def test_a_forged_header_check_is_unknown_on_rate_limit_or_outage(visit: Visit, status: int) -> None:
     stranger = visit(believing("Remote-User", "anna", page("", status)))
     with pytest.raises(CannotObserve):
         forgeries.try_identity(stranger, FRONT, HEADER, {"Remote-User": "anna"})
 
 
-def test_a_real_session_opens_and_an_altered_one_does_not(visit: Visit) -> None:
+def test_a_valid_session_cookie_grants_access_and_a_corrupted_one_does_not(visit: Visit) -> None:
     stranger, cookies = visit({}), [tuple(logins.SESSION.split("="))]
     opens = [
         forgeries.try_identity(stranger, FRONT, COOKIE, forgeries.cookie_header(sent)).opens

@@ -60,14 +60,14 @@ def test_a_missing_cron_job_is_none() -> None:
     assert backups.get_cron_job(api, "vault", "vault-snapshot") is None
 
 
-def test_a_cron_job_without_a_success() -> None:
+def test_a_cron_job_without_a_success_is_described_as_never_succeeded() -> None:
     api: Any = Cluster(
         {"/apis/batch/v1/namespaces/a/cronjobs/b": {"spec": {"schedule": "@daily"}, "status": {}}}
     )
     assert str(backups.get_cron_job(api, "a", "b")) == "schedule '@daily', never succeeded"
 
 
-def test_a_job_is_counted_in_pods() -> None:
+def test_job_status_has_pod_counts_and_the_failure_reason() -> None:
     status: dict[str, Any] = {"failed": 1}
     api: Any = Cluster({"/apis/batch/v1/namespaces/a/jobs/b": {"status": status}})
     assert backups.get_job(api, "a", "b") == Job("b", 0, 1)
@@ -90,7 +90,7 @@ def test_the_newest_snapshot_comes_last() -> None:
     assert newer.file == "/snapshots/etcd-20260102T000000Z.db"
 
 
-def test_revisions_are_read_from_the_file_and_from_the_server() -> None:
+def test_etcd_revision_is_read_from_the_snapshot_and_from_the_server() -> None:
     header = '{"header":{"cluster_id":1,"member_id":2,"revision":6,"raft_term":2}}'
     pod = Pod({"etcdutl": (0, '{"hash":1,"revision":6,"totalKey":1}', ""), "etcdctl": (0, header, "")})
     assert backups.etcd_snapshot_revision(pod, Snapshot("/snapshots/a.db", 1, datetime.now(UTC))) == Revision(
@@ -107,7 +107,7 @@ def test_revisions_are_read_from_the_file_and_from_the_server() -> None:
         (backups.list_snapshots_in_pod, (2, "", "cd: /snapshots: No such file")),
     ],
 )
-def test_a_failed_command_is_not_observed(
+def test_a_failed_command_raises_cannot_observe(
     look: Callable[[Any], object], result: tuple[int, str, str]
 ) -> None:
     with pytest.raises(CannotObserve):
@@ -138,7 +138,7 @@ def test_finds_the_folder_of_a_local_volume(volumes: list[dict[str, Any]], found
     assert backups.find_snapshot_dir(api, "vault", "vault-snapshot") == found
 
 
-def test_a_missing_volume_is_not_one_on_the_network() -> None:
+def test_snapshot_directory_is_unknown_without_a_bound_volume() -> None:
     path = "/apis/batch/v1/namespaces/vault/cronjobs/vault-snapshot"
     job = {"spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}}}}}
     api: Any = Cluster({path: job, "/api/v1/persistentvolumes": {"items": []}})

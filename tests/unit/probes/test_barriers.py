@@ -53,7 +53,7 @@ AUTHORIZE = "/id/authorize?client_id=app&response_type=code"
         ((), "</form><![x]><input type>", "none"),
     ],
 )
-def test_page_with_status_200(redirects, body, kind):
+def test_a_page_with_status_200_is_classified_by_its_login_markup_and_redirects(redirects, body, kind):
     locations = [SITE + path for path in redirects]
     assert detect_barrier(f"{SITE}/admin", locations, Response(200, {}, body.encode())).kind == kind
 
@@ -69,11 +69,11 @@ def test_page_with_status_200(redirects, body, kind):
         (503, LOGIN, "none"),
     ],
 )
-def test_error_status(status, body, kind):
+def test_an_error_response_is_classified_as_login_denial_or_no_barrier(status, body, kind):
     assert detect_barrier(SITE, (), Response(status, {}, body.encode())).kind == kind
 
 
-def test_neither_the_requested_path_nor_html_inside_json_is_evidence():
+def test_a_login_path_or_login_html_inside_json_is_not_a_login_page():
     assert not Page(f"{SITE}/login/history", Response(200, {}, CONTENT.encode())).asks
     assert not Page(SITE, Response(200, {"content-type": "application/json"}, LOGIN.encode())).asks
 

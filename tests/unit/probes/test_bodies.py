@@ -36,7 +36,7 @@ def test_a_body_of_exactly_the_limit_is_complete(here, web):
     [lambda reply: reply.body, lambda reply: reply.text, read_json_object],
     ids=["body", "text", "JSON"],
 )
-def test_a_larger_body_cannot_be_checked(here, web, read):
+def test_a_body_over_the_size_limit_keeps_its_status_but_cannot_be_read(here, web, read):
     web.replies["/"] = (404, b"{}   ")
     response = replace(http.get(here, web.url, max_bytes=4), seconds=1.0)
     assert (response.status, response.headers["content-length"]) == (404, "5")
@@ -59,7 +59,7 @@ def test_a_truncated_page_can_be_described_and_recorded(here, web):
     [b"\r\nstart", b"Content-Length: 99\r\n\r\nstart", b"Transfer-Encoding: chunked\r\n\r\n5\r\nstart\r\n"],
     ids=["until closed", "length", "chunked"],
 )
-def test_an_unfinished_body_is_a_response(fetch_unfinished, head):
+def test_a_stalled_body_keeps_its_status_and_counts_as_a_timeout(fetch_unfinished, head):
     response = fetch_unfinished(head)
     assert (response.status, read_available(response)) == (200, b"start")
     assert Page("http://wiki.test/", response).barrier.kind == "unclear"
@@ -87,5 +87,5 @@ def test_json_may_have_100_levels(opening, closing, load):
             load(f"{opening * depth}1{closing * depth}")
 
 
-def test_deep_json_is_no_greeting():
+def test_a_deeply_nested_json_greeting_is_malformed():
     assert isinstance(greeting.parse(200, b"[" * 100_000), Malformed)

@@ -79,7 +79,7 @@ def test_a_connection_is_kept_until_the_last_burst_ends(server):
     assert counts == [3, 1, 1, 1]
 
 
-def test_a_read_is_repeated_once_if_the_server_ends_the_connection(server):
+def test_a_read_is_retried_once_if_the_server_closes_the_connection(server):
     api, counts = server(answers, hangs_up, answers, hangs_up, hangs_up)
     with api.burst:
         assert [ask(api), ask(api)] == [200, 200]
@@ -95,7 +95,7 @@ def test_a_write_is_never_repeated(server):
     assert counts == [2]
 
 
-def test_an_endless_answer_on_a_kept_connection_has_the_time_limit(server):
+def test_an_endless_response_on_a_reused_connection_times_out(server):
     api, counts = server(answers, drips, timeout=1.0)
     with api.burst:
         assert ask(api) == 200
@@ -103,7 +103,7 @@ def test_an_endless_answer_on_a_kept_connection_has_the_time_limit(server):
     assert counts == [2]
 
 
-def test_no_connection_changes_the_protocols_of_a_context_that_threads_share(talking, tmp_path):
+def test_alpn_protocols_of_the_shared_tls_context_cannot_be_changed(talking, tmp_path):
     offering = Authority.made(tmp_path, "alpn").server("127.0.0.1")
     offering.set_alpn_protocols(["h2", "http/1.1"])
 

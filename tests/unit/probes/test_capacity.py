@@ -41,16 +41,16 @@ def today(found):
         ((50, 70, 50, 70), None),
     ],
 )
-def test_the_day_comes_from_the_history(uses, ending):
+def test_the_date_of_exhaustion_is_projected_only_from_steady_growth(uses, ending):
     assert [each.message[-len(ending or "") :] for each in nights(*uses)[0]] == ([ending] if ending else [])
 
 
-def test_frequent_runs_neither_make_a_trend_nor_fill_the_history():
+def test_frequent_runs_neither_create_a_trend_nor_bloat_the_history():
     assert nights(10, 30, 50, apart=600)[0] == []
     assert 3 < len(nights(*range(1, 73), apart=3600)[1]) < 15
 
 
-def test_the_ranges_that_count_are_those_of_the_cni():
+def test_pod_ranges_of_the_cni_override_the_node_pod_cidr():
     cluster, ranges = (
         objects_of(node("a", podCIDR="10.1.0.0/24"), *workload(on="aaaaa")),
         {"a": ["10.2.0.0/29"]},
@@ -62,7 +62,7 @@ def test_the_ranges_that_count_are_those_of_the_cni():
     ]
 
 
-def test_quotas_pods_ranges_and_pools():
+def test_nearly_full_quotas_address_pools_and_pod_ranges_are_reported():
     quota = item(
         "ResourceQuota",
         "q",
@@ -116,7 +116,7 @@ def test_etcd_has_its_default_quota_unless_it_reports_one():
         ),
     ],
 )
-def test_the_summary_of_a_kubelet(used, expected):
+def test_high_disk_inode_and_memory_usage_in_the_kubelet_summary_is_reported(used, expected):
     disk = {
         "capacityBytes": 100,
         "usedBytes": used,
@@ -140,7 +140,7 @@ def jwt(**claims):
     return f"eyJhbGciOiJub25lIn0.{urlsafe_b64encode(json.dumps(claims).encode()).decode().rstrip('=')}.c2ln"
 
 
-def test_ends_are_recognised_by_the_form_of_a_value():
+def test_expiring_certificates_and_tokens_in_secrets_are_recognized_by_format():
     now = datetime.now(UTC)
     soon, late = (generate_certificate(["a.example"], by="an authority", days=days)[0] for days in (3, 300))
     hour = {"iat": int(now.timestamp()), "exp": int(now.timestamp()) + 3600}

@@ -86,14 +86,14 @@ def failing(times):
         ({"controllers": failing(3)}, "ControllerFailing", "sync: map is full"),
     ],
 )
-def test_an_agent_is_named_with_what_it_reports(change, reason, says):
+def test_an_unhealthy_agent_is_reported_with_its_error(change, reason, says):
     (found,) = cilium.find_unhealthy_agents(agents(b=HEALTHY | change))
     assert (found.object, found.reason) == ("Pod kube-system/cilium-b", reason)
     assert says in found.message
 
 
 @pytest.mark.parametrize("change", [{}, {"controllers": failing(2)}, {"hubble": {"state": "Warning"}}])
-def test_what_does_not_harm_the_network_is_healthy(change):
+def test_harmless_agent_warnings_are_not_reported(change):
     assert named(cilium.find_unhealthy_agents(agents(b=HEALTHY | change))) == []
 
 
@@ -101,7 +101,7 @@ def test_an_empty_status_is_not_healthy():
     assert named(cilium.find_unhealthy_agents(agents(b={}))) == ["Pod kube-system/cilium-b: ComponentFailing"]
 
 
-def test_an_agent_without_an_answer_is_unknown():
+def test_agent_status_is_unknown_if_the_status_command_fails():
     with pytest.raises(CannotObserve, match="cilium-dbg: not found"):
         list(
             cilium.find_unhealthy_agents(
@@ -118,12 +118,12 @@ def test_an_agent_without_an_answer_is_unknown():
         ((DAEMONSET, agent("a"), agent("b", ready=False)), "Pod kube-system/cilium-b: AgentNotReady"),
     ],
 )
-def test_a_node_without_a_ready_agent_is_named(objects, found):
+def test_a_node_without_a_ready_agent_is_reported(objects, found):
     assert named(cilium.find_unhealthy_agents(agents(*objects))) == [found]
 
 
 @pytest.mark.parametrize(("ready", "found"), [(0, ["Deployment kube-system/operator: NoOperator"]), (1, [])])
-def test_one_of_two_operators_is_enough(ready, found):
+def test_operator_is_reported_only_if_no_replica_is_ready(ready, found):
     operator = item(
         "Deployment", "operator", "kube-system", spec={"replicas": 2}, status={"readyReplicas": ready}
     )
@@ -135,7 +135,7 @@ def endpoint(name, address="192.0.2.9", state="ready"):
     return item("CiliumEndpoint", name, "kube-system", status=status)
 
 
-def test_a_pod_without_its_endpoint_is_named():
+def test_a_pod_with_a_missing_stale_or_unready_endpoint_is_reported():
     found = cluster(
         *map(pod, ("managed", "unmanaged", "moved", "waiting")),
         pod("of-the-node", hostNetwork=True),
@@ -153,7 +153,7 @@ def test_a_pod_without_its_endpoint_is_named():
     ]
 
 
-def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
+def test_running_kube_proxy_and_an_agent_that_does_not_replace_it_are_reported():
     assert named(cilium.check_kube_proxy_replacement(agents())) == []
     mixed = agents(*BOTH, pod("kube-proxy-x"), b=HEALTHY | {"kube-proxy-replacement": {"mode": "False"}})
     assert named(cilium.check_kube_proxy_replacement(mixed)) == [
@@ -168,7 +168,7 @@ def test_kube_proxy_and_an_agent_that_relies_on_it_are_named():
 @pytest.mark.parametrize(
     ("owners", "advice"), [([{"kind": "ReplicaSet"}], "Delete the pod"), ([], "Save the")]
 )
-def test_only_a_pod_that_comes_back_is_to_be_deleted(owners, advice):
+def test_deleting_an_unmanaged_pod_is_advised_only_if_it_has_an_owner(owners, advice):
     (found,) = cilium.find_unmanaged_pods(cluster(pod("unmanaged", metadata={"ownerReferences": owners})))
     assert found.remediation.startswith(advice)
 
@@ -178,7 +178,7 @@ def service(name, address, *balanced, metadata=()):
     return item("Service", name, "shop", metadata, spec=spec, status=status)
 
 
-def test_an_address_that_an_agent_lacks_is_named():
+def test_a_service_address_that_an_agent_does_not_translate_is_reported():
     wanted = cilium.map_service_frontends(
         cluster(
             service(
@@ -202,20 +202,20 @@ def test_an_address_that_an_agent_lacks_is_named():
     assert str(found) == "Node b: ServiceNotTranslated: its agent does not translate shop/web at 192.0.2.1:80"
 
 
-def test_the_responders_are_those_of_the_cilium_nodes():
+def test_health_responders_are_listed_from_cilium_nodes():
     addresses = [("InternalIP", "fd00::1"), ("InternalIP", "192.0.2.1"), ("CiliumInternalIP", "10.0.0.1")]
     spec = {"addresses": [{"type": kind, "ip": ip} for kind, ip in addresses], "health": {"ipv4": "10.0.0.7"}}
     found = cilium_mesh.list_health_responders(cluster(item("CiliumNode", "a", "", spec=spec)))
     assert list(map(str, found)) == ["a at 192.0.2.1", "the pods of a at 10.0.0.7"]
 
 
-def test_a_place_that_says_nothing_is_unknown():
+def test_responder_check_is_unknown_if_its_command_is_killed():
     place = SimpleNamespace(name="a", run=lambda *_, **__: Completed(("sh",), 137, "", ""))
     with pytest.raises(CannotObserve):
         cilium_mesh.find_unreachable_responders(place, [Responder("b", "127.0.0.1", of_pods=True)])
 
 
-def test_the_node_that_nobody_reaches_is_blamed_and_else_the_caller():
+def test_a_node_is_blamed_if_several_peers_cannot_reach_it_and_otherwise_the_caller():
     lost = {Responder("c", "10.0.2.7", of_pods=True): "no answer"}
     assert named(cilium_mesh.attribute_failures({"a": lost, "b": lost, "c": {}})) == ["Node c: Unreachable"]
     assert named(cilium_mesh.attribute_failures({"a": lost, "b": {}, "c": {}})) == ["Node a: PeerUnreachable"]

@@ -35,7 +35,7 @@ def api(pods: list[Any]) -> Any:
     return SimpleNamespace(get=lambda *_asked: found, list=lambda *_asked, **_how: pods, vantage=HERE)
 
 
-def test_reads_what_the_cluster_dns_runs_and_where_it_forwards_a_zone() -> None:
+def test_reads_the_coredns_configuration_and_the_forward_address_of_a_zone() -> None:
     found = corefile.cluster_dns(api(PODS), "kube-system")
     assert (found.image, found.node) == ("dns:1", "b")
     assert found.measured.startswith(COREFILE)
@@ -45,7 +45,7 @@ def test_reads_what_the_cluster_dns_runs_and_where_it_forwards_a_zone() -> None:
         corefile.cluster_dns(api(PODS[:1]), "kube-system")
 
 
-def test_only_name_servers_that_answered_are_counted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_upstream_name_servers_that_responded_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(http, "get", lambda *_asked: Response(200, body=METRICS.encode()))
     assert corefile.list_responding_upstreams(HERE, "10.244.0.9") == {"10.0.3.3"}
     monkeypatch.setattr(http, "get", lambda *_asked: Refused())

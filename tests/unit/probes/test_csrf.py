@@ -41,7 +41,7 @@ OTHERS = {
 
 
 @pytest.mark.parametrize("name", [*REJECTIONS, *OTHERS])
-def test_only_a_stated_csrf_error_is_a_rejection(name):
+def test_only_an_explicit_csrf_error_is_a_csrf_rejection(name):
     status, body = (REJECTIONS | OTHERS)[name]
     assert is_csrf_rejection(Response(status, body=body.encode())) is (name in REJECTIONS)
 

@@ -51,7 +51,7 @@ def test_load_is_the_current_run_queue(
     assert host_load.read_tasks_per_cpu(tmp_path / "missing") == 0
 
 
-def test_slow_success_passes(host: BusyHost) -> None:
+def test_a_slow_success_passes_on_an_overloaded_host(host: BusyHost) -> None:
     host.set_slowdown(3)
     assert eventually(lambda: host.now() > 170, bool, expected="ready", timeouts=Timeouts(60), clock=host)
 
@@ -68,7 +68,7 @@ def test_slow_success_passes(host: BusyHost) -> None:
         (30, 0, 0, Verdict.FAIL),
     ],
 )
-def test_only_the_cap_makes_a_wait_unknown(
+def test_a_timed_out_wait_is_unknown_only_if_it_hit_the_extension_cap(
     host: BusyHost, slowdown: float, within: float, elapsed: float, verdict: Verdict
 ) -> None:
     host.set_slowdown(slowdown)
@@ -113,7 +113,7 @@ def test_request_timeout_is_unknown_only_under_lasting_overload(
     assert decide_verdict(AssertionError("no response")) is verdict
 
 
-def test_earlier_overload_does_not_excuse_a_wait_that_had_its_time(host: BusyHost) -> None:
+def test_earlier_overload_does_not_make_a_later_timeout_unknown(host: BusyHost) -> None:
     host.set_slowdown(30, 600)
     deadlines.record_expiry(10)
     host.set_slowdown(1)
@@ -131,7 +131,9 @@ def test_browser_timeout_follows_the_load(host: BusyHost) -> None:
 @pytest.mark.parametrize(
     ("slowdown", "headline"), [(2, "^unit 'gitea'"), (10, "^the lab's host is overloaded")]
 )
-def test_gate_names_the_host_at_the_cap(host: BusyHost, slowdown: float, headline: str) -> None:
+def test_gate_blames_host_overload_only_at_the_extension_cap(
+    host: BusyHost, slowdown: float, headline: str
+) -> None:
     host.set_slowdown(slowdown)
     inventory = SimpleNamespace(patience={"workload": Timeouts(60)})
     context: Any = SimpleNamespace(inventory=inventory, alive=tuple, log=lambda _unit: None)
@@ -192,7 +194,7 @@ def test_a_proxy_timeout_is_unknown_only_on_a_starved_host(
     ("status", "within", "verdict"),
     [(504, 10, Verdict.UNKNOWN), (503, 0, Verdict.UNKNOWN), (503, 10, Verdict.FAIL), (500, 0, Verdict.FAIL)],
 )
-def test_a_full_wait_excuses_only_a_gateway_timeout(
+def test_after_a_full_wait_under_load_only_http_504_is_unknown(
     host: BusyHost, status: int, within: float, verdict: Verdict
 ) -> None:
     host.set_slowdown(3, 60)

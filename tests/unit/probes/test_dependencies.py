@@ -108,7 +108,7 @@ def test_an_application_depends_on_vault_and_the_root_certificate() -> None:
     assert found.cycle == ()
 
 
-def test_a_cycle_is_in_the_order_of_dependency() -> None:
+def test_a_dependency_cycle_is_listed_in_dependency_order() -> None:
     listed = platform()
     listed["/apis/apps/v1/statefulsets"] = [workload("vault", "instance", "own")]
     listed["/apis/external-secrets.io/v1beta1/externalsecrets"] += [
@@ -128,7 +128,7 @@ def test_a_cycle_is_in_the_order_of_dependency() -> None:
     assert " needs " in str(needs(listed))
 
 
-def test_an_optional_secret_is_no_dependency() -> None:
+def test_an_optional_secret_is_not_a_dependency() -> None:
     listed = platform()
     volumes = [{"name": "v", "secret": {"secretName": "own", "optional": True}}]
     listed["/apis/apps/v1/statefulsets"] = [workload("vault", "instance", volumes=volumes)]

@@ -28,7 +28,7 @@ def sources():
 
 
 @pytest.mark.parametrize("product", PRODUCTS)
-def test_probes_and_recordings_are_as_described(product):
+def test_probes_and_recordings_match_the_api_description(product):
     wrong, table = command.used(product, description(product))
     assert wrong == []
     if "reader" in facts.document(product):
@@ -36,7 +36,7 @@ def test_probes_and_recordings_are_as_described(product):
 
 
 @pytest.mark.parametrize("product", PRODUCTS)
-def test_every_module_that_speaks_to_a_product_is_in_its_conversation(product):
+def test_every_module_that_calls_a_product_is_checked_against_its_api_description(product):
     talk = traffic.conversation(product)
     own = ROOT / "clusterspec/applications" / product
     found = {file for file, text in sources().items() if file.parent == own or re.search(talk.MARK, text)}
@@ -47,7 +47,7 @@ def test_every_module_that_speaks_to_a_product_is_in_its_conversation(product):
 
 
 @pytest.mark.parametrize("product", PRODUCTS)
-def test_reports_name_the_product_as_never_met_in_the_version_of_its_description(product):
+def test_report_limits_name_the_product_version_tested_only_with_sample_responses(product):
     known = facts.document(product)
     recorded = tomllib.loads((ROOT / f"tests/recorded/{product}.toml").read_text(encoding="utf-8"))
     (said,) = (
@@ -59,7 +59,7 @@ def test_reports_name_the_product_as_never_met_in_the_version_of_its_description
     assert "package" not in known or metadata.version(known["package"]) == known["version"]
 
 
-def test_what_grafana_passes_on_to_loki_is_a_request_of_loki():
+def test_the_loki_health_request_through_grafana_matches_the_loki_api():
     assert list(description("loki").of_request("GET", grafana._PROXY_HEALTH_PATHS["loki"], {}, None)) == []
 
 
@@ -99,7 +99,7 @@ def test_what_grafana_passes_on_to_loki_is_a_request_of_loki():
     ],
     ids=lambda each: each.__name__.rpartition(".")[2] if hasattr(each, "__name__") else each,
 )
-def test_a_probe_that_leaves_the_description_is_noticed(product, module, old, new, said):
+def test_a_request_that_violates_the_api_description_is_reported(product, module, old, new, said):
     text = Path(module.__file__).read_text(encoding="utf-8")
     assert text.count(old) == 1
     changed = text.replace(old, new)
@@ -117,7 +117,7 @@ def test_a_probe_that_leaves_the_description_is_noticed(product, module, old, ne
         (418, [], "418 is not described"),
     ],
 )
-def test_an_answer_that_leaves_the_description_is_noticed(status, answer, said):
+def test_a_response_that_violates_the_api_description_is_reported(status, answer, said):
     found = description("harbor").of_answer("GET", "/api/v2.0/projects", status, json.dumps(answer))
     assert list(found) == [f"GET /api/v2.0/projects: {said}"]
 
@@ -157,7 +157,7 @@ def swagger_of(table):
     return json.dumps({"basePath": "", "paths": paths})
 
 
-def test_the_command_verifies_a_table_and_writes_it(tmp_path, monkeypatch, capsys):
+def test_the_command_verifies_and_rewrites_the_api_table(tmp_path, monkeypatch, capsys):
     known, given, table = facts.document("harbor"), tmp_path / "swagger.json", tmp_path / "harbor.toml"
     shutil.copy(facts.file_of("harbor"), table)
     monkeypatch.setattr(command, "file_of", lambda _product: table)
@@ -177,7 +177,7 @@ def test_the_command_verifies_a_table_and_writes_it(tmp_path, monkeypatch, capsy
     assert table.read_text() == facts.file_of("harbor").read_text().replace("max=100", "max=200")
 
 
-def test_a_word_of_lokis_table_must_be_in_its_sources(tmp_path):
+def test_a_parameter_in_the_loki_table_that_its_sources_lack_is_reported(tmp_path):
     table = facts.document("loki")["by_hand"]
     words = " ".join(f'"{each}"' for each in re.findall(r"[\w/{}-]+", str(table)) if each != "direction")
     for file in {tmp_path / each for one in table.values() for each in one["source"]}:
@@ -188,7 +188,7 @@ def test_a_word_of_lokis_table_must_be_in_its_sources(tmp_path):
     ]
 
 
-def test_a_client_in_go_is_read(tmp_path):
+def test_an_api_description_is_derived_from_a_go_client(tmp_path):
     files = {
         "client/client.go": 'DefaultBasePath string = "/api"',
         "client/pets/pets_client.go": 'Method: "GET",\nPathPattern: "/pets/{pet_id}",\nReader: &PetReader{}',

@@ -62,13 +62,13 @@ def run(frames, *, http_status=101, pod=POD, hangs=False, timeout=60.0):
 
 
 @pytest.mark.parametrize(("status", "code"), [(SUCCESS, 0), (EXIT_3, 3)])
-def test_the_status_message_completes_the_result(status, code):
+def test_exec_returns_the_output_and_the_exit_code_of_the_status_message(status, code):
     process, request = run(OUTPUT + encode_status(status))
     assert (process.returncode, process.stdout, process.stderr) == (code, "answer", "note")
     assert "/pods/web/exec?container=app&command=app&command=a%26b&stdout=true&stderr=true " in request
 
 
-def test_a_connection_that_closes_at_any_earlier_byte_is_unknown():
+def test_a_connection_closed_before_the_exit_status_is_unknown():
     frames = OUTPUT + encode_status(SUCCESS)
     for length in range(len(frames)):
         with pytest.raises(CannotObserve, match="closed before the exit status arrived"):

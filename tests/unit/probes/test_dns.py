@@ -84,7 +84,7 @@ ANSWER = probe.Answer(
 )
 
 
-def test_asks_over_udp(here: LocalVantage, udp: int) -> None:
+def test_a_udp_query_returns_the_records(here: LocalVantage, udp: int) -> None:
     found = probe.query(here, "127.0.0.1", "www.example", "A", port=udp)
     assert found == ANSWER
     assert isinstance(found, probe.Answer)
@@ -93,7 +93,7 @@ def test_asks_over_udp(here: LocalVantage, udp: int) -> None:
     assert str(found) == "NOERROR over udp, authoritative: www.example. A 192.0.2.1; www.example. A 192.0.2.2"
 
 
-def test_asks_over_tcp(here: LocalVantage, tcp: int) -> None:
+def test_a_tcp_query_returns_the_records(here: LocalVantage, tcp: int) -> None:
     found = probe.query(here, "127.0.0.1", "example", "SOA", tcp=True, port=tcp)
     assert isinstance(found, probe.Answer)
     assert found.transport == "tcp"
@@ -112,7 +112,7 @@ def test_returns_the_transports_of_a_vantage_point(here: LocalVantage) -> None:
     assert probe.transports(ExecVantage("the VPS", ("ssh", "vps"), joined=True)) == {"TCP"}
 
 
-def test_no_such_name_is_an_answer(here: LocalVantage, udp: int) -> None:
+def test_nxdomain_is_returned_as_an_answer(here: LocalVantage, udp: int) -> None:
     found = probe.query(here, "127.0.0.1", "nothing.example", "A", port=udp)
     assert isinstance(found, probe.Answer)
     assert (found.rcode, found.records) == ("NXDOMAIN", ())
@@ -125,7 +125,9 @@ def test_a_truncated_reply_is_returned(here: LocalVantage, udp: int) -> None:
     assert found.truncated
 
 
-def test_distinguishes_failures(here: LocalVantage, udp: int, talking: Callable[[Talk], int]) -> None:
+def test_refused_timed_out_truncated_and_malformed_replies_are_distinguished(
+    here: LocalVantage, udp: int, talking: Callable[[Talk], int]
+) -> None:
     def ask(port: int, name: str = "www.example", *, tcp: bool = False) -> object:
         return probe.query(here, "127.0.0.1", name, "A", tcp=tcp, timeout=0.3, port=port)
 

@@ -29,7 +29,7 @@ NOW = 1_800_000_000
         ('{__name__=~"a|b"} or vector(1)', []),
     ],
 )
-def test_the_metrics_of_an_expression_are_found(expression, read):
+def test_metric_selectors_are_extracted_from_a_promql_expression(expression, read):
     assert [(selector.metric, selector.job) for selector in promql.extract_selectors(expression)] == read
 
 
@@ -51,7 +51,7 @@ def test_thresholds_become_comparisons_that_keep_every_series():
         ({"action": "keepequal", "source_labels": ["ab"], "target_label": "c"}, None),
     ],
 )
-def test_a_step_of_relabelling(step, result):
+def test_each_relabel_action_rewrites_or_drops_the_labels(step, result):
     found = relabelling.relabel({"ab": "Up", "c": "d"}, [step])
     assert (None if isinstance(found, relabelling.Dropped) else found) == result
 
@@ -65,7 +65,7 @@ def test_a_step_of_relabelling(step, result):
         ({}, 168, 0),
     ],
 )
-def test_the_hours_of_a_time_interval(period, hours, first):
+def test_a_mute_time_interval_expands_to_its_minutes_of_the_week(period, hours, first):
     monday = Week(datetime(2027, 1, 25, tzinfo=UTC).timestamp())
     minutes = monday.named({"mute_time_intervals": [{"name": "it", "time_intervals": [period]}]})["it"]
     assert (len(minutes) / 60, min(minutes) / 60) == (hours, first)
@@ -92,7 +92,7 @@ WORKING_DAY = (0, 0, 5, 9, 7, 1)
     ],
     ids=["stopped", "a moment", "first weekend", "quiet night", "never flowed", "the usual state by now"],
 )
-def test_only_what_never_rested_for_a_week_has_ceased(amounts, has_ceased):
+def test_a_flow_has_ceased_only_if_it_never_paused_that_long_in_a_week(amounts, has_ceased):
     assert bool(every_four_hours(*amounts).ceased()) is has_ceased
 
 
@@ -107,12 +107,12 @@ def test_only_what_never_rested_for_a_week_has_ceased(amounts, has_ceased):
     ],
     ids=["flood", "new", "every night", "little", "no past"],
 )
-def test_a_flow_runs_away_beyond_all_that_it_ever_was(amounts, usual):
+def test_a_flow_is_runaway_only_if_it_far_exceeds_its_history(amounts, usual):
     change = every_four_hours(*amounts).ran_away(10, 50)
     assert (change and change.usual) == usual
 
 
-def test_runs_build_the_week_by_which_a_silent_namespace_is_known():
+def test_history_from_earlier_runs_reveals_a_namespace_that_stopped_logging():
     kept = {}
 
     def remember(update):
@@ -148,7 +148,7 @@ def answer(status, text):
     return SimpleNamespace(status=status, data=text.encode(), json=lambda: json.loads(text))
 
 
-def test_a_pod_is_missing_only_if_its_kubelet_has_lines_that_the_store_lacks():
+def test_a_pod_is_uncollected_only_if_the_kubelet_has_logs_that_the_store_lacks():
     def request(_method, path, **_):
         return answer(
             200, "" if "/mute/" in path else f"{datetime.fromtimestamp(NOW - 900, UTC).isoformat()} hello"
@@ -234,7 +234,7 @@ def test_firing_alerts_are_found_without_an_inventory():
         firing.read_firing_alerts(WithoutPortForwarding(replicas, {path: answer(200, "{}")}))
 
 
-def test_programs_with_a_similar_name_are_not_asked():
+def test_pods_with_names_similar_to_alertmanager_or_prometheus_are_not_queried():
     pods = [
         pod("exporter", "kube-prometheus", args=["--port=1"]),
         pod("bridge", "ntfy-alertmanager"),

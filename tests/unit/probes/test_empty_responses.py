@@ -17,7 +17,7 @@ SERVICE = Ref("Service", "monitoring", "store")
 EMPTY = SimpleNamespace(object=SERVICE, json=lambda *_, **__: {"data": {"result": []}})
 
 
-def test_missing_notification_counters_prove_nothing():
+def test_notification_checks_are_unknown_without_counters():
     past = HistoryCache(lambda update: update({}))
     assert not notifications.has_sent_any(EMPTY)
     with pytest.raises(CannotObserve, match="has no series"):
@@ -27,7 +27,7 @@ def test_missing_notification_counters_prove_nothing():
     assert not past.has_baseline()
 
 
-def test_a_log_store_with_only_old_lines_is_not_steady():
+def test_log_flow_is_unknown_if_the_store_has_only_old_lines():
     store = SimpleNamespace(server=EMPTY, counts=lambda _, __, end: {("own",): 9} if end < NOW else {})
     past = HistoryCache(lambda update: update({}))
     with pytest.raises(CannotObserve, match="no lines from the last 300 s"):

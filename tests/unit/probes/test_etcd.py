@@ -41,7 +41,9 @@ def test_reads_the_status_of_a_member(here: LocalVantage, web: WebServer, certs:
     assert str(found) == "8211f1d0f64f3269 knows no leader, etcd 3.7.3, errors: etcdserver: no leader"
 
 
-def test_an_error_is_a_refusal(here: LocalVantage, web: WebServer, certs: etcd.Certificates) -> None:
+def test_an_error_response_is_returned_as_etcd_refused(
+    here: LocalVantage, web: WebServer, certs: etcd.Certificates
+) -> None:
     web.replies["/v3/maintenance/status"] = (
         503,
         {"code": 14, "message": "etcdserver: request timed out", "details": []},
@@ -51,7 +53,9 @@ def test_an_error_is_a_refusal(here: LocalVantage, web: WebServer, certs: etcd.C
     )
 
 
-def test_other_failures(here: LocalVantage, web: WebServer, certs: etcd.Certificates) -> None:
+def test_a_refused_connection_and_a_malformed_response_are_distinguished(
+    here: LocalVantage, web: WebServer, certs: etcd.Certificates
+) -> None:
     assert etcd.get_member_status(here, "http://127.0.0.1:1", certs) == Refused()
     web.replies["/v3/maintenance/status"] = (200, b"<html>")
     assert isinstance(etcd.get_member_status(here, web.url, certs), Malformed)

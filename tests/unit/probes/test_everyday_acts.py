@@ -15,12 +15,12 @@ def answering(monkeypatch, status, body=b""):
 
 
 @pytest.mark.parametrize(("status", "reasons"), [(200, ["NotRefused"]), (303, []), (403, []), (404, [])])
-def test_a_request_that_must_be_refused(monkeypatch, status, reasons):
+def test_a_forbidden_request_is_reported_only_if_it_succeeds(monkeypatch, status, reasons):
     found = answering(monkeypatch, status).unrefused("a visitor", "read", "GET", "/room", "Close it.")
     assert [finding.reason for finding in found] == reasons
 
 
-def test_an_error_of_the_server_is_no_refusal(monkeypatch):
+def test_a_server_error_does_not_count_as_a_refusal(monkeypatch):
     with pytest.raises(Found, match="HTTP 502"):
         list(answering(monkeypatch, 502).unrefused("a visitor", "read", "GET", "/room", "Close it."))
 
@@ -34,7 +34,7 @@ def test_an_error_of_the_server_is_no_refusal(monkeypatch):
         (413, b'{"errcode": "M_TOO_LARGE"}', "Raise the request size limit of the application."),
     ],
 )
-def test_the_proxy_is_blamed_only_for_an_answer_that_is_not_the_applications(
+def test_the_proxy_is_blamed_only_for_an_error_that_the_application_did_not_send(
     monkeypatch, status, body, advice
 ):
     with pytest.raises(Found) as failure:

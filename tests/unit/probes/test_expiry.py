@@ -31,7 +31,7 @@ def pem(tmp_path: Path) -> str:
     return Authority.made(tmp_path, "test").file.read_text()
 
 
-def test_reads_the_authorities_for_clients(api: Api, web: WebServer, pem: str) -> None:
+def test_reads_the_validity_of_client_cas(api: Api, web: WebServer, pem: str) -> None:
     data = {
         "client-ca-file": pem,
         "requestheader-client-ca-file": pem + pem,
@@ -46,7 +46,7 @@ def test_reads_the_authorities_for_clients(api: Api, web: WebServer, pem: str) -
     assert {each.days for each in found} <= {9, 10}
 
 
-def test_reads_the_authorities_of_webhooks(api: Api, web: WebServer, pem: str) -> None:
+def test_reads_the_validity_of_webhook_and_api_service_ca_bundles(api: Api, web: WebServer, pem: str) -> None:
     bundle = b64encode(pem.encode()).decode()
     hooks = [
         {"name": "a.example", "clientConfig": {"caBundle": bundle}},
@@ -73,7 +73,7 @@ def test_reads_the_authorities_of_webhooks(api: Api, web: WebServer, pem: str) -
     ]
 
 
-def test_a_server_that_refuses_has_no_certificate(here: LocalVantage) -> None:
+def test_server_validity_is_refused_if_the_port_is_closed(here: LocalVantage) -> None:
     assert expiry.read_server_validity(here, {"worker0": "127.0.0.1"}, 1) == (Refused(),)
 
 
@@ -81,7 +81,7 @@ def test_a_kubeconfig_with_a_token_has_no_certificate(api: Api) -> None:
     assert expiry.read_kubeconfig_validity(api) == ()
 
 
-def test_says_for_how_long_a_certificate_is_valid() -> None:
+def test_validity_is_formatted_with_the_remaining_days() -> None:
     assert str(Validity("worker0", 3)) == "worker0: valid for 3 days"
 
 

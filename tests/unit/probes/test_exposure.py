@@ -66,7 +66,7 @@ def answers(**pages: Said) -> Answer:
         ({"root": Said("", 503)}, Visit(APP, "/", 503)),
     ],
 )
-def test_an_anonymous_client_is_asked_for_a_login_or_served(
+def test_an_anonymous_visit_is_classified_as_login_required_or_served(
     serve: Serve, pages: dict[str, Said], expected: Visit
 ) -> None:
     found = visit(serve(answers(**pages)), APP, "/")
@@ -89,6 +89,6 @@ def test_no_cookie_is_sent_after_a_redirect(serve: Serve) -> None:
     assert [one.headers.get("Cookie") for one in at.asked] == [None, None]
 
 
-def test_endless_redirects_and_a_dead_port_are_no_answer(serve: Serve) -> None:
+def test_a_redirect_loop_is_malformed_and_a_closed_port_is_refused(serve: Serve) -> None:
     assert isinstance(visit(serve(answers(root=Said("", 302, "/"))), APP, "/"), Malformed)
     assert isinstance(visit(Sites(answers(), port=free_port()), APP, "/"), Refused)

@@ -17,7 +17,7 @@ def scrape(here, web, answer, heading=HEADING):
     return firecrawl.check_scrape(here, web.url, SITE, heading, None)
 
 
-def test_a_page_is_scraped_anew(here, web):
+def test_a_scrape_bypasses_the_cache(here, web):
     assert scrape(here, web, "a page") == ()
     ((method, _, _, body),) = web.asked
     assert (method, json.loads(body)["url"], json.loads(body)["maxAge"]) == ("POST", SITE, 0)
@@ -37,6 +37,6 @@ def test_a_failure_names_its_cause(here, web, answer, heading, reason, says):
     assert says in found.message
 
 
-def test_without_a_key_nothing_is_observed(here, web):
+def test_a_scrape_is_unknown_without_the_required_api_key(here, web):
     with pytest.raises(CannotObserve, match="requires an API key"):
         scrape(here, web, "no key")

@@ -48,7 +48,7 @@ def _served(web: WebServer) -> None:
             has(web, f"/apis/{whole}/{version}/{each}", [])
 
 
-def test_a_source_has_a_revision_or_a_trouble(api: Api, web: WebServer) -> None:
+def test_a_source_is_read_with_its_revision_or_failure_cause(api: Api, web: WebServer) -> None:
     has(web, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", FLUX["GitRepositories"].json)
     nowhere, platform = flux.list_sources(api)
     assert (platform.ready, platform.branch, platform.interval) == (True, "main", timedelta(minutes=1))
@@ -59,7 +59,7 @@ def test_a_source_has_a_revision_or_a_trouble(api: Api, web: WebServer) -> None:
     assert (nowhere.ready, nowhere.suspended, nowhere.trouble) == (False, True, troubles.UNREACHABLE)
 
 
-def test_a_kustomization_has_its_objects_and_dependencies(api: Api, web: WebServer) -> None:
+def test_a_kustomization_is_read_with_its_objects_and_dependencies(api: Api, web: WebServer) -> None:
     has(web, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", FLUX["Kustomizations"].json)
     (core,) = flux.list_kustomizations(api)
     assert core.needs == ("flux-system/cert-manager", "apps/base")
@@ -71,14 +71,14 @@ def test_a_kustomization_has_its_objects_and_dependencies(api: Api, web: WebServ
     }
 
 
-def test_a_status_of_an_older_specification_is_not_ready(api: Api, web: WebServer) -> None:
+def test_a_status_from_an_older_generation_is_not_ready(api: Api, web: WebServer) -> None:
     items = FLUX["Kustomizations"].json
     items[0]["metadata"]["generation"] = 4
     has(web, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", items)
     assert [one.ready for one in flux.list_kustomizations(api)] == [False]
 
 
-def test_two_upgrades_after_one_commit_are_restless(api: Api, web: WebServer) -> None:
+def test_two_helm_upgrades_after_one_commit_are_an_upgrade_loop(api: Api, web: WebServer) -> None:
     has(web, "/apis/helm.toolkit.fluxcd.io/v2/helmreleases", HELM["HelmReleases"].json)
     (loki,) = flux.list_helm_releases(api)
     assert loki.ready
@@ -87,13 +87,13 @@ def test_two_upgrades_after_one_commit_are_restless(api: Api, web: WebServer) ->
     assert not loki.has_upgrade_loop(datetime(2026, 12, 22, 15, 55, tzinfo=UTC))
 
 
-def test_without_helm_controller_nothing_is_said_about_releases(api: Api, web: WebServer) -> None:
+def test_helm_releases_are_unknown_without_helm_controller(api: Api, web: WebServer) -> None:
     web.replies["/apis"] = 200, {"groups": []}
     with pytest.raises(CannotObserve, match="the cluster does not serve them"):
         flux.list_helm_releases(api)
 
 
-def test_an_alert_that_failed_has_an_event(api: Api, web: WebServer) -> None:
+def test_an_alert_with_a_failure_event_is_marked_as_failed(api: Api, web: WebServer) -> None:
     alerts = [{"metadata": {"namespace": "flux-system", "name": name}, "spec": {}} for name in ("all", "few")]
     has(web, "/apis/notification.toolkit.fluxcd.io/v1beta3/alerts", alerts)
     has(web, "/api/v1/namespaces/flux-system/events", FLUX["the events of an Alert that fails"].json)
@@ -126,7 +126,9 @@ def test_downloads_one_byte_of_an_artifact(
         (503, 'no endpoints available for service "source-controller:80"', False),
     ],
 )
-def test_a_policy_that_keeps_the_api_server_out_is_no_lost_artifact(api, web, status, message, blocked):
+def test_artifact_download_is_marked_as_blocked_if_the_api_proxy_cannot_connect(
+    api, web, status, message, blocked
+):
     source = flux.Source("GitRepository", "a", "b", ready=True, artifact="http://source.a.svc/b.tar.gz")
     answer = {"kind": "Status", "message": message}
     web.replies["/api/v1/namespaces/a/services/source:80/proxy/b.tar.gz"] = status, answer
@@ -175,7 +177,7 @@ GIT = "failed to checkout and determine revision: unable to list remote for 'ssh
         ("SomethingNew", "", troubles.OTHER),
     ],
 )
-def test_tells_why_an_object_is_not_ready(reason: str, message: str, expected: str) -> None:
+def test_a_flux_failure_is_classified_by_reason_and_message(reason: str, message: str, expected: str) -> None:
     assert troubles.classify_failure(reason, message) == expected
 
 
@@ -196,7 +198,7 @@ def _object(name: str, manager: str, **metadata: Any) -> dict[str, Any]:
     return {"metadata": {"namespace": "a", "name": name, "managedFields": written, **metadata}}
 
 
-def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
+def test_drift_lists_unowned_and_manually_edited_objects(api: Api, web: WebServer) -> None:
     labels = {OWNER_NAME_LABEL: "core", OWNER_NAMESPACE_LABEL: "flux-system"}
     web.replies["/apis"] = 200, {"groups": []}
     kinds = [{"name": "configmaps", "kind": "ConfigMap", "verbs": ["list"]}]
@@ -223,7 +225,9 @@ def test_finds_what_differs_from_git(api: Api, web: WebServer) -> None:
     assert ownership.get_api_path(api, "ConfigMap a/edited") == "/api/v1/namespaces/a/configmaps/edited"
 
 
-def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api: Api, web: WebServer) -> None:
+def test_an_edited_certificate_secret_is_reported_as_edited_and_not_as_unowned(
+    api: Api, web: WebServer
+) -> None:
     web.replies["/apis"] = 200, {"groups": []}
     web.replies["/api/v1"] = 200, {"resources": [{"name": "secrets", "kind": "Secret", "verbs": ["list"]}]}
     has(web, "/apis/apiregistration.k8s.io/v1/apiservices", [])
@@ -241,7 +245,7 @@ def test_an_edited_secret_of_a_certificate_is_not_one_that_was_made_by_hand(api:
     assert [held.key for held in found.unowned] == ["Secret a/copy"]
 
 
-def test_reads_the_messages_that_a_website_got(api: Api, web: WebServer) -> None:
+def test_reads_the_flux_notifications_that_the_test_website_received(api: Api, web: WebServer) -> None:
     path = f"/api/v1/namespaces/apps/pods/website:{applied.PORT}/proxy/received"
     web.replies[path] = 200, f"{json.dumps(FLUX['a message to a generic provider'].json)}\n\n".encode()
     (message,) = applied.read_notifications(api, "apps", "website")

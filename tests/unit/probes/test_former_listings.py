@@ -11,7 +11,7 @@ def former(module):
     return importlib.import_module(f"clusterspec.{module}")
 
 
-def test_a_listing_serves_the_probes_that_took_one():
+def test_the_former_listing_class_still_works_with_its_probes():
     api = api_of(node("a"), secret("login", user="me"), *workload(container=FROM_SECRET))
     listing = former("probes.cluster.listing").Listing(api)
     assert listing.get("Secret", "shop", "absent") is None
@@ -27,7 +27,7 @@ def test_a_listing_serves_the_probes_that_took_one():
     assert [*held(listing)] == [*held(listing=listing)] == ["Deployment shop/wiki"]
 
 
-def test_a_reading_serves_the_finders_of_facts():
+def test_the_former_reading_class_still_works_with_discovery():
     deployment, _ = workload()
     objects = {"deployments": (deployment,), "configmaps": (item("ConfigMap", "wiki", data={"a": 1}),)}
     reading = former("discovery.reading").Reading("https://127.0.0.1", "v1.34.3", "", objects)

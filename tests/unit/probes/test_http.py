@@ -48,7 +48,9 @@ def test_a_short_body_is_truncated(here: LocalVantage, web: WebServer) -> None:
     assert http.get(here, web.url + "/") == Truncated("closed within the body of the answer")
 
 
-def test_other_failures(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_refused_connections_non_http_replies_and_tls_failures_are_distinguished(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     assert http.get(here, "http://127.0.0.1:1/") == Refused()
     port = talking(
         lambda connection: connection.sendall(b"SSH-2.0-OpenSSH_9.2\r\n" + connection.recv(999)[:0])
@@ -87,7 +89,7 @@ def test_an_invalid_request_raises(here: LocalVantage) -> None:
 
 
 @pytest.mark.parametrize("identified", [True, False])
-def test_trust(
+def test_https_verification_accepts_only_the_given_ca_unless_disabled(
     here: LocalVantage, talking: Callable[[Talk], int], tmp_path: Path, *, identified: bool
 ) -> None:
     ours, other = Authority.made(tmp_path, "ours"), Authority.made(tmp_path, "other")
@@ -118,7 +120,7 @@ def test_trust(
         (b"", "truncated"),
     ],
 )
-def test_reads_what_a_server_answered_before_it_cut_an_upload(here, talking, tmp_path, said, expected):
+def test_an_early_response_is_read_when_the_server_aborts_an_upload(here, talking, tmp_path, said, expected):
     authority = Authority.made(tmp_path, "ours")
     context = authority.server("127.0.0.1")
 

@@ -116,7 +116,7 @@ def test_reads_nodes(api: probe.Api, web: WebServer) -> None:
     assert web.asked[0][2]["authorization"] == "Bearer s3cr3t"
 
 
-def test_a_node_with_dual_stack_has_its_ipv4_parts(api: probe.Api, web: WebServer) -> None:
+def test_a_dual_stack_node_is_read_with_its_ipv4_range_and_address(api: probe.Api, web: WebServer) -> None:
     networks, addresses = ["2001:db8:42::/64", "10.42.0.0/24"], ("2001:db8::10", "192.0.2.10")
     status = {"addresses": [{"type": "InternalIP", "address": one} for one in addresses]}
     spec = {"podCIDR": networks[0], "podCIDRs": networks}
@@ -132,7 +132,7 @@ def test_the_host_bits_of_a_pool_are_ignored() -> None:
     assert pool.ranges == {(IPv4Address("10.0.3.96"), IPv4Address("10.0.3.111"))}
 
 
-def test_ready_unknown_is_not_ready(api: probe.Api, web: WebServer) -> None:
+def test_a_node_whose_ready_condition_is_unknown_is_not_ready(api: probe.Api, web: WebServer) -> None:
     lost = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown", "message": "Kubelet stopped"}
     web.replies["/api/v1/nodes?limit=500"] = collection(changed(NODE, status__conditions=[lost]))
     (node,) = probe.nodes(api)
@@ -148,7 +148,9 @@ def test_reads_all_pages(api: probe.Api, web: WebServer) -> None:
     assert [node.name for node in probe.nodes(api)] == ["controlplane0", "controlplane1"]
 
 
-def test_an_expired_page_is_no_short_list(api: probe.Api, web: WebServer) -> None:
+def test_an_expired_continue_token_raises_instead_of_returning_a_partial_list(
+    api: probe.Api, web: WebServer
+) -> None:
     web.replies["/api/v1/nodes?limit=500"] = collection(NODE, resume="old")
     gone = {
         "kind": "Status",
@@ -178,7 +180,7 @@ def test_an_expired_page_is_no_short_list(api: probe.Api, web: WebServer) -> Non
     ],
     ids=["cut", "no list", "no API", "401", "403", "404", "500", "503"],
 )
-def test_no_answer_is_never_empty(
+def test_a_failed_list_response_raises_instead_of_returning_an_empty_list(
     api: probe.Api, web: WebServer, reply: tuple[int, Any], because: str
 ) -> None:
     web.replies["/api/v1/nodes?limit=500"] = reply
@@ -186,7 +188,7 @@ def test_no_answer_is_never_empty(
         probe.nodes(api)
 
 
-def test_no_connection_is_never_empty(
+def test_a_failed_connection_raises_instead_of_returning_an_empty_list(
     kubeconfig: Callable[..., Path], here: LocalVantage, talking: Callable[[Talk], int]
 ) -> None:
     with pytest.raises(CannotObserve, match="the nodes from here: connection refused"):
@@ -199,7 +201,7 @@ def test_no_connection_is_never_empty(
         probe.nodes(probe.Api(kubeconfig("http://127.0.0.1:1"), nowhere))
 
 
-def test_a_kubeconfig_that_is_none_cannot_observe(here: LocalVantage, tmp_path: Path) -> None:
+def test_a_missing_or_invalid_kubeconfig_raises_cannot_observe(here: LocalVantage, tmp_path: Path) -> None:
     with pytest.raises(CannotObserve, match=r"the Kubernetes API from here: kubeconfig /.*/absent"):
         probe.Api(tmp_path / "absent", here)
     (tmp_path / "empty").write_text("a: [b")
@@ -283,7 +285,9 @@ def test_reads_workloads(api: probe.Api, web: WebServer) -> None:
     assert str(probe.workloads(api, "n")[0]) == "DaemonSet n/w: 4 of 5 ready"
 
 
-def test_counts_of_an_older_specification_are_not_complete(api: probe.Api, web: WebServer) -> None:
+def test_a_deployment_with_an_outdated_observed_generation_is_not_complete(
+    api: probe.Api, web: WebServer
+) -> None:
     metadata = {"name": "w", "namespace": "n", "generation": 4}
     counted = {"observedGeneration": 3, "readyReplicas": 1, "updatedReplicas": 1}
     old = {"metadata": metadata, "spec": {"replicas": 1}, "status": counted}
@@ -399,7 +403,7 @@ def test_reads_address_pools(api: probe.Api, web: WebServer) -> None:
     )
 
 
-def test_reads_the_ranges_of_a_pool_however_they_are_written() -> None:
+def test_pool_ranges_are_parsed_from_cidr_and_range_notation() -> None:
     ends = frozenset({(IPv4Address("10.0.3.2"), IPv4Address("10.0.3.3"))})
     assert probe.AddressPool("a", ("10.0.3.2/31",)).ranges == ends
     assert probe.AddressPool("a", ("10.0.3.2 - 10.0.3.3",)).ranges == ends
@@ -474,7 +478,7 @@ def test_without_metallb_the_announcer_is_unknown(api: probe.Api, web: WebServer
         probe.l2_announcer(api, SERVICE)
 
 
-def test_a_whole_answer_has_a_deadline_and_a_refusal_names_address_and_file(
+def test_a_slow_response_times_out_and_a_refusal_names_server_and_kubeconfig(
     kubeconfig: Callable[..., Path], here: LocalVantage, talking: Callable[[Talk], int]
 ) -> None:
     def drip(connection: socket.socket) -> None:
@@ -494,7 +498,7 @@ def test_a_whole_answer_has_a_deadline_and_a_refusal_names_address_and_file(
         probe.Api(file, here).get("the version", "/version")
 
 
-def test_health_is_a_value_whatever_the_api_does(
+def test_api_health_returns_errors_and_timeouts_as_values(
     web: WebServer, kubeconfig: Callable[..., Path], here: LocalVantage, talking: Callable[[Talk], int]
 ) -> None:
     file = kubeconfig(web.url)
@@ -536,7 +540,7 @@ def test_an_aborted_write_is_sent_again(
     assert isinstance(probe.can_write(here, kubeconfig(web.url), namespace="n", name="l"), outcome)
 
 
-def test_a_write_counts_only_when_it_comes_back(
+def test_a_write_succeeds_only_if_the_response_has_the_written_value(
     web: WebServer, kubeconfig: Callable[..., Path], here: LocalVantage
 ) -> None:
     file = kubeconfig(web.url)

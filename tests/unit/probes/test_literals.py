@@ -70,13 +70,13 @@ def test_finds_a_value_without_printing_it(text: str) -> None:
 
 
 @pytest.mark.parametrize("before", range(11))
-def test_finds_the_shortest_value_at_any_place_among_many_similar_ones(before: int) -> None:
+def test_finds_a_short_value_at_any_offset_among_many_similar_values(before: int) -> None:
     values = {f"key{number}": f"abcdefgh{number:04d}" for number in range(500)}
     cluster = Cluster(secrets=[secret(**values)], configmaps=[configuration("x" * before + values["key77"])])
     assert found(cluster) == ["configmaps app/settings: data.app.ini holds key77 of Secret app/kept"]
 
 
-def test_finds_a_key_by_one_of_its_lines() -> None:
+def test_finds_a_reindented_private_key_by_one_of_its_lines() -> None:
     indented = KEY.replace("\n", "\n    ")
     assert len(found(Cluster(secrets=[secret(tls__key=KEY)], configmaps=[configuration(indented)]))) == 1
 
@@ -101,7 +101,7 @@ def test_skips_public_values() -> None:
     assert found(Cluster(secrets=[known], configmaps=[configuration(text)])) == []
 
 
-def test_without_values_nothing_is_observed() -> None:
+def test_the_search_is_unknown_if_no_secret_has_a_searchable_value() -> None:
     with pytest.raises(CannotObserve, match="no Secret"):
         found(Cluster(secrets=[secret(pin="12345")]))
 
@@ -194,5 +194,5 @@ def test_finds_a_literal_secret_by_name_or_form(name: str, value: str) -> None:
         ("OIDC_TOKEN_ENDPOINT", "https://auth.example.org/token"),
     ],
 )
-def test_settings_are_no_literal_secrets(name: str, value: str) -> None:
+def test_ordinary_settings_are_not_literal_secrets(name: str, value: str) -> None:
     assert not literal_in(name, value)

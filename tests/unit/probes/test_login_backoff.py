@@ -64,13 +64,13 @@ def test_a_modified_file_is_tried_at_once_and_a_success_resets_the_delays(server
     assert not [*server.folder.glob("backoff-*")]
 
 
-def test_a_file_that_is_rewritten_before_each_run_is_sent_three_times(server):
+def test_a_refused_credential_in_a_constantly_rewritten_file_is_sent_only_three_times(server):
     results = [server.run(OLD, modified) for modified in range(1, 60)]
     assert server.refused_at == (0, 5, 10)
     assert "nightly install" in results[-1]
 
 
-def test_a_new_installation_ends_the_delay(server):
+def test_reinstalling_resets_the_login_backoff(server):
     server.run(OLD)
     assert "nightly install" in server.run(NEW)
     _login_backoff.reset_delays(server.folder)

@@ -37,7 +37,7 @@ def test_endpoints_are_in_the_order_of_containerd() -> None:
     assert mirrors.parse(TALOS)[0].hosts == ("registry.example", "images.example")
 
 
-def test_a_node_without_mirrors_has_none() -> None:
+def test_an_empty_configuration_has_no_mirrors() -> None:
     assert mirrors.parse("") == ()
 
 
@@ -65,7 +65,7 @@ def test_reads_all_repositories_of_a_harbor_project(web: WebServer, endpoint: st
 
 
 @pytest.mark.parametrize("reply", [{"repositories": 3}, {}, [], "no JSON"])
-def test_a_malformed_catalogue(web: WebServer, reply: object) -> None:
+def test_a_malformed_catalogue_is_returned_as_malformed(web: WebServer, reply: object) -> None:
     web.replies["/v2/_catalog?n=1000"] = (200, reply)
     assert isinstance(registry.list_repositories(HERE, web.url), Malformed)
 

@@ -74,14 +74,14 @@ class Kubelet:
 
 
 @pytest.mark.parametrize("ahead", [0.0, -1.3, 100.25])
-def test_measures_the_clock(ahead: float) -> None:
+def test_measured_clock_offset_is_within_its_uncertainty(ahead: float) -> None:
     offset = node.measure_clock_offset(cast("Any", Kubelet(ahead)), "worker0")
     assert abs(offset.seconds - ahead) <= offset.uncertainty + 0.001
     assert offset.uncertainty < 0.2
 
 
 @pytest.mark.parametrize("ahead", [0.0, -1.3, 100.25])
-def test_measures_the_clock_roughly(ahead: float) -> None:
+def test_estimated_clock_offset_is_accurate_to_one_second(ahead: float) -> None:
     offset = node.estimate_clock_offset(cast("Any", Kubelet(ahead)), "worker0")
     assert abs(offset.seconds - ahead) <= offset.uncertainty + 0.001
     assert 0.5 <= offset.uncertainty < 1.0
@@ -117,7 +117,7 @@ def test_reads_the_services_of_s6(recording: Callable[[str], str]) -> None:
     assert str(found["kube-apiserver"]) == "kube-apiserver failed since 13:59:59, died 7 times (exit code 1)"
 
 
-def test_asks_s6_on_the_node(recording: Callable[[str], str]) -> None:
+def test_listing_s6_services_fails_on_empty_output_or_a_missing_tool(recording: Callable[[str], str]) -> None:
     assert len(node.list_services(node.shell_host(Recorded(recording("s6.txt"))), "s6")) == 7
     with pytest.raises(CannotObserve, match="its init lists none"):
         node.list_services(node.shell_host(Recorded("")), "s6")
@@ -142,11 +142,11 @@ def test_reads_the_services_of_talos() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "rpc error: code = Unavailable", "NODE   SERVICE\n10.0.1.1   apid"])
-def test_what_is_not_the_table_of_talos_is_unknown(text: str) -> None:
+def test_unexpected_talosctl_output_is_unknown(text: str) -> None:
     with pytest.raises(CannotObserve, match=r"the services of 10\.0\.1\.1 from vantage://a recording"):
         node.list_services(node.shell_host(Recorded(text)), "talos", node="10.0.1.1")
 
 
-def test_asks_talos_for_one_node() -> None:
+def test_the_talosctl_services_command_targets_one_node() -> None:
     words = talos.build_services_command("10.0.1.1", Path("/my config"))
     assert words == "talosctl --talosconfig '/my config' --nodes 10.0.1.1 services"

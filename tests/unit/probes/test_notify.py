@@ -39,7 +39,7 @@ def test_distinguishes_a_notify_from_its_answer_and_from_a_query() -> None:
     assert str(found) == "NOTIFY from 10.0.2.1 to 10.99.0.2, and 2 other packets"
 
 
-def test_a_query_over_tcp_is_a_dns_packet_too() -> None:
+def test_notify_and_query_packets_over_tcp_are_counted() -> None:
     message = "001d 270f 2400 0001 0000 0000 0000 0765 7861 6d70 6c65 0363 6f6d 0000 0600 01"
     header = (
         "4500 0047 0000 4000 4006 0000 0a00 0201 0a63 0002 9c40 0035 0000 0001 0000 0001 5018 0200 0000 0000"
@@ -58,7 +58,7 @@ def segment(ports: str, payload: bytes) -> str:
 
 
 @pytest.mark.parametrize("ports", ["0035 9c40", "9c40 0035"], ids=["a transfer", "an update"])
-def test_the_middle_of_a_long_message_is_no_notify_wherever_it_is_cut(ports: str) -> None:
+def test_a_segment_from_the_middle_of_a_long_message_is_never_a_notify(ports: str) -> None:
     message = dns.message.make_query("example.com", "AXFR")
     message.answer += [
         dns.rrset.from_text(
@@ -72,14 +72,14 @@ def test_the_middle_of_a_long_message_is_no_notify_wherever_it_is_cut(ports: str
     assert (found.notifications, found.others) == ((), len(cuts))
 
 
-def test_a_notify_whose_length_came_in_a_segment_of_its_own() -> None:
+def test_a_notify_is_found_when_its_length_prefix_is_in_a_separate_segment() -> None:
     message = dns.message.make_query("example.com", "SOA")
     message.set_opcode(dns.opcode.NOTIFY)
     found = notify.parse(segment("9c40 0035", b"\0\x1d") + segment("9c40 0035", message.to_wire()))
     assert found.notifications == (Notification("10.0.2.1", "10.99.0.2"),)
 
 
-def test_no_packets() -> None:
+def test_an_empty_capture_has_no_notifications() -> None:
     found = notify.parse("")
     assert (found.notifications, found.others) == ((), 0)
     assert str(found) == "no NOTIFY, and 0 other packets"

@@ -75,13 +75,13 @@ def test_loki_is_read_page_by_page_within_its_limit(listening, most):
     assert store.lines(Question({"namespace": "own"}, NOW - 1, NOW)) == []
 
 
-def test_more_lines_of_one_time_than_loki_returns_are_not_called_lost(listening):
+def test_more_lines_with_one_timestamp_than_the_loki_limit_are_unknown(listening):
     store = logs.make_log_store("loki", listening(loki(printed("a", "worker0", numbered(*range(9))), most=2)))
     with pytest.raises(CannotObserve, match="2 lines have the same time"):
         store.lines(Question({"namespace": "own"}, NOW, NOW + 1))
 
 
-def test_loki_is_asked_as_the_tenant(listening):
+def test_loki_queries_send_the_tenant_header(listening):
     server = listening(loki(printed("a", "worker0", ["x"]), tenant="home"))
     with pytest.raises(Failed, match="HTTP 401: no org id"):
         logs.make_log_store("loki", server).values("namespace", NOW, NOW + 1)
@@ -102,14 +102,16 @@ def test_loki_is_asked_as_the_tenant(listening):
         ((32 * DAY, DAY), 40 * DAY, 32 * DAY, ["RetentionShort"]),
     ],
 )
-def test_a_store_must_have_lines_as_old_as_its_promise_or_itself(listening, ages, installed, promised, found):
+def test_a_log_store_must_have_lines_as_old_as_its_required_retention_or_its_age(
+    listening, ages, installed, promised, found
+):
     server = listening(loki([({"namespace": "a"}, int(NOW - age) * NANO, "x") for age in ages]))
     store = logs.make_log_store("loki", replace(server, created=NOW - installed))
     assert [one.reason for one in retention.check_log_retention(store, "namespace", promised, NOW)] == found
 
 
 @pytest.mark.parametrize(("target", "days"), [("all", 31), ("all,table-manager", 7), ("querier", 7)])
-def test_the_retention_of_lokis_table_manager_counts_only_where_one_may_run(listening, target, days):
+def test_loki_table_manager_retention_applies_only_if_the_target_may_include_it(listening, target, days):
     config = recorded.Answer(LOKI["/config"].text.replace("target: all", f"target: {target}"))
     assert logs.make_log_store("loki", listening(lambda *_: config)).retention() == days * DAY
 
@@ -124,7 +126,9 @@ def test_the_retention_of_lokis_table_manager_counts_only_where_one_may_run(list
         ((1, 2, 3), "", 4, ["WrongLabels"]),
     ],
 )
-def test_numbered_lines(listening, api, numbers, node, refused, found):
+def test_lost_duplicated_rate_limited_and_mislabelled_lines_are_reported(
+    listening, api, numbers, node, refused, found
+):
     metrics = f'loki_discarded_samples_total{{reason="rate_limited",tenant="fake"}} {refused}\n'
     store = logs.make_log_store(
         "loki", listening(loki(printed("a", node, numbered(*numbers)), metrics=metrics))
@@ -145,7 +149,7 @@ def test_numbered_lines(listening, api, numbers, node, refused, found):
         ([*map(str.strip, shipping.STACK_TRACE_LINES), shipping.LONG_LINE], ["LinesLost"]),
     ],
 )
-def test_long_lines(listening, api, texts, found):
+def test_truncated_long_lines_and_damaged_stack_traces_are_reported(listening, api, texts, found):
     store = logs.make_log_store("loki", listening(loki(printed("a", "worker0", texts))))
     pipeline = Pipeline(api, store, Labels("namespace", "pod", "node_name"))
     assert [
@@ -165,7 +169,7 @@ def test_long_lines(listening, api, texts, found):
         ({"refusing": True}, ["StoreFull"]),
     ],
 )
-def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
+def test_a_store_without_space_for_the_required_retention_is_reported(more, found):
     usage = Usage("it", held=2 * GIB, growth=GIB / DAY, working=GIB, **more)
     assert [one.reason for one in retention.check_space(usage, WEEK)] == found
 
@@ -179,9 +183,7 @@ def test_room_for_a_week_at_a_gibibyte_a_day(more, found):
         ("{compactor: {retention_enabled: true}, limits_config: {retention_period: 168h}}", 19, []),
     ],
 )
-def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
-    listening, monkeypatch, config, held, found
-):
+def test_time_until_full_is_projected_for_loki_without_retention(listening, monkeypatch, config, held, found):
     server = replace(listening(lambda *_: recorded.Answer(config)), created=NOW - 57 * DAY)
     monkeypatch.setattr(retention, "_query_volume_bytes", lambda *_: held * GIB)
     usage = replace(
@@ -192,7 +194,7 @@ def test_a_loki_that_deletes_nothing_is_projected_from_what_it_holds(
     assert all(map(str.startswith, messages, found))
 
 
-def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening):
+def test_a_data_source_without_a_health_check_is_healthy_if_it_responds(listening):
     assert said(grafana.check_data_sources(listening(a_grafana()))) == []
     assert said(grafana.check_data_sources(listening(a_grafana(loki_answers=False)))) == [
         "DataSource Loki: DataSourceUnhealthy"
@@ -213,19 +215,19 @@ def test_a_data_source_that_answers_is_healthy_without_a_health_check(listening)
         ("Nodes", {}, ["Service it/it does not have it"]),
     ],
 )
-def test_node_dashboards(listening, title, how, found):
+def test_a_node_dashboard_that_is_missing_or_lacks_data_for_a_node_is_reported(listening, title, how, found):
     assert [
         one.message for one in grafana.check_dashboards(listening(a_grafana(**how)), [title], NODES, NOW)
     ] == found
 
 
-def test_a_wrong_password_of_grafana_is_said(listening):
+def test_a_wrong_grafana_password_is_reported(listening):
     server = listening(lambda *_: GRAFANA["any, wrong password"])
     (found,) = collect_findings(lambda: grafana.check_data_sources(server))
     assert (found.reason, "Invalid username or password" in found.message) == ("Refused", True)
 
 
-def test_a_trace_is_found_in_tempo(listening):
+def test_a_trace_that_tempo_rejects_or_does_not_store_completely_is_reported(listening):
     stored, trace = [], traces.Trace.new()
 
     def answer(path, _query, _headers, body):
@@ -252,7 +254,7 @@ def test_a_trace_is_found_in_tempo(listening):
     ]
 
 
-def test_only_an_entrance_that_gives_data_is_open(listening):
+def test_only_an_endpoint_that_serves_data_anonymously_is_reported_as_open(listening):
     def answer(path, _query, headers, _body):
         if path.startswith("/login"):
             return recorded.Answer('<html>"success"</html>')
@@ -276,7 +278,7 @@ def test_only_an_entrance_that_gives_data_is_open(listening):
         ]
 
 
-def test_every_published_address_of_a_namespace_is_an_entrance(web, api):
+def test_ingress_load_balancer_and_node_port_addresses_are_listed_as_exposed(web, api):
     metadata = {"namespace": "loki", "name": "it"}
     rules = [
         {"host": "logs.example", "http": {"paths": [{"path": "/store(/|$)(.*)"}]}},
@@ -309,7 +311,7 @@ def test_every_published_address_of_a_namespace_is_an_entrance(web, api):
     ]
 
 
-def test_a_service_leads_to_the_port_of_a_ready_pod(web, api):
+def test_a_service_backend_resolves_to_the_port_of_a_ready_pod(web, api):
     def pod(name, ready):
         spec = {"containers": [{"ports": [{"name": "web", "containerPort": 3000}]}]}
         status = {"conditions": [{"type": "Ready", "status": str(ready)}]}

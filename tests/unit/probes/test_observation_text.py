@@ -19,5 +19,5 @@ from clusterspec.probes.describe import describe
         ("Sign in", "'Sign in'"),
     ],
 )
-def test_a_value_is_plain_text(value, expected):
+def test_observed_values_are_described_without_python_syntax(value, expected):
     assert describe(value) == expected

@@ -58,7 +58,7 @@ def provider(tmp_path: Path) -> Iterator[Callable[[Answer], Sites]]:
 # pages
 
 
-def test_a_page_is_read_as_it_is_shown() -> None:
+def test_text_extraction_returns_only_the_visible_text_of_matching_elements() -> None:
     page = '<title>Sign &amp; in</title><p class="a b">one <b>two</b><script>no</script></p><br>three'
     assert extract_text(page, "title") == "Sign & in"
     assert extract_text(page, "missing", "b") == "one two"
@@ -100,7 +100,9 @@ def sign_in(at: Sites, kind: str) -> object:
     return codes.sign_in(LoginSession(at, at.roots), kind, WANTED, "anna", PASSWORD)
 
 
-def test_keycloak_sends_back_who_gives_the_right_password(provider: Callable[[Answer], Sites]) -> None:
+def test_keycloak_redirects_to_the_callback_after_a_correct_password(
+    provider: Callable[[Answer], Sites],
+) -> None:
     came = sign_in(provider(keycloak(None)), "keycloak")
     assert isinstance(came, Callback)
     assert (came.code, came.state, came.redirect_uri) == ("the-code", "the-state", f"https://{APP}/callback")
@@ -123,7 +125,7 @@ def test_keycloak_sends_back_who_gives_the_right_password(provider: Callable[[An
         (200, '<h1 id="kc-page-title">Update your password</h1>', ""),
     ],
 )
-def test_keycloak_says_why_it_refuses(
+def test_keycloak_denial_is_returned_with_its_reason(
     provider: Callable[[Answer], Sites], status: int, body: str, why: str
 ) -> None:
     came = sign_in(provider(keycloak(Said(body, status))), "keycloak")
@@ -131,7 +133,7 @@ def test_keycloak_says_why_it_refuses(
     assert (came.why, came.status, came.message) == (why, status, extract_text(body, "span", "p", "h1"))
 
 
-def test_an_error_before_the_sign_in_is_no_sign_in_page(provider: Callable[[Answer], Sites]) -> None:
+def test_a_redirect_uri_error_before_login_is_a_denial(provider: Callable[[Answer], Sites]) -> None:
     body = '<div id="kc-error-message"><p>Invalid parameter: redirect_uri</p></div>'
     at = provider(lambda _asked: Said(body, 400))
     assert codes.open_authorization(LoginSession(at, at.roots), "keycloak", WANTED) == Denied(
@@ -139,7 +141,9 @@ def test_an_error_before_the_sign_in_is_no_sign_in_page(provider: Callable[[Answ
     )
 
 
-def test_who_is_signed_in_already_is_sent_back_at_once(provider: Callable[[Answer], Sites]) -> None:
+def test_an_existing_session_redirects_to_the_callback_immediately(
+    provider: Callable[[Answer], Sites],
+) -> None:
     at = provider(lambda _asked: Said("", 302, BACK))
     assert codes.open_authorization(LoginSession(at, at.roots), "keycloak", WANTED) == Callback(BACK)
 
@@ -178,7 +182,7 @@ IDENTIFICATION, ASK_PASSWORD = STAGES["identification"], STAGES["password"]
 AWAY = {**STAGES["away"], "to": BACK}
 
 
-def test_authentik_is_answered_stage_by_stage(provider: Callable[[Answer], Sites]) -> None:
+def test_authentik_login_submits_each_stage_in_turn(provider: Callable[[Answer], Sites]) -> None:
     at = provider(authentik(IDENTIFICATION, ASK_PASSWORD, STAGES["user-login"], AWAY))
     assert sign_in(at, "authentik") == Callback(BACK)
     answers = [json.loads(each.body) for each in at.asked if each.method == "POST"]
@@ -188,7 +192,9 @@ def test_authentik_is_answered_stage_by_stage(provider: Callable[[Answer], Sites
     ]
 
 
-def test_authentik_may_ask_for_both_at_once(provider: Callable[[Answer], Sites]) -> None:
+def test_authentik_login_supports_a_combined_username_and_password_stage(
+    provider: Callable[[Answer], Sites],
+) -> None:
     at = provider(authentik(STAGES["identification with password"], AWAY))
     assert sign_in(at, "authentik") == Callback(BACK)
 
@@ -202,7 +208,7 @@ def test_authentik_may_ask_for_both_at_once(provider: Callable[[Answer], Sites])
         ({"component": "ak-stage-captcha"}, ""),
     ],
 )
-def test_authentik_says_why_it_refuses(
+def test_authentik_denial_is_returned_with_its_reason(
     provider: Callable[[Answer], Sites], challenge: dict[str, Any], why: str
 ) -> None:
     came = sign_in(provider(authentik(IDENTIFICATION, challenge)), "authentik")
@@ -211,7 +217,7 @@ def test_authentik_says_why_it_refuses(
     assert came.message
 
 
-def test_authentik_asks_where_the_executor_does(provider: Callable[[Answer], Sites]) -> None:
+def test_authentik_identification_stage_is_a_login_page(provider: Callable[[Answer], Sites]) -> None:
     asks = provider(authentik(IDENTIFICATION))
     assert isinstance(
         codes.open_authorization(LoginSession(asks, asks.roots), "authentik", WANTED), LoginPage
@@ -221,7 +227,7 @@ def test_authentik_asks_where_the_executor_does(provider: Callable[[Answer], Sit
 # discovery, keys, tokens
 
 
-def test_a_discovery_document_says_what_it_lacks(web: WebServer, here: LocalVantage) -> None:
+def test_discovery_returns_the_issuer_and_the_missing_fields(web: WebServer, here: LocalVantage) -> None:
     issuer = f"{web.url}/realms/platform"
     web.replies["/realms/platform/.well-known/openid-configuration"] = (200, {"issuer": "other"})
     found = discovery.discover(here, issuer, None)
@@ -230,7 +236,7 @@ def test_a_discovery_document_says_what_it_lacks(web: WebServer, here: LocalVant
     assert isinstance(discovery.discover(here, f"{web.url}/unknown/", None), Response)
 
 
-def test_only_a_published_key_verifies() -> None:
+def test_only_a_token_signed_with_a_published_key_is_verified() -> None:
     own, stranger = (RSAKey.generate_key(2048, {"kid": kid, "use": "sig"}) for kid in ("own", "stranger"))
     document: dict[str, Any] = {"keys": [own.as_dict(private=False)]}
     published = Keys((), document)
@@ -248,14 +254,16 @@ def test_only_a_published_key_verifies() -> None:
     assert not keys.verify("", published).verified
 
 
-def test_keys_are_told_apart(web: WebServer, here: LocalVantage) -> None:
+def test_encryption_keys_are_not_signing_keys(web: WebServer, here: LocalVantage) -> None:
     web.replies["/jwks"] = (200, {"keys": [{"kid": "1", "kty": "RSA", "use": "enc"}, {"kty": "oct"}]})
     found = keys.fetch_signing_keys(here, f"{web.url}/jwks", None)
     assert isinstance(found, Keys)
     assert [(key.kty, key in found.signing) for key in found.found] == [("RSA", False), ("oct", True)]
 
 
-def test_a_code_is_exchanged_as_its_client(web: WebServer, here: LocalVantage) -> None:
+def test_code_exchange_sends_client_credentials_and_the_pkce_verifier(
+    web: WebServer, here: LocalVantage
+) -> None:
     web.replies["/token"] = (200, {"id_token": "i.d.t", "access_token": "a", "expires_in": 300})
     client = Client("a b", Secret("secret", "s:t"), "https://app.example.org/callback")
     came = tokens.redeem_code(here, f"{web.url}/token", client, "c", None, verifier=Verifier("v"))
@@ -266,7 +274,7 @@ def test_a_code_is_exchanged_as_its_client(web: WebServer, here: LocalVantage) -
     assert parse_qs(body.decode())["code_verifier"] == ["v"]
 
 
-def test_a_refused_exchange_says_its_code(web: WebServer, here: LocalVantage) -> None:
+def test_a_refused_code_exchange_returns_the_oauth_error(web: WebServer, here: LocalVantage) -> None:
     client = Client("app", None, "https://app.example.org/callback")
     web.replies["/token"] = (400, {"error": "invalid_grant", "error_description": "Code not valid"})
     assert tokens.redeem_code(here, f"{web.url}/token", client, "c", None) == RefusedExchange(
@@ -276,13 +284,13 @@ def test_a_refused_exchange_says_its_code(web: WebServer, here: LocalVantage) ->
     assert tokens.redeem_code(here, f"{web.url}/token", client, "c", None) == RefusedExchange(502, "")
 
 
-def test_the_challenge_is_that_of_the_standard() -> None:
+def test_pkce_challenge_matches_the_rfc_example() -> None:
     # RFC 7636, appendix B
     verifier = Verifier("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk")
     assert verifier.challenge == "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM"
 
 
-def test_a_request_has_all_that_is_asked_for() -> None:
+def test_authorization_request_has_scope_state_and_nonce() -> None:
     made = codes.build_authorization_request(
         "https://auth.example.org/authorize", "app", "https://app/cb", ("openid", "email")
     )
@@ -296,7 +304,7 @@ def test_a_request_has_all_that_is_asked_for() -> None:
 # the visitor
 
 
-def test_a_redirect_is_followed_as_far_as_told(provider: Callable[[Answer], Sites]) -> None:
+def test_redirects_are_followed_until_the_stop_condition_matches(provider: Callable[[Answer], Sites]) -> None:
     def answer(asked: Asked) -> Said | None:
         steps = {"/a": "/b", "/b": f"https://{APP}/c", "/round": "/round", "/odd": "app://somewhere"}
         path = urlsplit(asked.url).path
@@ -315,6 +323,6 @@ def test_a_redirect_is_followed_as_far_as_told(provider: Callable[[Answer], Site
     assert isinstance(walker.follow(walker.get(f"https://{AUTH}/odd"), lambda _url: False), Malformed)
 
 
-def test_what_the_network_does_is_a_value(here: LocalVantage) -> None:
+def test_sign_in_returns_a_refused_connection_as_a_value(here: LocalVantage) -> None:
     url = "http://127.0.0.1:1/authorize"
     assert codes.sign_in(LoginSession(here, None), "keycloak", url, "anna", PASSWORD) == Refused()

@@ -58,7 +58,7 @@ def wrapped(inner: BaseException) -> list[BaseException]:
         (http.client.BadStatusLine("hello"), Malformed("BadStatusLine: hello")),
     ],
 )
-def test_classifies_what_a_socket_raised_however_it_is_wrapped(
+def test_socket_errors_are_classified_through_any_wrapping_exception(
     raised: BaseException, outcome: NetworkFailure
 ) -> None:
     for error in wrapped(raised):
@@ -69,7 +69,7 @@ def test_classifies_what_a_socket_raised_however_it_is_wrapped(
             assert found == outcome, error
 
 
-def test_a_bug_is_not_taken_for_the_network_even_while_a_network_error_is_handled() -> None:
+def test_a_bug_raised_while_handling_a_network_error_is_not_a_network_outcome() -> None:
     def buggy() -> None:
         try:
             open_socket()
@@ -85,7 +85,7 @@ def test_a_bug_is_not_taken_for_the_network_even_while_a_network_error_is_handle
     assert classify(FileNotFoundError(errno.ENOENT, "ca.pem")) is None
 
 
-def test_patience_does_not_count_in_a_comparison_but_is_said() -> None:
+def test_timeout_duration_is_shown_but_ignored_in_comparisons() -> None:
     assert TimedOut(5.0) == TimedOut()
     assert TimedOut(5.0) != Refused()
     assert str(TimedOut(5.0)) == "no answer within 5.0 s"
@@ -105,7 +105,7 @@ def test_outcomes_read_as_phrases(outcome: NetworkFailure, text: str) -> None:
     assert str(outcome) == text
 
 
-def test_cannot_observe_compares_by_what_it_says_and_survives_pickling() -> None:
+def test_cannot_observe_compares_by_value_and_survives_pickling() -> None:
     one = CannotObserve("the nodes", "the workstation", "forbidden")
     assert one == CannotObserve("the nodes", "the workstation", "forbidden")
     assert one != CannotObserve("the nodes", "the VPS", "forbidden")

@@ -45,7 +45,9 @@ def route(matcher, receiver="pager", **more):
         ([TEST | {"receiver": "null"}], {}, "would reach nobody"),
     ],
 )
-def test_a_route_on_a_label_of_unknown_value_may_be_taken(monkeypatch, routes, labels, said):
+def test_route_check_fails_unless_the_alert_can_reach_only_the_test_receiver(
+    monkeypatch, routes, labels, said
+):
     rule = rules.AlertingRule({"alertname": "Crashing", "severity": "warning", **labels}, "kube_pod_waiting")
     monkeypatch.setattr(rules, "list_alerting_rules", lambda _prometheus: (rule,))
     original = yaml.safe_dump({"route": {"receiver": "pager", "routes": routes}, "receivers": RECEIVERS})
@@ -55,7 +57,7 @@ def test_a_route_on_a_label_of_unknown_value_may_be_taken(monkeypatch, routes, l
     assert said in "".join(found)
 
 
-def test_the_pod_ends_without_the_run():
+def test_the_failing_pod_has_an_active_deadline():
     template = jinja2.Template((paths.PACKAGE / "steps/manifests/failing.yaml").read_text())
     pod = yaml.safe_load(template.render(name="failing", image="a", seconds=3120))
     assert pod["spec"]["activeDeadlineSeconds"] == 3120

@@ -11,7 +11,7 @@ from clusterspec.resources import drive
 STAND_INS = paths.PACKAGE / "provisioning/lab/variants/backlog/unavailable/images"
 
 
-def test_each_stand_in_has_the_path_the_port_and_the_answer_of_its_product():
+def test_each_stub_has_the_path_port_and_response_of_its_product():
     images = {image.name: image for image in definitions.load(variants=["backlog"])}
     for stem in (file.stem for file in STAND_INS.iterdir()):
         (name,) = (each for each in planned.PORTS if Container("", f"example.org/a/{stem}:1").runs(each))
@@ -30,12 +30,12 @@ def test_each_stand_in_has_the_path_the_port_and_the_answer_of_its_product():
         (302, b"", False),
     ],
 )
-def test_radarr_is_healthy_only_by_its_ping(status, body, itself):
+def test_radarr_is_identified_only_by_a_successful_ping_response(status, body, itself):
     assert planned.identify_response(status, body, "Radarr").itself is itself
 
 
 @pytest.mark.parametrize(("named", "port"), [(None, 7878), (80, 80)])
-def test_a_product_is_asked_at_the_port_of_its_own_container(named, port):
+def test_port_forward_targets_the_container_of_the_product(named, port):
     containers = (Container("proxy", "oauth2-proxy:7", 4180), Container("app", "linuxserver/radarr:5", named))
     pod = Running("media", "radarr-0", (), graphics=False, volumes=frozenset(), containers=containers)
     loopback, found = planned.forward_to_product(None, pod, "Radarr")
@@ -58,5 +58,7 @@ def _cron_job(image, words, volume):
         ("amazon/aws-cli", ["s3", "sync", "s3://drive", "/a"], "nfs", ""),
     ],
 )
-def test_a_backup_of_a_drive_copies_from_a_remote_to_a_volume(image, words, volume, remote):
+def test_a_drive_backup_is_recognized_only_if_rclone_copies_from_a_remote_to_a_volume(
+    image, words, volume, remote
+):
     assert drive.find_remote_folder(_cron_job(image, words, volume)) == remote

@@ -25,7 +25,7 @@ def test_reads_ownership_records_and_no_other_txt_records() -> None:
     )
 
 
-def test_an_ownership_record_is_for_one_host_of_any_type() -> None:
+def test_an_ownership_record_matches_its_host_with_or_without_the_type_prefix() -> None:
     record = OwnershipRecord("a-www.example.", "us", "ingress/shop/web")
     assert record.is_for("www.example")
     assert record.is_for("a-www.example")  # the plain form of a name that begins so

@@ -83,12 +83,12 @@ def asks(memory):
         ({"env": [{"name": "ME", "value": "$(POD).shop.svc"}]}, {}, []),
     ],
 )
-def test_what_a_template_names_must_exist(container, pod, expected):
+def test_a_missing_object_that_a_pod_template_references_is_reported(container, pod, expected):
     settings = item("ConfigMap", "settings", data={"a": "1"})
     assert named(judged("next-pods", settings, *workload(container=container, **pod))) == expected
 
 
-def test_a_missing_key_names_the_workload_and_no_value():
+def test_a_missing_secret_key_is_reported_with_its_workload_and_without_values():
     (found,) = judged("next-secrets", secret("login", user="canary"), *workload(container=FROM_KEY))
     assert (found.object, found.reason) == ("Secret shop/login", "KeyNotFound")
     assert "it has only user" in found.message
@@ -149,7 +149,7 @@ def test_a_missing_key_names_the_workload_and_no_value():
         ([*map(node, "abcd"), *workload(on="abcd", affinity=APART, own=ROLLING)], [], ""),
     ],
 )
-def test_pods_must_find_a_node_again(objects, expected, words):
+def test_a_workload_that_could_not_be_rescheduled_is_reported(objects, expected, words):
     found = sort_findings(rescheduling.check_rescheduling(snapshot_of(*objects)))
     assert named(found) == expected
     assert all(words in each.message for each in found)
@@ -166,7 +166,7 @@ def test_pods_must_find_a_node_again(objects, expected, words):
         (workload(on="a", container=asks("3Gi"), nodeSelector={"host": "a"}), []),
     ],
 )
-def test_the_loss_of_a_node(objects, expected):
+def test_workloads_and_capacity_that_would_not_survive_a_node_loss_are_reported(objects, expected):
     assert (
         named(sort_findings(rescheduling.check_node_loss(snapshot_of(node("a"), node("b"), *objects))))
         == expected
@@ -189,7 +189,7 @@ def test_the_loss_of_a_node(objects, expected):
         ),
     ],
 )
-def test_a_webhook_that_must_admit_its_own_pods(more, blocks):
+def test_a_webhook_that_would_block_its_own_pods_is_reported(more, blocks):
     rule = {"operations": ["CREATE"], "apiGroups": [""], "resources": ["pods"]}
     hook = {
         "name": "h",
@@ -209,7 +209,7 @@ def test_a_webhook_that_must_admit_its_own_pods(more, blocks):
 @pytest.mark.parametrize(
     ("writers", "expected"), [(0, ["NotRenewed"]), (1, []), (2, ["SeveralCertificates"])]
 )
-def test_a_certificate_in_use_needs_one_writer(writers, expected):
+def test_a_tls_secret_in_use_needs_exactly_one_certificate(writers, expected):
     issued = secret("tls", {"annotations": {"cert-manager.io/certificate-name": "c0"}})
     certificates = [item("Certificate", f"c{each}", spec={"secretName": "tls"}) for each in range(writers)]
     cluster = (issued, item("Ingress", "wiki", spec={"tls": [{"secretName": "tls"}]}), *certificates)
@@ -234,7 +234,7 @@ def values(content, written, container=FROM_KEY, **pod):
 @pytest.mark.parametrize(
     ("environment", "expected"), [(b"A=1\0URL=old", 1), (b"URL=new", 0), (b"overwritten", 0)]
 )
-def test_a_variable_that_was_written_later_is_compared_with_the_process(environment, expected):
+def test_a_secret_changed_after_pod_start_is_compared_with_the_process_environment(environment, expected):
     later = values("new", "2026-01-03T00:00:00Z")
     found = changes.find_untested_changes(
         later, changes.get_startup_fingerprints(later, {}), place(b64encode(environment).decode())
@@ -243,14 +243,14 @@ def test_a_variable_that_was_written_later_is_compared_with_the_process(environm
     assert "new" not in repr([later, found]).replace("renew", "")
 
 
-def test_a_value_that_was_emptied_is_called_empty():
+def test_a_value_that_became_empty_is_reported_as_empty():
     (found,) = changes.find_untested_changes(
         values("", "2026-01-03T00:00:00Z"), {}, place(b64encode(b"URL=old").decode())
     )
     assert found.message.endswith("the current value, which is empty")
 
 
-def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
+def test_fingerprints_from_an_earlier_run_distinguish_restored_from_changed_files():
     mounted = {
         "container": {"volumeMounts": [{"name": "s", "mountPath": "/s"}]},
         "volumes": [{"name": "s", "secret": {"secretName": "login"}}],
@@ -269,7 +269,7 @@ def test_an_earlier_run_tells_a_restored_file_from_a_changed_one():
         assert len(changes.find_untested_changes(changed, {}, place(said))) == expected
 
 
-def test_the_password_of_a_database_is_on_no_command_line():
+def test_database_password_is_checked_through_stdin_and_not_the_command_line():
     variable = {"name": "POSTGRES_PASSWORD", "valueFrom": {"secretKeyRef": {"name": "login", "key": "p"}}}
     server = {"image": "docker.io/bitnami/postgresql:16", "env": [variable]}
     logins, ran = databases.list_logins(api_of(secret("login", p="canary"), *workload(container=server))), []
@@ -296,7 +296,7 @@ def test_the_password_of_a_database_is_on_no_command_line():
         ("r.example:5000/a:1@sha256:f", ("r.example:5000", "a", "sha256:f")),
     ],
 )
-def test_names_of_images(written, parts):
+def test_image_references_are_split_into_registry_repository_and_version(written, parts):
     assert images.Image.of(written) == images.Image(*parts)
 
 
@@ -332,7 +332,7 @@ def registry(tmp_path):
         yield host, authority.file
 
 
-def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
+def test_image_availability_is_checked_with_the_pull_secrets(registry, here):
     host, roots = registry
 
     def reasons(image, password=""):
@@ -360,7 +360,7 @@ def test_the_registry_is_asked_with_the_pull_secrets(registry, here):
         reasons("public:busy")
 
 
-def test_only_a_node_may_get_what_is_denied_to_anybody_or_out_of_reach(registry, here):
+def test_anonymously_denied_and_unreachable_images_may_be_pullable_only_by_nodes(registry, here):
     host, roots = registry
     public, absent, private = (
         images.Image.of(f"{host}/{name}") for name in ("public:1", "public:2", "private:1")
@@ -403,11 +403,11 @@ def test_a_preloaded_image_must_be_on_every_node(on_b, policy, expected):
         (['128 future "x"'], False, False),
     ],
 )
-def test_caa(records, wildcard, permitted):
+def test_caa_records_decide_whether_a_ca_may_issue(records, wildcard, permitted):
     assert acme.is_permitted(records, ["ca.example"], wildcard=wildcard) is permitted
 
 
-def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch):
+def test_obstacles_to_renewal_through_the_powerdns_webhook_are_reported(web, here, tmp_path, monkeypatch):
     monkeypatch.setattr(acme, "look_up_account", lambda *_: acme.Account())
     zones = "/api/v1/servers/localhost/zones?zone=example.org."
     config = {"host": web.url, "apiKeySecretRef": {"name": "pdns", "key": "key"}}
@@ -446,7 +446,7 @@ def test_a_renewal_by_the_webhook_for_powerdns(web, here, tmp_path, monkeypatch)
     assert obstacles() == ["Issuer shop/ca: SolverRefused"]
 
 
-def test_what_refuses_a_next_pod_is_named():
+def test_a_rejected_pod_is_attributed_to_its_quota_webhook_or_workload():
     hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
     refused = (
         NextPod("Deployment shop/wiki", "no", **each) for each in ({"quota": "q"}, {"webhook": "h"}, {})
@@ -475,7 +475,7 @@ def test_a_webhook_that_rejects_several_workloads_names_them_all():
         ('admission webhook "h" denied the request: no label', "Change the pod template as the webhook h"),
     ],
 )
-def test_a_webhook_that_is_down_gets_other_advice_than_one_that_denies(refusal, advice):
+def test_an_unavailable_webhook_and_a_denying_webhook_get_different_advice(refusal, advice):
     hooks = api_of(item("ValidatingWebhookConfiguration", "policy", "", webhooks=[{"name": "h"}]))
     (finding,) = admission.report_rejected_pods(
         hooks, [NextPod("Deployment shop/wiki", refusal, webhook="h")]

@@ -24,20 +24,20 @@ def follow(locations, requests=3):
     ), asked
 
 
-def test_relative_locations_lead_to_the_page():
+def test_relative_redirects_are_resolved_and_followed():
     last, _ = follow({"/": "a/", "/a/": "b"})
     assert (last.answer.status, last.target, last.locations) == (200, "", (f"{HOME}/a/", f"{HOME}/a/b"))
 
 
-def test_a_refused_target_is_named_and_not_asked():
+def test_a_disallowed_redirect_target_is_returned_but_not_requested():
     last, asked = follow({"/": "https://other.example/"}, requests=1)
     assert (last.target, asked) == ("https://other.example/", [f"{HOME}/"])
 
 
-def test_a_loop_ends_at_the_limit():
+def test_a_redirect_loop_stops_at_the_limit():
     assert follow({"/": "/"}) == (Malformed("more than 3 redirects"), [f"{HOME}/"] * 3)
 
 
 @pytest.mark.parametrize("location", ["https://[/login", f"{HOME}:port/"])
-def test_what_is_no_url_is_not_asked(location):
+def test_a_redirect_to_an_invalid_url_is_not_followed(location):
     assert follow({"/": location}) == (redirects.INVALID_REDIRECT, [f"{HOME}/"])

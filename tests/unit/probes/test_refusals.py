@@ -106,7 +106,7 @@ def audit(here, held=""):
     return [finding.reason for finding in APPLICATIONS["grafana"].open_to(guest)]
 
 
-def test_a_wait_ends_at_the_first_refusal_and_the_next_one_sends_nothing(runs, dashboards, here):
+def test_a_wait_stops_at_a_refused_password_and_later_waits_do_not_resend_it(runs, dashboards, here):
     server = servers.Server("Service monitoring/grafana", here, dashboards.url, basic(OUTDATED))
     with runs():
         for _ in range(3):
@@ -121,7 +121,7 @@ def test_a_wait_ends_at_the_first_refusal_and_the_next_one_sends_nothing(runs, d
     assert dashboards.wrong == [OUTDATED]
 
 
-def test_threads_that_begin_together_send_it_once(runs, dashboards, here):
+def test_concurrent_threads_send_a_refused_password_once(runs, dashboards, here):
     with runs():
         answers = map_concurrently(
             lambda _: http.get(here, dashboards.url, headers=basic(OUTDATED)), range(8)
@@ -129,7 +129,7 @@ def test_threads_that_begin_together_send_it_once(runs, dashboards, here):
     assert ({answer.status for answer in answers.values()}, dashboards.wrong) == ({401}, [OUTDATED])
 
 
-def test_many_runs_with_an_outdated_password_lock_nothing(runs, dashboards, here):
+def test_repeated_runs_with_an_outdated_password_stop_before_account_lockout(runs, dashboards, here):
     def run():
         with runs():
             return http.get(here, dashboards.url, headers=basic(OUTDATED)).status
@@ -141,7 +141,7 @@ def test_many_runs_with_an_outdated_password_lock_nothing(runs, dashboards, here
     assert (run(), len(dashboards.wrong)) == (401, 4)
 
 
-def test_no_file_has_a_secret_or_the_words_of_an_answer(runs, web, here):
+def test_ledger_files_do_not_contain_the_refused_password(runs, web, here):
     web.replies["/"] = (401, {"error": f"{OUTDATED} is wrong"})
     with runs():
         http.get(here, f"{web.url}/", headers=basic(OUTDATED))
@@ -152,7 +152,7 @@ def test_no_file_has_a_secret_or_the_words_of_an_answer(runs, web, here):
 @pytest.mark.parametrize(
     ("password", "found"), [("the-real-password", []), ("prom-operator", ["DefaultPassword"])]
 )
-def test_a_password_that_the_suite_holds_is_compared_and_nothing_is_guessed(
+def test_a_known_password_is_compared_with_the_defaults_without_failed_logins(
     runs, dashboards, here, password, found
 ):
     dashboards.password = password
@@ -166,7 +166,7 @@ def test_a_default_password_is_found_although_the_secret_has_another(runs, dashb
         assert (audit(here, OUTDATED), dashboards.wrong) == (["DefaultPassword"], [OUTDATED, "admin"])
 
 
-def test_later_runs_do_not_guess_again_until_the_next_night(runs, dashboards, here):
+def test_default_passwords_are_not_retried_until_the_next_day(runs, dashboards, here):
     for _ in range(6):
         with runs():
             assert audit(here) == []
@@ -178,7 +178,7 @@ def test_later_runs_do_not_guess_again_until_the_next_night(runs, dashboards, he
             assert audit(here) == ["DefaultPassword"]
 
 
-def test_nothing_is_guessed_if_that_cannot_be_remembered(runs, dashboards, here):
+def test_default_passwords_are_not_tried_if_attempts_cannot_be_recorded(runs, dashboards, here):
     runs.folder.mkdir()
     (runs.folder / "lasting").write_text("a file")
     with runs(), pytest.raises(CannotObserve, match="cannot be recorded"):
@@ -200,7 +200,9 @@ def test_nothing_is_guessed_if_that_cannot_be_remembered(runs, dashboards, here)
         ({}, 401, b"", 3),
     ],
 )
-def test_which_answers_refuse_a_credential(runs, web, here, headers, status, body, requests):
+def test_only_an_authentication_failure_stops_a_credential_from_being_resent(
+    runs, web, here, headers, status, body, requests
+):
     web.replies["/"] = (status, body)
     with runs():
         assert [http.get(here, f"{web.url}/", headers=headers).status for _ in range(3)] == [status] * 3
@@ -215,7 +217,7 @@ def test_another_server_and_a_rotated_credential_are_tried(runs, web, here):
     assert len(web.asked) == 3
 
 
-def test_vaults_client(runs, web, here, tmp_path):
+def test_a_token_that_vault_refused_is_sent_once(runs, web, here, tmp_path):
     said = "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"
     web.replies["/v1/sys/auth"] = (403, {"errors": [said]})
     (tmp_path / "token").write_text(OUTDATED)
@@ -226,7 +228,7 @@ def test_vaults_client(runs, web, here, tmp_path):
 
 
 @pytest.mark.parametrize("status", [400, 401])
-def test_keycloaks_administrator(runs, web, here, status):
+def test_an_admin_password_that_keycloak_refused_is_sent_once(runs, web, here, status):
     web.replies["/realms/master/protocol/openid-connect/token"] = (status, {"error": "invalid_grant"})
     with runs():
         for _ in range(2):
@@ -235,7 +237,7 @@ def test_keycloaks_administrator(runs, web, here, status):
     assert len(web.asked) == 1
 
 
-def test_an_oauth_client_gets_the_same_error_and_is_no_account_that_could_be_locked(runs, web, here):
+def test_a_refused_oauth_client_secret_is_sent_once_per_run_without_a_lockout_limit(runs, web, here):
     web.replies["/token"] = (401, {"error": "unauthorized_client"})
     client = tokens.Client("gitea", Secret("a", OUTDATED), "https://git.example/")
     for _ in range(5):
@@ -248,7 +250,7 @@ def test_an_oauth_client_gets_the_same_error_and_is_no_account_that_could_be_loc
 @pytest.mark.parametrize(
     ("status", "body"), [(500, b"Unauthorized"), (401, json.dumps({"title": "Unauthorized"}).encode())]
 )
-def test_headscale(runs, web, here, status, body):
+def test_an_api_key_that_headscale_refused_is_sent_once(runs, web, here, status, body):
     web.replies["/api/v1/node"] = (status, body)
     with runs():
         for _ in range(2):
@@ -272,7 +274,7 @@ class Refusing:
         return Completed(tuple(argv), 1, "", self.said)
 
 
-def test_a_database(runs):
+def test_a_password_that_a_database_refused_is_sent_once(runs):
     place = Refusing("ERROR 1045 (28000): Access denied for user 'pdns'")
     login = databases.Login("dns", "mariadb-0", "db", "10.0.0.1", "Secret dns/mariadb", "key", "", b"old")
     with runs():
@@ -283,7 +285,9 @@ def test_a_database(runs):
 @pytest.mark.parametrize(
     ("said", "started"), [("fatal: Authentication failed for 'https://a/'", 1), ("Connection refused", 2)]
 )
-def test_a_git_server(runs, tmp_path, said, started):
+def test_a_git_token_is_resent_after_a_connection_error_but_not_after_a_refusal(
+    runs, tmp_path, said, started
+):
     place = Refusing(said)
     (tmp_path / "token").write_text(OUTDATED)
     with runs():
@@ -304,12 +308,12 @@ def statuses(web, here, *answers):
 
 
 @pytest.mark.parametrize(("recovering", "last"), [(True, 200), (False, 401)])
-def test_a_right_credential_outlives_a_restart_that_the_scenario_causes(runs, web, here, recovering, last):
+def test_a_previously_accepted_credential_is_retried_only_during_recovery(runs, web, here, recovering, last):
     with runs(recovering=recovering):
         assert statuses(web, here, 200, 401, 200) == [200, 401, last]
 
 
-def test_a_credential_may_become_valid_while_the_platform_is_built_or_mended(runs, web, here):
+def test_a_refused_credential_is_retried_during_and_after_suspension_of_the_ledger(runs, web, here):
     with runs():
         assert statuses(web, here, 401, 200) == [401, 401]
         with refusals.suspend_and_reset():

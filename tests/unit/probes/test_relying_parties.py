@@ -64,7 +64,7 @@ def paths(**said: Said) -> Answer:
     return lambda asked: said.get(urlsplit(asked.url).path.rpartition("/")[2].replace("-", "_"))
 
 
-def test_an_authorization_request_is_taken_apart_and_shows_no_secret() -> None:
+def test_an_authorization_request_is_parsed_and_hides_state_and_nonce() -> None:
     start = parse_authorization_request(AUTHORIZE)
     assert (start.host, start.client_id, start.scopes, start.response_type, start.challenge_method) == (
         "auth.example.org",
@@ -79,7 +79,9 @@ def test_an_authorization_request_is_taken_apart_and_shows_no_secret() -> None:
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_every_login_start_leads_to_a_request(app: Callable[[Answer], Sites], name: str) -> None:
+def test_starting_a_login_returns_the_authorization_request(
+    app: Callable[[Answer], Sites], name: str
+) -> None:
     data = json.dumps({"data": {"auth_url": AUTHORIZE}})
     at = app(lambda asked: Said(data) if asked.method == "POST" else Said("", 302, AUTHORIZE))
     assert APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned()) == parse_authorization_request(
@@ -88,7 +90,7 @@ def test_every_login_start_leads_to_a_request(app: Callable[[Answer], Sites], na
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_a_login_start_that_leads_nowhere_is_seen_as_it_is(app: Callable[[Answer], Sites], name: str) -> None:
+def test_a_failed_login_start_returns_the_error_response(app: Callable[[Answer], Sites], name: str) -> None:
     at = app(lambda _asked: Said("<title>Internal Server Error</title>", 500))
     began = APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned())
     assert not isinstance(began, Start)
@@ -96,7 +98,9 @@ def test_a_login_start_that_leads_nowhere_is_seen_as_it_is(app: Callable[[Answer
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_an_account_that_cannot_be_asked_for_is_unknown(app: Callable[[Answer], Sites], name: str) -> None:
+def test_an_account_is_unknown_if_the_account_api_is_missing(
+    app: Callable[[Answer], Sites], name: str
+) -> None:
     at = app(lambda _asked: Said("<h1>404 page not found</h1>", 404))
     with pytest.raises(CannotObserve, match=r"the (account|entity) anna"):
         APPLICATIONS[name].api.account(at, HOST, "anna", ADMIN, at.roots)
@@ -105,7 +109,7 @@ def test_an_account_that_cannot_be_asked_for_is_unknown(app: Callable[[Answer], 
 # Gitea
 
 
-def test_gitea_tells_on_its_sign_in_page_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
+def test_gitea_refusal_reason_is_read_from_the_sign_in_page(app: Callable[[Answer], Sites]) -> None:
     said = '<div class="ui negative message flash-message flash-error"><p>state token mismatch</p></div>'
     at = app(
         paths(callback=Said("", 303, "/user/login"), login=Said(said), settings=Said("", 303, "/user/login"))
@@ -114,7 +118,7 @@ def test_gitea_tells_on_its_sign_in_page_why_it_refuses(app: Callable[[Answer], 
     assert came == Refusal(200, "state token mismatch", why=REASON_STATE)
 
 
-def test_gitea_knows_who_has_signed_in(app: Callable[[Answer], Sites]) -> None:
+def test_gitea_login_returns_the_signed_in_user(app: Callable[[Answer], Sites]) -> None:
     settings = Said('<input id="username" name="name" value="anna">')
 
     def answer(asked: Asked) -> Said | None:
@@ -129,7 +133,7 @@ def test_gitea_knows_who_has_signed_in(app: Callable[[Answer], Sites]) -> None:
     assert gitea.finish(LoginSession(at, at.roots), BACK) == SignedIn("anna")
 
 
-def test_gitea_tells_an_administrator_of_accounts(app: Callable[[Answer], Sites]) -> None:
+def test_gitea_accounts_are_read_with_admin_credentials(app: Callable[[Answer], Sites]) -> None:
     known = {"login": "anna", "email": "a@example.org", "is_admin": True, "source_id": 2}
     at = app(paths(anna=Said(json.dumps(known)), unknown=Said('{"message":"user does not exist"}', 404)))
     assert gitea.account(at, HOST, "anna", ADMIN, at.roots) == Account(
@@ -139,7 +143,9 @@ def test_gitea_tells_an_administrator_of_accounts(app: Callable[[Answer], Sites]
     assert at.asked[0].headers["Authorization"] == "Basic YWRtaW46cHc="
 
 
-def test_gitea_takes_a_token_when_the_password_was_generated_anew(app: Callable[[Answer], Sites]) -> None:
+def test_gitea_accepts_an_access_token_after_the_password_was_regenerated(
+    app: Callable[[Answer], Sites],
+) -> None:
     recorded, token = answers("gitea"), Access("ada", Secret("administrator", "a-token"))
 
     def answer(asked: Asked) -> Said:
@@ -158,13 +164,13 @@ def test_gitea_takes_a_token_when_the_password_was_generated_anew(app: Callable[
 # Vault
 
 
-def test_vault_says_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
+def test_vault_refusal_is_returned_with_its_reason(app: Callable[[Answer], Sites]) -> None:
     at = app(lambda _asked: Said('{"errors":["Expired or missing OAuth state."]}', 400))
     came = vault.finish(LoginSession(at, at.roots), BACK)
     assert came == Refusal(400, "Expired or missing OAuth state.", why=REASON_STATE)
 
 
-def test_vault_s_administrators_are_those_of_a_group(app: Callable[[Answer], Sites]) -> None:
+def test_vault_admin_status_is_derived_from_group_policies(app: Callable[[Answer], Sites]) -> None:
     def answer(asked: Asked) -> Said | None:
         data: dict[str, Any] = {
             "/v1/sys/auth": {"oidc/": {"accessor": "x"}},
@@ -205,7 +211,9 @@ def test_vault_s_administrators_are_those_of_a_group(app: Callable[[Answer], Sit
         Said('<a href="https://client/?loginToken=t">Continue</a>'),
     ],
 )
-def test_a_login_token_of_matrix_becomes_a_session(app: Callable[[Answer], Sites], callback: Said) -> None:
+def test_a_matrix_login_token_is_exchanged_for_a_session(
+    app: Callable[[Answer], Sites], callback: Said
+) -> None:
     at = app(
         paths(
             callback=callback,
@@ -224,7 +232,7 @@ def test_a_login_token_of_matrix_becomes_a_session(app: Callable[[Answer], Sites
         (502, {}, ""),
     ],
 )
-def test_only_an_invalid_login_token_is_rejected_as_such(
+def test_only_an_invalid_matrix_login_token_counts_as_a_rejected_code(
     app: Callable[[Answer], Sites], status: int, document: dict[str, str], why: str
 ) -> None:
     at = app(paths(login=Said(json.dumps(document), status)))
@@ -233,7 +241,7 @@ def test_only_an_invalid_login_token_is_rejected_as_such(
     assert answer.why == why
 
 
-def test_matrix_says_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
+def test_matrix_refusal_is_returned_with_its_reason(app: Callable[[Answer], Sites]) -> None:
     said = (
         '<h1>There was an error</h1><strong id="errormsg">Code not valid</strong>'
         '<div id="error_code"><p>Error code</p><p>invalid_grant</p></div>'
@@ -245,7 +253,7 @@ def test_matrix_says_why_it_refuses(app: Callable[[Answer], Sites]) -> None:
     assert came.why == REASON_CODE
 
 
-def test_matrix_knows_somebody_by_his_profile(app: Callable[[Answer], Sites]) -> None:
+def test_matrix_accounts_are_read_from_the_user_profile(app: Callable[[Answer], Sites]) -> None:
     def answer(asked: Asked) -> Said | None:
         if asked.url.endswith("%40anna%3Aexample.org"):
             return Said('{"displayname": "Anna"}')
@@ -264,7 +272,7 @@ def test_matrix_knows_somebody_by_his_profile(app: Callable[[Answer], Sites]) ->
 # Harbor, Grafana
 
 
-def test_harbor_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], Sites]) -> None:
+def test_harbor_refusal_reason_and_accounts_are_read(app: Callable[[Answer], Sites]) -> None:
     recorded = answers("harbor")
     at = app(
         paths(
@@ -282,7 +290,7 @@ def test_harbor_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], S
     assert harbor.account(at, HOST, "unknown", ADMIN, at.roots) is None
 
 
-def test_grafana_says_why_it_refuses_and_knows_accounts(app: Callable[[Answer], Sites]) -> None:
+def test_grafana_refusal_reason_and_accounts_are_read(app: Callable[[Answer], Sites]) -> None:
     why = "Provided state does not match stored state"
     settings = f'<script>window.grafanaBootData = {{"loginError": "{why}"}}</script>'
     recorded = {path: Said(each.text, each.status) for path, each in answers("grafana").items()}
@@ -311,7 +319,7 @@ set -- "$@" --name "identity" \\
 """
 
 
-def test_gitea_s_administrators_are_read_from_the_command_that_sets_them_up() -> None:
+def test_gitea_admin_groups_are_read_from_the_setup_script() -> None:
     data = {"app.ini": "[server]\nNAME = it's a site\n", "configure.sh": SCRIPT}
     api: Any = SimpleNamespace(get=lambda *_asked, **_how: {"data": data})
     assert gitea.admin_groups(api, "gitea") == ("the admins",)

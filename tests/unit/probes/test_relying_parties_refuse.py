@@ -106,7 +106,7 @@ REFUSED: list[tuple[str, str, str]] = [
 
 
 @pytest.mark.parametrize(("party", "why", "message"), REFUSED)
-def test_a_refusal_is_for_what_the_party_says_then_only(
+def test_refusal_reason_is_derived_from_the_error_message_of_the_application(
     app: Callable[[Answer], Sites], party: str, why: str, message: str
 ) -> None:
     assert refused(app, party, message).why == why
@@ -132,7 +132,7 @@ def test_every_reason_that_a_feature_names_is_recognised() -> None:
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_nobody_is_who_the_application_itself_does_not_know(
+def test_session_user_is_empty_if_the_application_denies_the_session(
     app: Callable[[Answer], Sites], name: str
 ) -> None:
     no_session = Said('{"errors": ["permission denied"]}', 403)
@@ -144,7 +144,7 @@ def test_nobody_is_who_the_application_itself_does_not_know(
 @pytest.mark.parametrize(
     "instead", [Said("<h1>no available server</h1>", 503), Said("<h1>404</h1>", 404), Said("<h1>Hello</h1>")]
 )
-def test_who_is_signed_in_is_unknown_where_something_else_answers(
+def test_session_user_is_unknown_on_an_unexpected_response(
     app: Callable[[Answer], Sites], name: str, instead: Said
 ) -> None:
     at = app(lambda _asked: instead)
@@ -153,7 +153,7 @@ def test_who_is_signed_in_is_unknown_where_something_else_answers(
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_somebody_is_who_the_application_says(app: Callable[[Answer], Sites], name: str) -> None:
+def test_session_user_is_read_from_the_application(app: Callable[[Answer], Sites], name: str) -> None:
     known: dict[str, Any] = dict.fromkeys(("username", "login", "user_id"), "anna")
     known["data"] = {"display_name": "oidc-anna"}
     page = Said('<input id="username" name="name" value="anna">')
@@ -162,7 +162,9 @@ def test_somebody_is_who_the_application_says(app: Callable[[Answer], Sites], na
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_a_forgery_that_is_taken_is_no_refusal(app: Callable[[Answer], Sites], name: str) -> None:
+def test_an_accepted_forged_callback_is_returned_as_signed_in(
+    app: Callable[[Answer], Sites], name: str
+) -> None:
     known: dict[str, Any] = dict.fromkeys(("username", "login", "user_id"), "anna")
     known |= {"data": {"display_name": "oidc-anna"}, "auth": {"client_token": "t"}, "access_token": "t"}
     page, document = Said('<input id="username" name="name" value="anna">'), Said(json.dumps(known))

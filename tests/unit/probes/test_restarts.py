@@ -36,7 +36,7 @@ def event(
     }
 
 
-def test_containers_that_prepare_a_pod_are_counted_too() -> None:
+def test_restarts_of_init_containers_are_counted() -> None:
     ended = {"terminated": {"reason": "Error", "exitCode": 1}}
     pod = {
         "metadata": {"namespace": "gitea", "name": "gitea-0"},
@@ -53,7 +53,7 @@ def test_containers_that_prepare_a_pod_are_counted_too() -> None:
     assert str(restarts.list_containers(api)[0]) == "gitea/gitea-0 configure: 7 restarts, last Error (1)"
 
 
-def test_a_secret_that_was_missing_is_told_and_nothing_else() -> None:
+def test_only_events_about_a_missing_secret_are_listed_as_startup_waits() -> None:
     api: Any = Cluster(
         events=[
             event("Failed", 'Error: secret "gitea-oauth-client-secret" not found'),
@@ -75,7 +75,7 @@ def test_a_secret_that_was_missing_is_told_and_nothing_else() -> None:
     ]
 
 
-def test_a_waiting_container_has_what_it_lacks() -> None:
+def test_a_waiting_container_is_listed_with_its_reason_and_missing_object() -> None:
     lacks = {"reason": "CreateContainerConfigError", "message": 'configmap "roots" not found'}
     pod = {
         "metadata": {"namespace": "gitea", "name": "gitea-0"},
@@ -97,7 +97,7 @@ def test_a_waiting_container_has_what_it_lacks() -> None:
     assert str(restarts.list_waiting(api)[0]) == "a/b: Unschedulable: no node"
 
 
-def test_who_was_let_wait_is_told_also_when_it_is_gone() -> None:
+def test_only_backoff_events_since_the_given_time_are_listed() -> None:
     now = datetime.now(UTC)
     begun, before = now - timedelta(minutes=10), now - timedelta(minutes=20)
     said = "Back-off restarting failed container"
@@ -111,7 +111,7 @@ def test_who_was_let_wait_is_told_also_when_it_is_gone() -> None:
     assert restarts.list_backoff_events(api, begun) == (f"gitea-0: {said}",)
 
 
-def test_what_the_api_has_forgotten_is_unknown() -> None:
+def test_backoff_events_older_than_the_event_retention_are_unknown() -> None:
     api: Any = Cluster(events=[])
     with pytest.raises(CannotObserve, match="the API server deletes Events after"):
         restarts.list_backoff_events(api, datetime.now(UTC) - timedelta(hours=2))

@@ -55,14 +55,14 @@ ACCOUNT = {"Impersonate-User": "system:serviceaccount:default:default"}
     ],
     ids=lambda value: ", ".join(value) if isinstance(value, list) else "",
 )
-def test_a_request_needs_a_right(
+def test_each_api_request_maps_to_its_rbac_permission(
     method: str, path: str, headers: Mapping[str, str], needed: list[str]
 ) -> None:
     found = rights.list_request_permissions(method, path, headers)
     assert sorted(each.without_names({}) for each in found) == needed
 
 
-def test_a_secret_in_the_inventory_has_the_name_of_its_credential() -> None:
+def test_a_permission_on_an_inventory_secret_is_labelled_with_its_credential_name() -> None:
     known = {("vault", "keys"): "vault-root"}
     secrets = [Right("get", "secrets", "vault", name) for name in ("keys", "others")]
     assert [each.without_names(known) for each in secrets] == [
@@ -72,7 +72,7 @@ def test_a_secret_in_the_inventory_has_the_name_of_its_credential() -> None:
     assert Right("get", "configmaps", "vault", "keys").without_names(known) == "get configmaps in *"
 
 
-def test_requests_and_kubectl_add_what_they_need_until_it_is_taken(web: WebServer, tmp_path: Path) -> None:
+def test_permissions_of_requests_and_kubectl_are_recorded_until_taken(web: WebServer, tmp_path: Path) -> None:
     kubeconfig, here = written(tmp_path, {}, web.url), LocalVantage("here")
     rights.take_recorded_permissions()
     Api(kubeconfig, here).request("GET", "/readyz", what="it")

@@ -50,7 +50,7 @@ def test_counts_the_pods_of_earlier_versions(
     assert found.idle is (expected[0] == 0)
 
 
-def test_a_daemon_set_without_a_node_is_not_idle(api: Api, web: WebServer) -> None:
+def test_a_daemon_set_that_matches_no_node_is_not_idle(api: Api, web: WebServer) -> None:
     has(web, f"{APPS}/daemonsets", named("of-no-node", spec={}, status={}))
     assert rollouts.list_rollouts(api) == (Rollout("DaemonSet", "gitea", "of-no-node", 0),)
     assert not rollouts.list_rollouts(api)[0].idle
@@ -71,7 +71,7 @@ def test_a_daemon_set_without_a_node_is_not_idle(api: Api, web: WebServer) -> No
         (403, 'violates PodSecurity "restricted:latest"', ""),
     ],
 )
-def test_the_next_pod_is_a_dry_run(
+def test_a_dry_run_of_the_next_pod_returns_the_quota_or_webhook_that_rejects_it(
     api: Api, web: WebServer, status: int, message: str, expected: NextPod | str
 ) -> None:
     template = {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": []}}
@@ -89,7 +89,7 @@ def test_the_next_pod_is_a_dry_run(
 @pytest.mark.parametrize(
     "reply", [(403, 'User "x" cannot create resource "pods"'), (400, "no dry run"), (404, "")]
 )
-def test_an_operator_who_may_not_create_pods_observes_nothing(
+def test_a_pod_dry_run_that_is_forbidden_or_unsupported_is_unknown(
     api: Api, web: WebServer, reply: tuple[int, str]
 ) -> None:
     has(web, f"{APPS}/deployments", named("web", spec={"template": {"spec": {}}}))
@@ -106,7 +106,7 @@ def test_an_operator_who_may_not_create_pods_observes_nothing(
 @pytest.mark.parametrize(
     ("pods", "needed", "blocks"), [(2, 1, False), (1, 1, True), (0, 1, False), (3, 3, True)]
 )
-def test_a_budget_blocks_where_it_needs_all_pods(
+def test_a_pdb_blocks_eviction_if_it_requires_all_pods(
     api: Api, web: WebServer, pods: int, needed: int, *, blocks: bool
 ) -> None:
     status = {"expectedPods": pods, "desiredHealthy": needed}

@@ -10,7 +10,7 @@ it's a line of a heredoc --name lost
 """
 
 
-def test_options_have_their_values_and_flags_have_none() -> None:
+def test_script_options_with_values_are_parsed_and_flags_are_skipped() -> None:
     assert list(parse_script_options(SCRIPT)) == [
         ("--name", "identity"),
         ("--scopes", "email"),

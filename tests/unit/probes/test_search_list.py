@@ -90,7 +90,7 @@ def clients(resolver):
     return made
 
 
-def test_a_wildcard_in_the_search_list_is_one_finding_before_any_firewall(clients):
+def test_a_wildcard_in_a_search_domain_is_one_finding_even_if_egress_is_blocked(clients):
     for shut in ((), NODES):
         misled = clients(WILDCARD, shut=shut)
         (found,) = misled.connecting(HOST, 443)
@@ -116,12 +116,12 @@ AUTOPATH = {f"{HOST}.ns.svc.cluster.local.": [("CNAME", f"{HOST}.home.example.")
     ],
     ids=["IPv6", "alias", "second domain", "below the wildcard", "autopath"],
 )
-def test_other_wildcards_are_named(clients, records, search, domain):
+def test_ipv6_cname_and_nested_search_domain_wildcards_are_reported(clients, records, search, domain):
     (found,) = clients({**PUBLIC, **records}, search).resolving(HOST)
     assert (found.object, found.reason) == (f"Name *.{domain}", "WildcardSearched")
 
 
-def test_only_the_nodes_with_the_search_domain_are_named(clients):
+def test_wildcard_finding_names_only_the_nodes_with_the_search_domain(clients):
     (found,) = clients(WILDCARD, on=("two",), of_nodes={}).resolving(HOST)
     assert found.message.startswith("pods on two have the search domain home.example")
 
@@ -143,12 +143,12 @@ def test_only_the_nodes_with_the_search_domain_are_named(clients):
         *("meant to be searched", "split horizon", "a record of its own"),
     ],
 )
-def test_what_looks_alike_is_no_finding(clients, records, how):
+def test_harmless_search_domains_and_wildcards_are_not_reported(clients, records, how):
     harmless = clients(records, **how)
     assert harmless.resolving(HOST) == harmless.connecting(HOST, 443) == ()
 
 
-def test_the_same_failure_on_all_nodes_is_one(clients):
+def test_the_same_failure_on_all_nodes_is_one_finding(clients):
     (found,) = clients(PUBLIC, shut=NODES).connecting(HOST, 443)
     assert (found.object, found.reason) == ("PodNetwork of all nodes", "NoEgress")
     assert found.remediation.startswith("Connect to the server from a node.")
@@ -159,7 +159,7 @@ def test_the_same_failure_on_all_nodes_is_one(clients):
     assert (found.object, found.reason) == ("PodNetwork of all nodes", "LargePacketsLost")
 
 
-def test_a_name_without_an_address_is_not_blamed_on_a_firewall(clients):
+def test_an_unresolvable_hostname_is_reported_as_a_dns_failure_and_not_as_blocked_egress(clients):
     nameless = clients({}, shut=NODES)
     assert [found.reason for found in nameless.connecting(HOST, 443)] == ["NoEgress"], "nc had an address"
     for pod in nameless.pods.values():
@@ -168,7 +168,7 @@ def test_a_name_without_an_address_is_not_blamed_on_a_firewall(clients):
     assert (found.reason, nameless.resolving(HOST)) == ("PodCannotResolve", (found,))
 
 
-def test_the_next_server_is_asked_and_an_address_is_not(resolver):
+def test_lookup_falls_back_to_the_next_name_server_and_skips_ip_addresses(resolver):
     port, silent = resolver(PUBLIC), "nameserver 192.0.2.9\n"
     assert search_list.look_up(Place(port, silent), HOST) == Refused()
     found = search_list.look_up(Place(port, f"{silent}nameserver {SERVER}"), HOST)
@@ -187,7 +187,7 @@ def test_resolv_conf_is_read_as_the_c_library_does():
     ]
 
 
-def test_a_zone_names_its_wildcard():
+def test_a_zone_that_resolves_a_random_hostname_is_reported_as_a_wildcard():
     name = search_list.generate_unknown_hostname("home.example")
     (found,) = search_list.find_zone_wildcard(
         "home.example", [Answer("NOERROR", (f"{name}. A {WRONG}",)), Refused()]

@@ -72,7 +72,7 @@ def test_sealed_bootstrap_and_cluster_secrets_and_certificates_are_not_reported(
     assert find(Cluster(managed)) == []
 
 
-def test_only_the_exempt_secret_of_the_same_namespace_is_left_out():
+def test_an_exemption_applies_only_to_the_secret_in_the_same_namespace():
     cluster = Cluster(secret("my-script"))
     assert find(cluster, {Ref("Secret", "wiki", "login")}) == []
     assert find(cluster, {Ref("Secret", "blog", "login")}) == ["wiki/login (written by my-script)"]

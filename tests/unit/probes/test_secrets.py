@@ -151,7 +151,7 @@ def ready(status: str, reason: str = "", message: str = "") -> dict[str, Any]:
     return {"conditions": [{"type": "Ready", "status": status, "reason": reason, "message": message}]}
 
 
-def test_lists_the_stores(api: Api, operator: WebServer) -> None:
+def test_lists_secret_stores_and_cluster_secret_stores(api: Api, operator: WebServer) -> None:
     vault_store = {
         "metadata": {"name": "vault-backend"},
         "spec": {
@@ -260,7 +260,7 @@ def test_a_late_refresh_is_overdue() -> None:
     assert not overdue(None, NOW - timedelta(days=400))
 
 
-def test_a_cluster_without_the_operator_is_unknown(api: Api) -> None:
+def test_listing_stores_is_unknown_without_the_external_secrets_operator(api: Api) -> None:
     with pytest.raises(CannotObserve, match=r"does not serve the group external-secrets\.io"):
         external_secrets.list_stores(api)
 
@@ -294,7 +294,7 @@ def decrypted(key: rsa.RSAPrivateKey, sealed: str, label: bytes) -> bytes:
     return AESGCM(session).decrypt(bytes(12), data[2 + size :], None)
 
 
-def test_a_sealed_value_needs_its_key_and_its_name(key: rsa.RSAPrivateKey) -> None:
+def test_a_sealed_value_decrypts_only_under_its_namespace_and_name(key: rsa.RSAPrivateKey) -> None:
     sealed = sealed_secrets.seal(certified(key), "n", "s", b"s3cr3t")
     assert decrypted(key, sealed, b"n/s") == b"s3cr3t"
     assert sealed != sealed_secrets.seal(certified(key), "n", "s", b"s3cr3t")
@@ -328,7 +328,7 @@ def sealed(key: rsa.RSAPrivateKey, label: str) -> str:
 
 
 @pytest.mark.parametrize("pem", [b"nothing", private(ec.generate_private_key(ec.SECP256R1()))])
-def test_only_an_rsa_key_decrypts(api: Api, pem: bytes) -> None:
+def test_decryption_with_a_non_rsa_key_raises_cannot_observe(api: Api, pem: bytes) -> None:
     with pytest.raises(CannotObserve, match="the sealing key"):
         sealed_secrets.decrypt_to_digests(api, pem)
 
@@ -424,7 +424,7 @@ def test_lists_the_keys_and_the_served_certificate(api: Api, web: WebServer, key
         sealed_secrets.fetch_certificate(api, "kube-system")
 
 
-def test_the_clusters_own_authority_is_read_from_its_issuer(api: Api, web: WebServer) -> None:
+def test_the_internal_ca_certificate_is_read_through_its_cluster_issuer(api: Api, web: WebServer) -> None:
     issuer = "/apis/cert-manager.io/v1/clusterissuers/cluster-internal-ca"
     web.replies[issuer] = (200, {"spec": {"ca": {"secretName": "root"}}})
     web.replies["/api/v1/namespaces/cert-manager/secrets/root"] = (

@@ -34,7 +34,7 @@ def announced(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     ],
     ids=["bearer", "basic", "Vault", "key", "cookie", "form", "JSON"],
 )
-def test_a_credential_is_told_before_the_connection(
+def test_request_credentials_are_registered_for_redaction_before_connecting(
     headers: dict[str, str], body: bytes | None, announced: list[str]
 ) -> None:
     answer = http.request(LocalVantage("here"), "POST", "http://127.0.0.1:1/", headers=headers, body=body)
@@ -42,7 +42,7 @@ def test_a_credential_is_told_before_the_connection(
     assert announced == [SECRET]
 
 
-def test_settings_are_no_credentials(announced: list[str]) -> None:
+def test_ordinary_headers_and_bodies_are_not_registered_as_credentials(announced: list[str]) -> None:
     headers = {
         "Cookie": "lang=en-US; redirect_to=%2Fuser%2Fsettings%2Fapplications",
         "Accept": "application/json",

@@ -14,7 +14,7 @@ TOP = 2**32 - 1
     ("one", "other", "newer"),
     [(2, 1, True), (1, 2, False), (1, 1, False), (0, TOP, True), (TOP, 0, False), (2**31 - 1, 0, True)],
 )
-def test_serials_wrap_around(one: int, other: int, newer: bool) -> None:  # noqa: FBT001
+def test_serial_comparison_handles_wraparound(one: int, other: int, newer: bool) -> None:  # noqa: FBT001
     assert serials.is_newer(one, other) is newer
 
 
@@ -24,12 +24,12 @@ def standing(primary: int, secondary: int, age: float, latest: int | None = None
     )
 
 
-def test_a_secondary_that_has_the_serial_is_in_step_however_late() -> None:
+def test_a_secondary_with_the_same_serial_is_in_step_at_any_time() -> None:
     assert standing(7, 7, 1000.0) == InStep(7)
     assert standing(0, 0, 0.0) == InStep(0)
 
 
-def test_a_secondary_that_is_behind_lags_then_is_late_then_broken() -> None:
+def test_a_secondary_that_is_behind_is_lagging_then_late_then_broken() -> None:
     assert standing(7, 6, 0.0) == Lag(7, 6)
     assert standing(7, 6, 9.9) == Lag(7, 6)
     assert standing(7, 6, 10.0) == Late(7, 6)
@@ -38,14 +38,14 @@ def test_a_secondary_that_is_behind_lags_then_is_late_then_broken() -> None:
     assert standing(0, TOP, 20.0) == Broken(0, TOP)
 
 
-def test_a_secondary_can_be_ahead() -> None:
+def test_a_secondary_is_ahead_only_if_it_exceeds_the_latest_primary_serial() -> None:
     assert standing(7, 8, 0.0) == Ahead(7, 8)
     # The primary has changed since.
     assert standing(7, 8, 0.0, latest=8) == InStep(8)
     assert standing(7, 9, 0.0, latest=8) == Ahead(8, 9)
 
 
-def test_texts() -> None:
+def test_each_replication_state_has_a_readable_description() -> None:
     assert str(standing(7, 6, 4.0)) == "behind: 6 instead of 7; the refresh interval ends in 6 s"
     assert str(standing(7, 6, 20.0)) == "replication is broken: 6 instead of 7 for 20 s"
     assert "ahead of its primary" in str(standing(7, 8, 0.0))
@@ -53,7 +53,7 @@ def test_texts() -> None:
     assert str(standing(7, 6, 11.0)).startswith("late: 6 instead of 7")
 
 
-def test_the_soa_of_an_answer() -> None:
+def test_the_soa_record_is_extracted_from_a_dns_response() -> None:
     answer = Answer("NOERROR", ("example. SOA ns1.example. hostmaster.example. 41 10800 3600 604800 60",))
     assert serials.extract_soa(answer) == Soa(
         "ns1.example.", "hostmaster.example.", 41, 10800, 3600, 604800, 60

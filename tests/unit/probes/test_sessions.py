@@ -50,13 +50,13 @@ def answering(authority: Authority, talking: Callable[[Talk], int]) -> Callable[
         (b"", Truncated()),
     ],
 )
-def test_a_size_is_announced_without_a_body(
+def test_body_size_probe_returns_the_response_to_the_announced_size(
     answering: Callable[..., Sites], authority: Authority, answer: bytes, expected: object
 ) -> None:
     assert sessions.probe_body_size(answering(answer), HOST, 50_000_000, authority.file) == expected
 
 
-def test_a_silent_server_has_not_accepted_the_size(
+def test_body_size_probe_times_out_on_a_silent_server(
     answering: Callable[..., Sites], authority: Authority, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sessions, "_RESPONSE_SECONDS", 0.1)
@@ -65,11 +65,13 @@ def test_a_silent_server_has_not_accepted_the_size(
     )
 
 
-def test_an_accepted_size_is_no_refusal_and_no_fault() -> None:
+def test_an_announced_size_is_not_accepted_on_413_or_a_server_error() -> None:
     assert [each for each in (100, 302, 413, 502) if Announced(each).accepted] == [100, 302]
 
 
-def test_an_untrusted_website_is_a_failure(answering: Callable[..., Sites], tmp_path: Path) -> None:
+def test_body_size_probe_returns_untrusted_for_an_unknown_ca(
+    answering: Callable[..., Sites], tmp_path: Path
+) -> None:
     (tmp_path / "other").mkdir()
     other = Authority.made(tmp_path / "other", "other")
     assert isinstance(sessions.probe_body_size(answering(b""), HOST, 1, other.file), Untrusted)

@@ -24,7 +24,7 @@ from tests.recorded import answers
 from tests.unit.probes.listings import api_of, item, named
 
 
-def test_secrets_and_ids_are_not_kept():
+def test_flattened_settings_omit_secrets_and_ids():
     found = flatten_json(
         {
             "client_secret": "canary",
@@ -52,7 +52,7 @@ def test_secrets_and_ids_are_not_kept():
         "https://s3.example/media/wiki.png?X-Amz-Date={0}&X-Amz-Signature={0}&X-Amz-Expires=900",
     ],
 )
-def test_the_signature_of_an_uploaded_icon_is_neither_kept_nor_a_difference(url):
+def test_the_signature_in_an_icon_url_is_not_stored_and_is_not_drift(url):
     def reading(signature, name="wiki"):
         icon = url.format(signature).replace("wiki", name)
         return {"authentik application wiki": flatten_json({"meta_icon_url": icon, "themed": {"dark": icon}})}
@@ -66,7 +66,7 @@ def test_the_signature_of_an_uploaded_icon_is_neither_kept_nor_a_difference(url)
     assert find_drift(accepted_with_it, {"a": flatten_json({"meta_icon_url": url.format("second")})}) == []
 
 
-def test_what_scenarios_create_is_left_out():
+def test_objects_created_by_scenarios_are_excluded():
     name = RunIdentity(store.new_run_id(), "gw1").new_name()
     found = exclude_scenario_objects(
         {f"User {name}": {}, f"DNS record a-{host_label(name)}.example A": {}, "Role clusterspec-read": {}}
@@ -74,7 +74,7 @@ def test_what_scenarios_create_is_left_out():
     assert list(found) == ["Role clusterspec-read"]
 
 
-def test_a_difference_has_both_values():
+def test_drift_is_reported_with_the_old_and_the_new_value():
     old = {"Realm a": {"open": "false", "same": "1"}, "Policy p": {"text": "one\ntwo"}, "Role gone": {}}
     new = {
         "Realm a": {"open": "true", "same": "1"},
@@ -90,7 +90,7 @@ def test_a_difference_has_both_values():
     assert find_drift(old, old) == []
 
 
-def test_a_role_that_only_git_has_written_is_no_difference():
+def test_a_role_changed_only_through_git_is_not_drift():
     def role(verb, *managers):
         writers = {"managedFields": [{"manager": each} for each in managers]}
         return platform.read_rbac(
@@ -103,7 +103,7 @@ def test_a_role_that_only_git_has_written_is_no_difference():
     assert found.message == "rules: get pods; → delete pods;"
 
 
-def test_the_zone_is_kept_without_what_changes_by_itself():
+def test_zone_settings_omit_the_serial_and_automatically_managed_records():
     def zone(serial, *more):
         printed = {
             "list-zone": "\n".join(("$ORIGIN .", f"z.example\t60\tIN\tSOA\ta. b. {serial} 1 2 3 4", *more)),
@@ -132,7 +132,7 @@ def test_the_zone_is_kept_without_what_changes_by_itself():
         ("oidc-usermodel-attribute-mapper", {"multivalued": "true"}, ["config.multivalued: (none) → true"]),
     ],
 )
-def test_only_what_keycloak_adds_to_a_mapper_at_the_first_login_is_no_difference(kind, added, changes):
+def test_only_the_mapper_default_that_keycloak_adds_at_first_login_is_ignored(kind, added, changes):
     def realm(**more):
         mapper = {"name": "groups", "protocolMapper": kind, "config": {"claim.name": "groups", **more}}
         export = {"clients": [{"clientId": "gitea", "protocolMappers": [mapper]}]}
@@ -143,7 +143,7 @@ def test_only_what_keycloak_adds_to_a_mapper_at_the_first_login_is_no_difference
     ]
 
 
-def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
+def test_authentik_settings_use_names_instead_of_ids_so_a_rebuild_is_not_drift():
     authentik = description("authentik")
 
     def built(flow_name="implicit"):
@@ -201,7 +201,7 @@ def test_authentik_is_kept_by_names_so_that_a_rebuild_changes_nothing():
         ),
     ],
 )
-def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
+def test_harbor_and_grafana_settings_and_credential_expiries_are_read(name, kept, ends):
     known = answers(name)
 
     def call(_method, path, shape, **_):
@@ -229,19 +229,19 @@ def test_settings_and_ends_of_applications_that_the_lab_lacks(name, kept, ends):
         ),
     ],
 )
-def test_an_answer_of_another_shape_is_named_by_its_place_and_not_quoted(answer, shape, said):
+def test_a_response_of_the_wrong_shape_is_reported_by_path_without_its_value(answer, shape, said):
     with pytest.raises(ValueError, match=f"^{re.escape(said)}$"):
         require_shape(answer, shape)
 
 
 @pytest.mark.parametrize("answer", [None, [], [None], {}], ids=json.dumps)
-def test_an_answer_of_another_shape_is_no_realm_of_keycloak(answer):
+def test_a_keycloak_response_of_the_wrong_shape_raises(answer):
     for read in (providers.read_keycloak, providers.list_keycloak_expiries):
         with pytest.raises(ValueError, match="is expected"):
             list(read(lambda _method, _path: answer, "home"))
 
 
-def test_the_file_of_accepted_settings(tmp_path):
+def test_the_baseline_file_round_trips_and_invalid_files_are_rejected(tmp_path):
     file = baseline.locate_baseline(tmp_path / "home.toml")
     assert baseline.read(file) == {}
     baseline.write(file, {"Vault": {"Vault policy ä": {"a": "1"}}})
@@ -283,7 +283,7 @@ def holding(*objects, volume="one", cluster="first"):
         (holding(volume=""), holding(), []),
     ],
 )
-def test_what_is_gone_or_has_another_volume_is_lost(accepted, present, lost):
+def test_a_deleted_object_or_a_replaced_volume_is_reported_as_a_loss(accepted, present, lost):
     assert [f"{one.object}: {one.reason}" for one in holdings.find_losses(accepted, present)] == lost
 
 
@@ -325,11 +325,11 @@ def mounting(**volume):
         ),
     ],
 )
-def test_an_object_that_stays_may_lose_a_part(accepted, present, lost):
+def test_a_lost_route_or_pvc_of_a_remaining_object_is_reported(accepted, present, lost):
     assert [one.reason for one in holdings.find_losses(holding(accepted), present)] == lost
 
 
-def test_an_ingress_that_was_accepted_by_its_hosts_alone_is_still_watched():
+def test_deletion_is_detected_for_an_ingress_whose_baseline_has_only_hosts():
     accepted = {"Ingress shop/web": {"hosts": "shop.example.org"}}
     assert holdings.find_losses(accepted, holding(routing("/"))) == []
     assert [one.reason for one in holdings.find_losses(accepted, holding())] == ["Deleted"]

@@ -39,7 +39,7 @@ def forbidden(message: str) -> tuple[int, dict[str, Any]]:
 # --- access
 
 
-def test_somebody_else_is_asked_for_without_a_change(api: Api, web: WebServer) -> None:
+def test_node_access_is_checked_by_an_impersonated_dry_run(api: Api, web: WebServer) -> None:
     path = "/api/v1/nodes/worker1?dryRun=All"
     web.replies[path] = forbidden('node "worker0" is not allowed to modify node "worker1"')
     assert access.may_annotate_node(api, Identity.of_node("worker0"), "worker1") == Denied(403)
@@ -55,7 +55,7 @@ def test_somebody_else_is_asked_for_without_a_change(api: Api, web: WebServer) -
     assert headers["authorization"] == "Bearer s3cr3t"
 
 
-def test_the_asker_itself_impersonates_nobody(api: Api, web: WebServer) -> None:
+def test_an_access_check_without_an_identity_sends_no_impersonation_header(api: Api, web: WebServer) -> None:
     web.replies["/api/v1/secrets?limit=1"] = listed()
     assert access.may_read_secrets(api) == Allowed()
     assert not [key for key in web.asked[0][2] if key.lower().startswith("impersonate")]
@@ -68,7 +68,7 @@ def test_the_asker_itself_impersonates_nobody(api: Api, web: WebServer) -> None:
         (500, {"kind": "Status", "message": "etcdserver: no leader"}),
     ],
 )
-def test_what_is_no_answer_to_the_question_is_not_taken_for_one(
+def test_an_access_check_is_unknown_if_impersonation_is_forbidden_or_the_api_fails(
     api: Api, web: WebServer, reply: tuple[int, Any]
 ) -> None:
     web.replies["/api/v1/secrets?limit=1"] = reply
@@ -129,13 +129,13 @@ def pair() -> tuple[bytes, bytes]:
     return certificate.public_bytes(serialization.Encoding.PEM), secret
 
 
-def test_a_certificate_and_its_key_belong_together(pair: tuple[bytes, bytes]) -> None:
+def test_a_certificate_and_its_private_key_have_the_same_public_key_digest(pair: tuple[bytes, bytes]) -> None:
     certificate = certificates.read(pair[0], "here")
     assert (certificate.subject, certificate.key) == ("CN=sealed-secrets", "EC 256")
     assert certificates.public_key_digest(pair[1], "here") == certificate.public_key
 
 
-def test_the_words_about_a_bad_key_do_not_quote_it() -> None:
+def test_the_error_for_an_invalid_key_does_not_quote_the_key() -> None:
     with pytest.raises(CannotObserve) as caught:
         certificates.public_key_digest(
             b"-----BEGIN PRIVATE KEY-----\ns3cr3t\n-----END PRIVATE KEY-----", "a file"
@@ -148,7 +148,7 @@ def test_the_words_about_a_bad_key_do_not_quote_it() -> None:
 # --- greeting
 
 
-def test_only_a_greeting_is_taken_for_one(web: WebServer, here: LocalVantage) -> None:
+def test_only_a_200_response_with_greeting_json_is_a_greeting(web: WebServer, here: LocalVantage) -> None:
     web.replies["/"] = 200, {"namespace": "n", "pod": "p", "node": "worker0"}
     assert greeting.fetch_greeting(here, "127.0.0.1", web.port) == Greeting("n", "p", "worker0")
     web.replies["/"] = 503, {"namespace": "n", "pod": "p", "node": "worker0"}
@@ -161,7 +161,7 @@ def test_only_a_greeting_is_taken_for_one(web: WebServer, here: LocalVantage) ->
 # --- leadership
 
 
-def test_reads_who_leads(api: Api, web: WebServer) -> None:
+def test_reads_the_leader_from_its_lease(api: Api, web: WebServer) -> None:
     path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"
     assert leadership.get_leadership(api, "kube-scheduler") is None
     spec = {"holderIdentity": "controlplane1_2f", "renewTime": "2025-12-10T08:00:00.000000Z"}
@@ -218,7 +218,7 @@ def test_a_kind_that_the_preferred_version_lacks_is_found(api: Api, web: WebServ
     ]
 
 
-def test_tells_what_became_of_the_objects(api: Api, web: WebServer) -> None:
+def test_object_diff_lists_created_deleted_replaced_and_changed_objects(api: Api, web: WebServer) -> None:
     serve(web, thing("same"), thing("changed"), thing("replaced"), thing("gone"))
     before = objects.snapshot_objects(api)
     replaced = thing("replaced")
@@ -234,7 +234,7 @@ def test_tells_what_became_of_the_objects(api: Api, web: WebServer) -> None:
     )
 
 
-def test_what_runs_by_the_clock_is_left_out(api: Api, web: WebServer) -> None:
+def test_objects_created_by_cron_jobs_are_excluded_from_the_snapshot(api: Api, web: WebServer) -> None:
     def owned(name: str, kind: str, owner: str) -> dict[str, Any]:
         one = thing(name)
         one["metadata"]["ownerReferences"] = [{"kind": kind, "name": owner, "uid": f"uid-{owner}"}]
@@ -245,7 +245,7 @@ def test_what_runs_by_the_clock_is_left_out(api: Api, web: WebServer) -> None:
     assert {one.name for one in objects.snapshot_objects(api).values()} == {"nightly", "another", "by hand"}
 
 
-def test_an_api_without_any_object_was_not_observed(api: Api, web: WebServer) -> None:
+def test_a_snapshot_without_any_object_raises_cannot_observe(api: Api, web: WebServer) -> None:
     serve(web)
     with pytest.raises(CannotObserve, match="no object of any kind"):
         objects.snapshot_objects(api)
@@ -285,7 +285,7 @@ class Kernel:
 TAILNET = '[{"dst":"10.0.3.1","gateway":"100.64.0.1","dev":"tailscale0","prefsrc":"100.64.0.3","flags":[]}]'
 
 
-def test_reads_the_way_and_its_mtu() -> None:
+def test_reads_a_route_and_its_mtu() -> None:
     vps = Kernel({"10.0.3.1": (0, TAILNET, ""), "tailscale0": (0, '[{"mtu":1280}]', "")})
     assert routes.get_route(vps, "10.0.3.1") == NetworkPath("tailscale0", "100.64.0.3", "100.64.0.1", 1280)
     own = TAILNET.replace('"flags"', '"metrics":[{"mtu":1200}],"flags"')
@@ -294,7 +294,7 @@ def test_reads_the_way_and_its_mtu() -> None:
     )
 
 
-def test_no_way_is_an_answer_and_silence_is_none() -> None:
+def test_an_unreachable_network_is_no_route_and_a_missing_ip_command_is_unknown() -> None:
     refused = Kernel({"10.0.3.1": (2, "", "RTNETLINK answers: Network is unreachable\n")})
     assert routes.get_route(refused, "10.0.3.1") == NoRoute("Network is unreachable")
     with pytest.raises(CannotObserve, match="ip: not found"):
@@ -318,7 +318,7 @@ def test_reads_the_first_hops(output: str, hop: Hop | NoRoute) -> None:
     assert routes.get_first_hops(kernel, ["10.244.4.1"]) == {"10.244.4.1": hop}
 
 
-def test_what_is_not_asked_to_its_end_is_no_first_hop() -> None:
+def test_first_hops_are_unknown_if_the_command_is_killed() -> None:
     with pytest.raises(CannotObserve):
         routes.get_first_hops(Kernel({"10.244.4.1": (137, "", "")}), ["10.244.4.1"])
 
@@ -326,7 +326,7 @@ def test_what_is_not_asked_to_its_end_is_no_first_hop() -> None:
 # --- usage and images
 
 
-def test_adds_up_what_a_pods_containers_use(api: Api, web: WebServer) -> None:
+def test_pod_usage_is_the_sum_of_its_containers(api: Api, web: WebServer) -> None:
     containers = [{"usage": {"cpu": "1500u", "memory": "1Mi"}}, {"usage": {"cpu": "1m", "memory": "24Ki"}}]
     item = {"metadata": {"name": "greeter", "namespace": "ns"}, "containers": containers}
     web.replies["/apis/metrics.k8s.io/v1beta1/namespaces/ns/pods?limit=500"] = listed(item)
@@ -376,7 +376,7 @@ def _written(manager: str, time: str, *fields: str, **more: str) -> dict[str, An
     return {"manager": manager, "time": time, "fieldsV1": {f"f:{each}": {} for each in fields}, **more}
 
 
-def test_the_last_change_of_an_object_is_that_of_its_content(api: Api, web: WebServer) -> None:
+def test_the_last_edit_of_an_object_is_its_latest_content_change(api: Api, web: WebServer) -> None:
     serve(web, thing("settings"), thing("owned"), thing("untouched"))
     kinds = [
         {"name": name, "kind": kind, "verbs": ["list"]}
@@ -420,7 +420,7 @@ def test_the_last_change_of_an_object_is_that_of_its_content(api: Api, web: WebS
     assert edits.read_last_edits(api) == {}
 
 
-def test_images_are_known_by_tag_and_digest(api: Api, web: WebServer) -> None:
+def test_running_images_are_listed_by_tag_and_digest(api: Api, web: WebServer) -> None:
     pods = [
         {
             "metadata": {"name": f"p{number}"},

@@ -49,14 +49,14 @@ def reasons(*tables, ready=600, **more):
         (["", ANY], []),
     ],
 )
-def test_one_pod_must_listen_for_others(tables, found):
+def test_a_service_needs_one_pod_that_listens_on_a_non_loopback_address(tables, found):
     assert reasons(*tables) == found
 
 
-def test_neither_a_new_pod_nor_a_headless_service_counts():
+def test_new_pods_and_headless_services_are_not_reported():
     assert reasons("00000000:0BB8", ready=5) == reasons(LOOPBACK, clusterIP="None") == []
 
 
-def test_a_probe_that_sees_no_socket_judges_nothing():
+def test_an_empty_socket_table_raises_cannot_observe():
     with pytest.raises(CannotObserve, match="sees none"):
         reasons("")

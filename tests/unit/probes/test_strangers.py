@@ -56,13 +56,13 @@ def bound(subject, *rules):
         ({"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}, rule("get", "secrets"), ""),
     ],
 )
-def test_rights_of_anybody(subject, granted, reason):
+def test_broad_rbac_grants_are_reported_except_for_kubernetes_defaults(subject, granted, reason):
     assert [each.reason for each in grants.find_broad_grants(bound(subject, granted))] == [reason] * bool(
         reason
     )
 
 
-def test_a_pod_that_may_do_everything():
+def test_a_pod_with_cluster_admin_permissions_is_reported_unless_exempt():
     account = {"kind": "ServiceAccount", "name": "wiki", "namespace": "shop"}
     assert named(grants.find_cluster_admin_pods(bound(account, rule("*", "*")), ())) == [
         "ClusterRoleBinding b: PodAdministersCluster"
@@ -95,13 +95,13 @@ def recorded(product):
 
 
 @pytest.mark.parametrize("name", ["grafana", "harbor"])
-def test_an_application_with_the_settings_of_a_first_try(site, name):
+def test_open_sign_up_anonymous_read_and_default_password_are_reported(site, name):
     found = APPLICATIONS[name].open_to(site(recorded(name)))
     assert [each.reason for each in found] == ["SignUpOpen", "AnonymousRead", "DefaultPassword"]
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
-def test_a_closed_application_has_no_finding_and_one_that_is_down_no_verdict(site, name):
+def test_a_locked_down_application_has_no_finding_and_an_unavailable_one_is_unknown(site, name):
     assert list(APPLICATIONS[name].open_to(site({}))) == []
 
     class Down(dict):
@@ -123,24 +123,24 @@ def test_a_closed_application_has_no_finding_and_one_that_is_down_no_verdict(sit
         ("matrix", "/_matrix/client/v3/publicRooms?limit=1"),
     ],
 )
-def test_an_answer_of_another_shape_is_no_verdict_and_a_login_page_no_finding(site, name, path, other):
+def test_a_response_of_the_wrong_shape_is_unknown_and_a_login_page_is_not_a_finding(site, name, path, other):
     with pytest.raises(CannotObserve, match="is expected"):
         list(APPLICATIONS[name].open_to(site({path: (200, other)})))
     assert list(APPLICATIONS[name].open_to(site({path: (200, "<title>Sign in</title>")}))) == []
 
 
-def test_stages_of_another_shape_are_no_verdict(site):
+def test_malformed_matrix_registration_stages_are_unknown(site):
     with pytest.raises(CannotObserve, match="stages"):
         list(APPLICATIONS["matrix"].open_to(site({"/_matrix/client/v3/register": (401, {"flows": [{}]})})))
 
 
 @pytest.mark.parametrize(("stage", "count"), [("m.login.dummy", 1), ("m.login.registration_token", 0)])
-def test_registration_at_matrix(site, stage, count):
+def test_matrix_registration_is_reported_unless_it_requires_a_token(site, stage, count):
     guest = site({"/_matrix/client/v3/register": (401, {"flows": [{"stages": [stage]}]})})
     assert len(list(APPLICATIONS["matrix"].open_to(guest))) == count
 
 
-def test_flows_of_authentik(site):
+def test_open_authentik_enrollment_and_setup_flows_are_reported(site):
     found = list(providers.check_authentik(site(recorded("authentik")), ["default-source-enrollment"]))
     assert [each.reason for each in found] == ["SignUpOpen", "SetupOpen"]
     assert "default-enrollment-flow" in found[0].message
@@ -155,12 +155,12 @@ def test_flows_of_authentik(site):
         ({"/setup": (200, ""), "/clusterspec-no-such-page": (200, "")}, []),
     ],
 )
-def test_the_setup_of_an_authentik_whose_flow_denies_a_direct_call(site, pages, reasons):
+def test_open_authentik_setup_is_detected_by_its_page_if_the_flow_denies_access(site, pages, reasons):
     denied = {"/api/v3/flows/executor/initial-setup/?query=": (200, {"component": "ak-stage-access-denied"})}
     assert [finding.reason for finding in providers.check_authentik(site(denied | pages), [])] == reasons
 
 
-def test_an_access_token_of_gitea_says_nothing_about_its_password(site):
+def test_gitea_default_password_is_found_even_if_the_known_credential_is_a_token(site):
     token = "0123456789" * 4
     logins = (b64encode(f"gitea_admin:{secret}".encode()).decode() for secret in (token, "r8sA8CPHD9!bt6d"))
     guest = site({f"/api/v1/user Basic {login}": (200, {}) for login in logins})
@@ -168,7 +168,7 @@ def test_an_access_token_of_gitea_says_nothing_about_its_password(site):
     assert [finding.reason for finding in found] == ["DefaultPassword"]
 
 
-def test_a_website_that_answers_every_path_with_its_first_page_shows_no_internals(site):
+def test_a_catch_all_html_page_is_not_reported_as_an_exposed_file(site):
     pages = {"/.env": (200, "<html>"), "/.git/HEAD": (200, "<html>"), "/metrics": (200, "# HELP up\n")}
     assert [each.message for each in visitor.find_exposed_internals(site(pages))] == [
         "a visitor without an account may read /metrics"

@@ -64,7 +64,7 @@ def test_the_tailnet_of_the_lab_has_no_finding(survey):
     assert holder.name == survey.vps.status().router(ROUTE).name
 
 
-def test_no_key_is_in_an_observation_or_an_address(survey, web, recording):
+def test_keys_appear_in_neither_observations_nor_request_urls(survey, web, recording):
     assert JOINED_BY in recording("headscale_nodes.json")
     assert "made-up" not in repr((survey.control, survey.control.members(), survey.control.own_key()))
     assert {(path, headers["Authorization"]) for _, path, headers, _ in web.asked} == {
@@ -81,7 +81,7 @@ def test_no_key_is_in_an_observation_or_an_address(survey, web, recording):
         ("2030-01-02T00:00:00Z", datetime(2030, 1, 2, tzinfo=UTC)),
     ],
 )
-def test_the_end_of_a_key(survey, web, written, end):
+def test_node_key_expiry_is_parsed_and_the_zero_date_means_never(survey, web, written, end):
     web.replies[NODES][1]["nodes"][0]["expiry"] = written
     assert survey.control.members()[0].expires == end
 
@@ -99,7 +99,7 @@ def test_the_end_of_a_key(survey, web, written, end):
         ),
     ],
 )
-def test_what_headscale_does_not_tell_is_unknown_and_not_quoted(survey, web, reply, why):
+def test_a_failed_or_unexpected_headscale_response_is_unknown_and_not_quoted(survey, web, reply, why):
     web.replies[NODES] = reply
     with pytest.raises(CannotObserve, match=why) as raised:
         survey.routers()
@@ -131,12 +131,12 @@ def test_an_approval_replaces_the_routes(survey, web):
         ((1, "", "peer's node key has expired\n"), None),
     ],
 )
-def test_a_ping(survey, machine, answer, pong):
+def test_ping_returns_the_direct_or_relayed_path_or_none(survey, machine, answer, pong):
     machine.answers["ping"] = answer
     assert survey.vps.ping("100.64.0.1") == pong
 
 
-def test_a_stopped_daemon_is_a_finding_and_a_missing_right_is_not(survey, machine):
+def test_a_stopped_tailscaled_is_a_finding_and_denied_access_is_unknown(survey, machine):
     machine.answers["status"] = (
         1,
         "",
@@ -159,7 +159,7 @@ def test_a_failed_connection_is_traced_to_the_router_or_the_vps(survey, machine,
     assert reasons(survey.forwarding(places)) == [("Tailnet node vps", "RoutesNotAccepted")]
 
 
-def test_a_failover_needs_another_router_and_one_connection(survey, web):
+def test_failover_needs_a_new_router_and_one_working_connection(survey, web):
     places = (("127.0.0.1", web.port), ("127.0.0.1", free_port()))
     found = tuple(survey.failover("controlplane0", places))
     assert reasons(found) == [("Tailnet control server", "LossUnnoticed")]
@@ -170,14 +170,14 @@ def test_a_failover_needs_another_router_and_one_connection(survey, web):
     ]
 
 
-def test_a_vip_that_is_down_at_home_is_not_the_fault_of_the_tailnet(here, web):
+def test_vips_that_are_unreachable_from_the_lan_are_excluded(here, web):
     places = (("127.0.0.1", web.port), ("127.0.0.1", free_port()))
     assert filter_reachable(here, places) == places[:1]
     with pytest.raises(CannotObserve, match="no VIP answers"):
         filter_reachable(here, places[1:])
 
 
-def test_a_path_that_becomes_direct_late_is_no_finding(survey, machine, monkeypatch):
+def test_a_path_that_becomes_direct_after_more_pings_is_not_reported(survey, machine, monkeypatch):
     machine.answers["ping"] = (1, RELAYED * 3, "direct connection not established\n")
     assert reasons(survey.paths()) == [("Tailnet node vps", "Relayed")]
 

@@ -43,7 +43,7 @@ def without(member):
     return tuple(one for one in ALL if one is not member)
 
 
-def test_the_other_devices_of_the_owner_do_not_count():
+def test_unrelated_devices_in_the_tailnet_cause_no_findings():
     found = (
         *rules.check_membership(PLAN, ALL),
         *rules.check_connections(PLAN, ALL, STATUS),
@@ -56,13 +56,13 @@ def test_the_other_devices_of_the_owner_do_not_count():
 
 
 @pytest.mark.parametrize(("member", "machine"), [(B, "b"), (W, "w"), (VPS, "vps")])
-def test_a_machine_without_a_node_is_named(member, machine):
+def test_a_machine_without_a_tailnet_node_is_reported_as_not_joined(member, machine):
     assert named(rules.check_membership(PLAN, without(member))) == [f"{machine}: NotJoined"]
     assert named(rules.check_connections(PLAN, without(member), STATUS)) == [f"{machine}: NotJoined"]
 
 
 @pytest.mark.parametrize(("online", "stale"), [("2", "9"), ("9", "2")])
-def test_of_two_nodes_the_offline_one_is_to_be_removed_and_nothing_else_is_red(online, stale):
+def test_a_duplicate_node_is_one_finding_that_advises_removing_the_offline_one(online, stale):
     twins = (replace(B, id=name, online=name == online) for name in ("2", "9"))
     members = (*without(B), *twins)
     (found,) = rules.check_membership(PLAN, members)
@@ -72,18 +72,18 @@ def test_of_two_nodes_the_offline_one_is_to_be_removed_and_nothing_else_is_red(o
 
 
 @pytest.mark.parametrize("online", [True, False])
-def test_of_two_nodes_in_the_same_state_none_is_to_be_removed(online):
+def test_no_removal_is_advised_if_duplicate_nodes_have_the_same_state(online):
     members = (*without(B), *(replace(B, id=name, online=online) for name in ("2", "9")))
     (found,) = rules.check_membership(PLAN, members)
     assert (found.reason, "delete" in found.remediation) == ("DuplicateNode", False)
 
 
-def test_the_approval_of_the_route_withdraws_no_other():
+def test_the_advised_approval_command_keeps_already_approved_routes():
     (found,) = rules.check_routers(PLAN, but(B, approved=("192.0.2.0/24",)))
     assert f"--routes 192.0.2.0/24,{ROUTE}`" in found.remediation
 
 
-def test_an_offline_router_is_not_to_be_removed():
+def test_the_advice_for_an_offline_router_is_to_start_tailscaled():
     (found,) = rules.check_primary_router(PLAN, but(A, online=False), NOW)
     assert found.remediation.startswith("Start its tailscaled")
 
@@ -114,7 +114,7 @@ def test_the_control_server_is_blamed_only_if_no_node_is_connected():
         ),
     ],
 )
-def test_routers(members, expected):
+def test_missing_unadvertised_unapproved_and_foreign_routers_are_reported(members, expected):
     assert named(rules.check_routers(PLAN, members)) == expected
 
 
@@ -127,11 +127,11 @@ def test_routers(members, expected):
         (but(A, expires=NOW + timedelta(hours=1)), []),
     ],
 )
-def test_the_serving_router(members, expected):
+def test_an_unserved_route_or_an_expired_or_offline_primary_router_is_reported(members, expected):
     assert named(rules.check_primary_router(PLAN, members, NOW)) == expected
 
 
-def test_a_restart_of_headscale_is_advised_only_if_a_router_is_able():
+def test_restarting_headscale_is_advised_only_if_a_router_could_serve_the_route():
     (able,) = rules.check_primary_router(PLAN, but(A, served=()), NOW)
     (unable,) = rules.check_primary_router(PLAN, [replace(one, served=(), online=False) for one in ALL], NOW)
     assert (able.remediation, "Restart" in unable.remediation) == ("Restart Headscale.", False)
@@ -146,7 +146,7 @@ def test_a_restart_of_headscale_is_advised_only_if_a_router_is_able():
         ((replace(A, served=(), online=False), replace(B, served=(ROUTE,))), []),
     ],
 )
-def test_the_successor_of_a_lost_router(members, expected):
+def test_a_failed_router_failover_is_reported_with_its_cause(members, expected):
     assert named(rules.check_failover(PLAN, members, "a", NOW)) == expected
 
 
@@ -159,11 +159,11 @@ def test_the_successor_of_a_lost_router(members, expected):
         (STATUS, "a", "RouteOutdated"),
     ],
 )
-def test_the_client_of_the_vps(status, lost, reason):
+def test_a_vps_client_that_is_stopped_or_lacks_the_current_route_is_reported(status, lost, reason):
     assert named(rules.check_vps(PLAN, status, lost)) == [f"vps: {reason}"]
 
 
-def test_a_router_that_answers_pings_is_told_from_a_silent_one():
+def test_a_router_that_does_not_forward_is_distinguished_from_a_silent_one():
     failed = {"10.0.3.2:443": TimedOut(2.0)}
     (filtering,), (silent,) = (
         rules.check_forwarding("a", pong, failed) for pong in (Pong("DERP(lab)"), None)
@@ -186,7 +186,7 @@ def test_the_vps_is_blamed_only_if_every_path_is_relayed():
     ]
 
 
-def test_only_the_tunnel_is_a_wrong_way_to_a_vip():
+def test_a_local_route_to_a_vip_is_reported_only_if_it_uses_the_tunnel():
     near = {"10.0.3.1": Hop("lo", None), "10.0.3.2": Hop("eth0", None), "10.0.3.3": NoRoute("unreachable")}
     assert named(rules.check_local_routes("a", near)) == []
     far = {**near, "10.0.3.2": Hop("tailscale0", None)}
@@ -194,7 +194,7 @@ def test_only_the_tunnel_is_a_wrong_way_to_a_vip():
 
 
 @pytest.mark.parametrize(("days", "reason"), [(0, "KeyExpired"), (29, "KeyExpiresSoon"), (30, "")])
-def test_keys(days, reason):
+def test_expired_and_expiring_node_and_api_keys_are_reported(days, reason):
     end = NOW + timedelta(days=days)
     expected = [f"vps: {reason}", f"Tailnet API key 7: {reason}"] if reason else []
     assert named(rules.check_key_expiry(PLAN, but(VPS, expires=end), ApiKey("7", end), NOW)) == expected
@@ -213,6 +213,6 @@ def shown(days, *, verified=True):
         (Refused(), ["ControlUnreachable"]),
     ],
 )
-def test_the_certificate(seen, reasons):
+def test_an_expiring_untrusted_or_unreachable_control_server_certificate_is_reported(seen, reasons):
     found: list[Finding] = list(rules.check_certificate(PLAN, seen, NOW))
     assert named(found) == [f"{CONTROL}: {reason}" for reason in reasons]

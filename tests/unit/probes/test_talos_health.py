@@ -10,7 +10,7 @@ NODES = {"cp1": "10.0.1.1", "cp10": "10.0.1.10", "cp2": "10.0.1.2"}
 ETCD = "etcd to be healthy"
 
 
-def test_an_error_of_several_lines_outlasts_the_attempt_that_the_deadline_cuts_short() -> None:
+def test_a_multiline_error_is_kept_when_the_last_attempt_hits_the_deadline() -> None:
     found = parse(
         f"waiting for {ETCD}: ...\n"
         f"waiting for {ETCD}: 2 errors occurred:\n"
@@ -25,7 +25,7 @@ def test_an_error_of_several_lines_outlasts_the_attempt_that_the_deadline_cuts_s
     ]
 
 
-def test_a_check_that_passes_at_last_or_is_skipped_has_passed() -> None:
+def test_a_check_that_eventually_passes_or_is_skipped_counts_as_passed() -> None:
     lines = (f"{ETCD}: not yet", f"{ETCD}: OK", "kube-proxy to report ready: SKIP")
     text = "".join(f"waiting for {line}\n" for line in lines)
     assert parse(text) == Health((ETCD, "kube-proxy to report ready"))
@@ -34,6 +34,6 @@ def test_a_check_that_passes_at_last_or_is_skipped_has_passed() -> None:
 @pytest.mark.parametrize(
     ("because", "object_"), [("cp1 has too few", "Node cp1"), ("too few", "Talos cluster")]
 )
-def test_a_check_of_a_later_version_is_a_finding_too(because: str, object_: str) -> None:
+def test_an_unrecognized_failing_talos_check_is_a_finding(because: str, object_: str) -> None:
     (found,) = parse(f"waiting for enough entropy: {because}\n").findings(NODES)
     assert (found.object, found.reason) == (object_, "TalosCheckFailed")

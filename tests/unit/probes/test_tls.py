@@ -81,7 +81,9 @@ def test_describes_an_untrusted_certificate_too(
     assert (seen.verified, seen.why_not, seen.subject) == (False, why_not, "CN=git.example")
 
 
-def test_distinguishes_failures(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_refused_timed_out_truncated_and_failed_handshakes_are_distinguished(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     def shake(port: int) -> object:
         return tls.handshake(here, "127.0.0.1", port, "git.example", timeout=0.3)
 

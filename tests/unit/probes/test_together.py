@@ -10,7 +10,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
 
-def test_all_are_looked_at_at_the_same_time() -> None:
+def test_map_concurrently_runs_all_calls_at_once_and_keeps_their_order() -> None:
     meeting = Barrier(3, timeout=5.0)
 
     def look(place: str) -> str:
@@ -20,11 +20,11 @@ def test_all_are_looked_at_at_the_same_time() -> None:
     assert list(map_concurrently(look, ("c", "a", "b")).items()) == [("c", "C"), ("a", "A"), ("b", "B")]
 
 
-def test_nowhere_is_nothing() -> None:
+def test_map_concurrently_returns_nothing_for_empty_input() -> None:
     assert map_concurrently(str, ()) == {}
 
 
-def test_what_cannot_be_observed_is_told() -> None:
+def test_map_concurrently_raises_the_error_of_the_first_item() -> None:
     def look(place: str) -> str:
         raise CannotObserve(place, "here", "it is dark")
 

@@ -39,7 +39,9 @@ def reset(connection: socket.socket) -> None:
     connection.close()
 
 
-def test_distinguishes_how_a_transfer_ends(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_each_way_that_a_zone_transfer_fails_has_its_own_outcome(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     assert transfer.fetch(here, "127.0.0.1", ZONE, port=1) == Refused()
     assert fetched(here, talking(silent_from_the_start), QUIET) == TimedOut()
     assert fetched(here, talking(transferring([OPENING]))) == CutAfterOpening("closed")
@@ -56,7 +58,7 @@ def silent_from_the_start(connection: socket.socket) -> None:
     silent(connection)
 
 
-def test_a_stalled_transfer_has_its_progress(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_a_stalled_transfer_reports_its_progress(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
     found = fetched(here, talking(transferring([OPENING, WWW], then=silent)), QUIET)
     assert isinstance(found, Stalled)
     assert found.records == 3
@@ -78,7 +80,9 @@ def test_transfers_in_one_or_many_messages_are_equal(
     assert (one.first_message_records, many.first_message_records) == (3, 1)
 
 
-def test_other_answers_are_malformed(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_an_invalid_transfer_response_is_malformed(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     other = dns.rrset.from_text(f"{ZONE}.", 300, "IN", "SOA", SOA.replace(" 41 ", " 42 "))
     assert isinstance(fetched(here, talking(transferring([WWW]))), Malformed)
     assert isinstance(fetched(here, talking(transferring([OPENING, WWW, other]))), Malformed)

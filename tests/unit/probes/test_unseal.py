@@ -21,10 +21,10 @@ def reasons(sample, key):
 
 
 @pytest.mark.parametrize("encrypted", [META + STATE, STATE + META], ids=["same order", "other order"])
-def test_only_the_key_of_the_seal_opens_the_checksums_in_whatever_order(encrypted):
+def test_only_the_correct_unseal_key_decrypts_the_checksums_in_either_order(encrypted):
     assert reasons(sealed(encrypted), KEY) == []
     assert reasons(sealed(encrypted), OTHER) == ["UnsealKeyWrong"]
 
 
-def test_other_checksums_prove_no_key():
+def test_mismatched_checksums_are_reported_as_a_wrong_unseal_key():
     assert reasons(sealed(META + META), KEY) == ["UnsealKeyWrong"]

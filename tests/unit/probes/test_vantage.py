@@ -31,7 +31,7 @@ def hang_up(listener: socket.socket) -> None:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
-def test_a_connection_that_is_reset_before_it_is_used_is_a_failure_like_others(here: LocalVantage) -> None:
+def test_a_connection_reset_before_first_use_is_returned_as_reset(here: LocalVantage) -> None:
     class Slow(LocalVantage):
         def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:
             sock = super().dial(host, port, timeout=timeout)

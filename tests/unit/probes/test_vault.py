@@ -91,7 +91,7 @@ def test_reads_since_when_a_server_is_active(client: VaultClient, web: WebServer
     assert vault.read_server_state(client, "instance-0") == Member("instance-0", State.ACTIVE)
 
 
-def test_another_server_is_malformed(client: VaultClient, web: WebServer) -> None:
+def test_a_non_vault_health_response_is_malformed(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/health"] = (200, b"<html>")
     assert isinstance(vault.read_server_state(client, "x"), Malformed)
     web.replies["/v1/sys/health"] = (404, {"errors": []})
@@ -189,7 +189,7 @@ def test_network_failures_are_values(here: LocalVantage, talking: Callable[[Talk
     assert said(lambda connection: [connection.recv(1) for _ in range(10_000)]) == TimedOut()
 
 
-def test_only_the_clusters_own_authority_is_trusted(
+def test_a_vault_certificate_from_another_ca_is_untrusted(
     here: LocalVantage, talking: Callable[[Talk], int], tmp_path: Path
 ) -> None:
     context = Authority.made(tmp_path, "ours").server("127.0.0.1")

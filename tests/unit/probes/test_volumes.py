@@ -28,11 +28,11 @@ def reasons(line, statfs="ok", *, path="/data", writable=True):
         ("901 900 252:0 / /elsewhere rw - ext4 /dev/dm-4 ro", None),
     ],
 )
-def test_a_mount(line, expected):
+def test_unmounted_and_read_only_volumes_are_detected_from_mountinfo(line, expected):
     assert reasons(line) == expected
 
 
-def test_a_mount_that_is_meant_to_be_read_only_and_has_a_space():
+def test_an_intentionally_read_only_mount_with_a_space_in_its_path_is_not_reported():
     line = r"901 900 252:0 / /my\040films ro - ext4 /dev/dm-4 rw"
     assert reasons(line, path="/my films", writable=False) == []
 
@@ -46,23 +46,23 @@ def test_a_mount_that_is_meant_to_be_read_only_and_has_a_space():
         ("Permission denied", []),
     ],
 )
-def test_a_file_system_that_does_not_answer(statfs, expected):
+def test_only_a_stale_or_unresponsive_file_system_is_reported_as_stale(statfs, expected):
     assert reasons("901 900 0:9 / /data rw - nfs4 nas:/data rw", statfs) == expected
 
 
-def test_the_data_and_the_metadata_of_a_thin_pool():
+def test_thin_pool_data_and_metadata_usage_are_measured_separately():
     status = "vg-pool-tpool: 0 209715200 thin-pool 5 1200/24000 1556480/1638400 - rw discard_passdown"
     data, metadata = pools.parse_dmsetup_status("a", status)
     assert (data.state, data.is_nearly_full) == ("thin pool vg-pool-tpool: 95.0 GiB of 100.0 GiB (95%)", True)
     assert not metadata.is_nearly_full
 
 
-def test_a_pool_that_has_failed_is_not_taken_for_none():
+def test_a_failed_thin_pool_raises_cannot_observe():
     with pytest.raises(CannotObserve):
         list(pools.parse_dmsetup_status("a", "vg-pool-tpool: 0 209715200 thin-pool Fail"))
 
 
-def test_the_disks_of_longhorn():
+def test_a_nearly_full_longhorn_disk_is_detected():
     disks = {"ssd": {"storageMaximum": 1000, "storageAvailable": 50}, "absent": {"storageMaximum": 0}}
     (level,) = pools.measure_longhorn_disks({"metadata": {"name": "a"}, "status": {"diskStatus": disks}})
     assert (level.object, level.used, level.is_nearly_full) == ("Node a", 950, True)

@@ -72,12 +72,12 @@ def is_up(value: object) -> bool:
 DOWN = CannotObserve("the nodes", "the workstation", "connection refused")
 
 
-def test_returns_the_observation_at_once(clock: FakeClock) -> None:
+def test_a_condition_that_is_already_true_returns_without_sleeping(clock: FakeClock) -> None:
     assert eventually(lambda: 5, lambda n: n == 5, expected="five", timeouts=Timeouts(10), clock=clock) == 5
     assert clock.slept == []
 
 
-def test_waits_until_it_is_so(clock: FakeClock) -> None:
+def test_eventually_polls_until_the_condition_is_true(clock: FakeClock) -> None:
     observe = sequence([0, 1, 2, 3])
     assert eventually(observe, lambda n: n == 3, expected="three", timeouts=Timeouts(10), clock=clock) == 3
     assert clock.time == 1001.5
@@ -132,7 +132,7 @@ def test_a_flapping_condition_fails_with_the_time_that_it_held(clock: FakeClock)
     assert "true for at most 0.8 s of 3 s" in str(caught.value)
 
 
-def test_a_flapper_that_is_up_when_time_is_over_gets_no_more_than_the_hold(clock: FakeClock) -> None:
+def test_a_flapping_condition_gets_at_most_the_hold_time_past_the_deadline(clock: FakeClock) -> None:
     flapper = timeline(clock, lambda t: "up" if t < 0.5 or 9.9 < t < 12 else "down")
     with pytest.raises(NeverHappened) as caught:
         eventually(flapper, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock)
@@ -140,7 +140,7 @@ def test_a_flapper_that_is_up_when_time_is_over_gets_no_more_than_the_hold(clock
     assert caught.value.held == 1.5
 
 
-def test_the_hold_may_run_past_the_bound(clock: FakeClock) -> None:
+def test_the_hold_may_run_past_the_deadline(clock: FakeClock) -> None:
     late = timeline(clock, lambda t: "up" if t >= 9.5 else "down")
     assert eventually(late, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock) == "up"
     assert clock.time == 1012.5
@@ -148,20 +148,22 @@ def test_the_hold_may_run_past_the_bound(clock: FakeClock) -> None:
 
 @pytest.mark.parametrize("hold", [0.1, 0.3, 0.7, 1.1, 3.3])
 @pytest.mark.parametrize("start", [0.1, 1234.567, 1e6 + 0.1])
-def test_holds_end_whatever_the_fractions(start: float, hold: float) -> None:
+def test_a_hold_ends_on_time_despite_floating_point_rounding(start: float, hold: float) -> None:
     clock = FakeClock(start)
     holds(lambda: "up", is_up, expected="up", timeouts=Timeouts(0, every=0.1, hold=hold), clock=clock)
     assert clock.time - start == pytest.approx(hold, abs=0.01)
 
 
-def test_a_condition_true_only_after_the_bound_is_red(clock: FakeClock) -> None:
+def test_a_condition_that_becomes_true_after_the_deadline_fails(clock: FakeClock) -> None:
     late = timeline(clock, lambda t: "up" if t > 10 else "down")
     with pytest.raises(NeverHappened):
         eventually(late, is_up, expected="up", timeouts=Timeouts(10), clock=clock)
 
 
 @pytest.mark.parametrize("first", ["down", DOWN], ids=["false", "unseen"])
-def test_an_observation_from_before_a_slow_analysis_does_not_decide(clock: FakeClock, first: object) -> None:
+def test_a_wait_polls_again_after_a_slow_abort_check_passes_the_deadline(
+    clock: FakeClock, first: object
+) -> None:
     def wait(then: str) -> object:
         def analysis(_seen: object) -> None:
             clock.sleep(40)
@@ -175,7 +177,7 @@ def test_an_observation_from_before_a_slow_analysis_does_not_decide(clock: FakeC
         wait("still down")
 
 
-def test_gives_up_when_it_is_hopeless(clock: FakeClock) -> None:
+def test_a_wait_stops_early_when_abort_if_returns_a_reason(clock: FakeClock) -> None:
     with pytest.raises(NeverHappened) as caught:
         eventually(
             sequence(["starting", "failed", "up"]),
@@ -203,7 +205,7 @@ def test_only_changed_observations_are_recorded(clock: FakeClock) -> None:
     assert caught.value.history == [Seen(0.0, [1]), Seen(1.0, DOWN), Seen(2.0, [1]), Seen(2.5, [2])]
 
 
-def test_not_observed_to_the_end_is_unknown_and_not_a_failure(clock: FakeClock) -> None:
+def test_a_wait_that_never_observes_anything_is_unknown_and_not_a_failure(clock: FakeClock) -> None:
     with pytest.raises(NeverObserved) as caught:
         eventually(sequence([DOWN]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
     assert not isinstance(caught.value, AssertionError)
@@ -214,14 +216,14 @@ def test_not_observed_to_the_end_is_unknown_and_not_a_failure(clock: FakeClock) 
     )
 
 
-def test_the_last_look_decides_between_failed_and_unknown(clock: FakeClock) -> None:
+def test_the_last_poll_decides_between_failed_and_unknown(clock: FakeClock) -> None:
     with pytest.raises(NeverObserved):
         eventually(sequence(["down", DOWN]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
     with pytest.raises(NeverHappened):
         eventually(sequence([DOWN, "down"]), is_up, expected="up", timeouts=Timeouts(5), clock=clock)
 
 
-def test_what_cannot_be_observed_does_not_hold(clock: FakeClock) -> None:
+def test_a_failed_observation_interrupts_the_hold(clock: FakeClock) -> None:
     blinking = sequence(["up", "up", DOWN, "up", "up", DOWN])
     with pytest.raises(NeverObserved) as caught:
         eventually(blinking, is_up, expected="up", timeouts=Timeouts(3, hold=1), clock=clock)
@@ -277,7 +279,7 @@ def test_progress_is_reported_in_a_long_pause_too(clock: FakeClock) -> None:
     assert [elapsed for _, elapsed in calls] == [2.0, 7.0, 12.0, 17.0, 20.0]
 
 
-def test_progress_of_a_hold_beyond_the_deadline_has_the_end_of_the_hold(clock: FakeClock) -> None:
+def test_progress_of_a_hold_past_the_deadline_shows_the_hold_as_its_limit(clock: FakeClock) -> None:
     ends: set[float] = set()
 
     def progress(expected: str, observed: object, elapsed: float, within: float) -> None:
@@ -288,14 +290,14 @@ def test_progress_of_a_hold_beyond_the_deadline_has_the_end_of_the_hold(clock: F
     assert ends == {20.0}
 
 
-def test_holds_requires_it_from_the_first_observation(clock: FakeClock) -> None:
+def test_holds_requires_the_condition_from_the_first_observation(clock: FakeClock) -> None:
     assert holds(lambda: "up", is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock) == "up"
     assert clock.time == 1010.0
     with pytest.raises(NeverHappened, match="from the first observation on"):
         holds(sequence(["down", "up"]), is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock)
 
 
-def test_holds_says_how_long_it_held(clock: FakeClock) -> None:
+def test_holds_reports_how_long_the_condition_held(clock: FakeClock) -> None:
     breaking = timeline(clock, lambda t: "up" if t < 4 else "down")
     with pytest.raises(NeverHappened) as caught:
         holds(breaking, is_up, expected="up", timeouts=Timeouts(5, hold=10), clock=clock)
@@ -303,7 +305,7 @@ def test_holds_says_how_long_it_held(clock: FakeClock) -> None:
     assert clock.time == 1004.0
 
 
-def test_holds_starts_anew_after_a_failed_look_but_not_for_ever(clock: FakeClock) -> None:
+def test_holds_restarts_after_a_failed_poll_until_the_deadline(clock: FakeClock) -> None:
     blink = timeline(clock, lambda t: DOWN if 1 <= t < 2 else "up")
 
     def looking() -> object:
@@ -318,7 +320,7 @@ def test_holds_starts_anew_after_a_failed_look_but_not_for_ever(clock: FakeClock
         holds(sequence([DOWN]), is_up, expected="up", timeouts=Timeouts(5, hold=3), clock=clock)
 
 
-def test_a_slow_look_counts_from_its_end_when_it_comes_true(clock: FakeClock) -> None:
+def test_a_hold_starts_at_the_end_of_a_slow_poll(clock: FakeClock) -> None:
     def slow() -> str:
         clock.time += 2.0
         return "up"
@@ -329,7 +331,7 @@ def test_a_slow_look_counts_from_its_end_when_it_comes_true(clock: FakeClock) ->
 
 
 @pytest.mark.parametrize("bad", [(-1, 0.5, 0), (1, 0, 0), (1, -1, 0), (1, 0.5, -1)])
-def test_patience_without_sense_is_refused(bad: tuple[float, float, float]) -> None:
+def test_invalid_timeouts_are_rejected(bad: tuple[float, float, float]) -> None:
     with pytest.raises(ValueError, match="timeouts"):
         Timeouts(*bad)
 
@@ -344,7 +346,7 @@ def test_failures_survive_pickling(kind: type[Exception], clock: FakeClock) -> N
     assert copy.history == cast("Any", caught.value).history
 
 
-def test_the_system_clock_goes() -> None:
+def test_the_system_clock_advances_during_sleep() -> None:
     before = SYSTEM_CLOCK.now()
     SYSTEM_CLOCK.sleep(0.01)
     assert SYSTEM_CLOCK.now() - before >= 0.01

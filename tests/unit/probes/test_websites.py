@@ -109,14 +109,16 @@ def test_a_handshake_works_without_sni(
     assert (asked, seen.sans, seen.verified) == ([None], ("default.example",), True)
 
 
-def test_every_name_leads_to_the_pinned_address(here: LocalVantage, web: WebServer) -> None:
+def test_a_pinned_vantage_point_connects_any_hostname_to_its_address(
+    here: LocalVantage, web: WebServer
+) -> None:
     web.replies["/"] = (200, b"here")
     answer = http.get(Pinned(here, "127.0.0.1"), f"http://absent.example:{web.port}/")
     assert isinstance(answer, http.Response)
     assert (answer.body, web.asked[0][2]["Host"]) == (b"here", f"absent.example:{web.port}")
 
 
-def test_a_bundle_is_read_whole(tmp_path: Path) -> None:
+def test_all_certificates_in_a_bundle_are_read(tmp_path: Path) -> None:
     both = [Authority.made(tmp_path, name) for name in ("one", "two")]
     text = b"".join(one.file.read_bytes() for one in both)
     assert [one.subject for one in certificates.read_all(text, "a bundle")] == [
@@ -165,7 +167,7 @@ def test_reads_testssl_findings(recording: Callable[[str], str]) -> None:
     ],
     ids=["nothing", "not installed", "no connection"],
 )
-def test_without_a_result_it_cannot_be_observed(vantage: Printing) -> None:
+def test_a_testssl_scan_without_a_result_raises_cannot_observe(vantage: Printing) -> None:
     with pytest.raises(CannotObserve):
         testssl.scan(vantage, "git.example", "192.0.2.1")
 
@@ -215,7 +217,7 @@ def test_reads_ingresses_and_their_classes(api: Api, web: WebServer) -> None:
         ("nginx.ingress.kubernetes.io/proxy-body-size", "0", False),
     ],
 )
-def test_knows_an_ingress_that_requires_a_login(
+def test_an_ingress_with_auth_annotations_is_marked_as_authenticated(
     api: Api,
     web: WebServer,
     key: str,
@@ -261,7 +263,7 @@ def test_reads_issuers(api: Api, web: WebServer) -> None:
         (("x.a.example",), False),
     ],
 )
-def test_a_solver_is_for_its_zones_and_all_names_below(zones: tuple[str, ...], *, is_for: bool) -> None:
+def test_a_solver_matches_its_zones_and_their_subdomains(zones: tuple[str, ...], *, is_for: bool) -> None:
     assert Solver("DNS-01 by rfc2136", zones).is_for("a.example") is is_for
 
 
@@ -275,7 +277,9 @@ def test_a_solver_is_for_its_zones_and_all_names_below(zones: tuple[str, ...], *
         ("ClusterIssuer/own", False),
     ],
 )
-def test_an_issuer_is_of_the_cluster_or_of_the_same_namespace(issuer: str, *, exists: bool) -> None:
+def test_an_issuer_reference_matches_a_cluster_issuer_or_an_issuer_in_the_same_namespace(
+    issuer: str, *, exists: bool
+) -> None:
     known = [
         Issuer(name, ready=True, namespace=namespace)
         for name, namespace in (("prod", ""), ("own", "shop"), ("elsewhere", "other"))
@@ -355,7 +359,7 @@ def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer
 # --- storage
 
 
-def test_reads_storage(api: Api, web: WebServer) -> None:
+def test_reads_storage_classes_pvs_and_pvcs(api: Api, web: WebServer) -> None:
     default = {"storageclass.kubernetes.io/is-default-class": "true"}
     web.replies["/apis/storage.k8s.io/v1/storageclasses?limit=500"] = listed(
         named("kept", annotations=default) | {"provisioner": "p", "reclaimPolicy": "Retain"},
@@ -383,7 +387,7 @@ def test_reads_storage(api: Api, web: WebServer) -> None:
     assert storage.list_pvcs(api) == (Claim("shop", "data", "Pending", ("ReadWriteMany",)),)
 
 
-def test_a_claim_may_wait_for_its_first_pod(api: Api, web: WebServer) -> None:
+def test_a_pvc_that_waits_for_its_first_consumer_is_not_listed_as_unbound(api: Api, web: WebServer) -> None:
     late = {"provisioner": "p", "volumeBindingMode": "WaitForFirstConsumer"}
     web.replies["/apis/storage.k8s.io/v1/storageclasses?limit=500"] = listed(
         named("late") | late, named("now") | {"provisioner": "p"}
@@ -402,7 +406,7 @@ def test_a_claim_may_wait_for_its_first_pod(api: Api, web: WebServer) -> None:
     assert [one.name for one in storage.find_unbound_pvcs(api)] == ["lost", "stuck", "wanted"]
 
 
-def test_reads_deployments_with_their_claims(api: Api, web: WebServer) -> None:
+def test_reads_deployments_with_their_pvcs(api: Api, web: WebServer) -> None:
     mounted = [{"name": "d", "persistentVolumeClaim": {"claimName": "data"}}, {"name": "e", "emptyDir": {}}]
     spec = {"replicas": 1, "template": {"spec": {"volumes": mounted}}}
     web.replies["/apis/apps/v1/deployments?limit=500"] = listed(named("app") | {"spec": spec})

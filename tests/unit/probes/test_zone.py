@@ -19,7 +19,7 @@ def a(name: str, address: str, ttl: int = 300) -> Record:
     return Record(name, "A", ttl, address)
 
 
-def test_reads_what_pdnsutil_lists() -> None:
+def test_parses_the_zone_listing_of_pdnsutil() -> None:
     assert zone.parse(ZONE) == {
         Record(
             "home.example.", "SOA", 300, "ns1.home.example. hostmaster.home.example. 41 10800 3600 604800 60"
@@ -30,12 +30,12 @@ def test_reads_what_pdnsutil_lists() -> None:
 
 
 @pytest.mark.parametrize("line", ["www 300 IN A", "www x IN A 192.0.2.1", "www 300 IN A nowhere", "hello"])
-def test_an_invalid_line_is_named(line: str) -> None:
+def test_an_invalid_zone_line_raises(line: str) -> None:
     with pytest.raises(ValueError, match="not a record: "):
         zone.parse(line)
 
 
-def test_the_same_records_do_not_differ_in_whatever_order() -> None:
+def test_zone_comparison_ignores_order_and_duplicates() -> None:
     one, other = a("a.", "192.0.2.1"), a("b.", "192.0.2.2")
     found = zone.compare([one, other], [other, one, one])
     assert found == Difference()
@@ -58,7 +58,7 @@ def test_a_difference_lists_missing_extra_and_different_records() -> None:
     ]
 
 
-def test_a_long_difference_is_cut() -> None:
+def test_a_long_difference_is_truncated() -> None:
     lines = str(zone.compare([a(f"h{number:03}.", "192.0.2.1") for number in range(100)], [])).splitlines()
     assert lines[0] == "100 missing"
     assert lines[-1] == "- ... 80 more"

@@ -52,7 +52,7 @@ def test_returns_serious_findings(text: str) -> None:
     ]
 
 
-def test_another_root_is_passed_as_hints() -> None:
+def test_a_custom_root_server_is_passed_as_hints() -> None:
     place = Printing(json.dumps(ENTRIES))
     zonemaster.check_delegation(place, "home.example", root="192.0.2.53")
     zonemaster.check_delegation(place, "home.example")
@@ -62,6 +62,6 @@ def test_another_root_is_passed_as_hints() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "sh: zonemaster-cli: not found", "[]"])
-def test_without_a_result_it_cannot_be_observed(text: str) -> None:
+def test_zonemaster_output_without_a_result_raises_cannot_observe(text: str) -> None:
     with pytest.raises(CannotObserve, match="the delegation of home"):
         zonemaster.check_delegation(Printing(text), "home.example")

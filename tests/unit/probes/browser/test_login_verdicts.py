@@ -22,7 +22,7 @@ def send_password(status, challenge_url="", rejection=""):
     return progress
 
 
-def test_a_repeated_prompt_is_no_denial_even_if_its_page_says_so():
+def test_a_repeated_login_prompt_is_not_a_denial_even_if_it_says_access_denied():
     outcome = verdicts.assess(send_password(401, URL), Screen(URL, lines=("Access denied",))).outcome
     assert isinstance(outcome, Refused)
     assert not outcome.access_denied
@@ -32,5 +32,5 @@ def test_a_repeated_prompt_is_no_denial_even_if_its_page_says_so():
     ("status", "rejection", "is_outage"),
     [(500, "", True), (200, "HTTP 503 for POST", True), (200, "HTTP 500 for POST", False), (401, "", False)],
 )
-def test_only_a_failing_server_is_an_outage(status, rejection, is_outage):
+def test_only_an_unavailable_server_counts_as_an_outage(status, rejection, is_outage):
     assert send_password(status, rejection=rejection).has_outage is is_outage

@@ -21,7 +21,7 @@ from clusterspec.redaction import _excerpts
         ("#/access_token=abc", ""),
     ],
 )
-def test_a_url_keeps_only_plain_words(rest, expected):
+def test_formatted_url_omits_tokens_and_keeps_plain_parameters(rest, expected):
     assert format_url(f"https://app.test/{rest}") == f"https://app.test/{expected}"
 
 
@@ -57,7 +57,7 @@ def test_an_error_body_is_quoted_as_its_message(body, expected):
     ],
     ids=range(6),
 )
-def test_only_a_stated_failure_is_an_error_document(body, is_error):
+def test_only_json_that_states_a_failure_is_an_error_document(body, is_error):
     assert is_error_document(body) is is_error
 
 
@@ -75,7 +75,7 @@ def test_errors_are_quoted_once_and_before_later_messages():
     )
 
 
-def test_a_quotation_has_no_secret():
+def test_secrets_are_redacted_from_a_quoted_response_body():
     event = PageEvent(0, "HTTP 400", f"<p>a<b>c is wrong, {'x1' * 10}</p>", is_body=True)
     with _excerpts.use_replacer(lambda text: text.replace("a<b>c", "[redacted]")):
         assert event.describe() == "HTTP 400 “[redacted] is wrong, (not shown)”"
@@ -85,5 +85,5 @@ def test_a_quotation_has_no_secret():
     ("wanted", "better", "worse"),
     [("Menu", "Sidebar menu toggle", "Mend"), ("Invite", "Invita", "Write"), ("New note", "Note", "Network")],
 )
-def test_a_shared_word_or_a_typo_ranks_first(wanted, better, worse):
+def test_a_label_with_a_shared_word_or_a_typo_ranks_as_more_similar(wanted, better, worse):
     assert measure_similarity(better, wanted) > measure_similarity(worse, wanted)

@@ -16,7 +16,7 @@ TOKEN = "0123456789abcdef"
 
 
 @pytest.mark.parametrize("seed", [SEED, f"gezd {SEED[4:]}", f"otpauth://totp/alice?secret={SEED}"])
-def test_a_later_run_waits_for_an_unused_code(
+def test_a_second_run_for_the_same_user_waits_for_an_unused_totp_code(
     seed: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(totp, "time", SimpleNamespace(time=lambda: 40.0))
@@ -47,7 +47,9 @@ def test_a_malformed_seed_is_rejected_without_quoting_it(seed: str) -> None:
         ("redirect_to", "%2Fteam%2Fnotes%2Fissues%2Fnew", True, False),
     ],
 )
-def test_cookies(name: str, value: str, *, http_only: bool, is_secret: bool) -> None:
+def test_session_cookies_are_secret_and_preference_cookies_are_not(
+    name: str, value: str, *, http_only: bool, is_secret: bool
+) -> None:
     assert stored_secrets.is_secret_cookie({"name": name, "value": value, "httpOnly": http_only}) is is_secret
 
 
@@ -59,9 +61,11 @@ def test_cookies(name: str, value: str, *, http_only: bool, is_secret: bool) -> 
         ("lastPage", TOKEN, []),
     ],
 )
-def test_storage(name: str, value: str, tokens: list[str]) -> None:
+def test_tokens_in_web_storage_are_found_only_under_authentication_keys(
+    name: str, value: str, tokens: list[str]
+) -> None:
     assert stored_secrets.find_tokens(name, value) == tokens
 
 
-def test_a_short_seed_is_accepted() -> None:
+def test_a_short_totp_seed_is_accepted() -> None:
     assert totp.parse_seed(SEED[:16]).byte_secret() == b"1234567890"

@@ -41,7 +41,7 @@ class Scripted:
 @pytest.mark.parametrize(
     ("last", "outcome"), [(Screen(FRONT, lines=("Welcome",)), Arrived), (REDEEMING, Stuck)]
 )
-def test_a_callback_has_its_whole_time_after_a_slow_look(
+def test_time_spent_polling_a_busy_page_does_not_count_against_the_callback(
     monkeypatch: pytest.MonkeyPatch, last: Screen, outcome: type
 ) -> None:
     window: Any = Scripted(REDEEMING, REDEEMING, REDEEMING, last)

@@ -33,7 +33,7 @@ def shouts(connection: socket.socket) -> None:
     connection.sendall(data.upper())
 
 
-def test_carries_bytes_both_ways_and_tells_the_end_of_each(talking: Callable[[Talk], int]) -> None:
+def test_relay_forwards_data_and_eof_in_both_directions(talking: Callable[[Talk], int]) -> None:
     world = World({"there.example": talking(shouts)})
     relay = SocksRelay(world)
     sock, code = connect(relay, "there.example", 443)
@@ -48,7 +48,7 @@ def test_carries_bytes_both_ways_and_tells_the_end_of_each(talking: Callable[[Ta
     assert relay.failures == {}
 
 
-def test_remembers_why_it_did_not_get_there() -> None:
+def test_relay_records_why_each_connection_failed() -> None:
     world = World({"closed.example": 9})
     relay = SocksRelay(world)
     for host, code in (("closed.example", 5), ("nowhere.example", 4)):
@@ -62,7 +62,7 @@ def test_remembers_why_it_did_not_get_there() -> None:
     relay.close()
 
 
-def test_says_nothing_of_a_target_that_cannot_be_looked_at() -> None:
+def test_relay_records_cannot_observe_when_the_vantage_point_is_down() -> None:
     class Off(World):
         def dial(self, host: str, port: int, *, timeout: float = 5.0) -> socket.socket:  # noqa: ARG002
             raise CannotObserve(f"{host}:{port}", self.name, "the machine is off")
@@ -75,7 +75,7 @@ def test_says_nothing_of_a_target_that_cannot_be_looked_at() -> None:
     assert isinstance(relay.failures["there.example", 443], CannotObserve)
 
 
-def test_ends_with_everything_that_goes_through_it(talking: Callable[[Talk], int]) -> None:
+def test_closing_the_relay_closes_its_connections_threads_and_port(talking: Callable[[Talk], int]) -> None:
     port = talking(lambda connection: connection.recv(1))
     before = set(threading.enumerate())
     relay = SocksRelay(World({"there.example": port}))
@@ -91,7 +91,7 @@ def test_ends_with_everything_that_goes_through_it(talking: Callable[[Talk], int
         each.close()
 
 
-def test_what_is_no_socks_is_hung_up_on(here: LocalVantage) -> None:
+def test_relay_disconnects_a_client_that_does_not_speak_socks(here: LocalVantage) -> None:
     relay = SocksRelay(here)
     with socket.create_connection(("127.0.0.1", int(relay.server.rpartition(":")[2])), 5) as sock:
         sock.sendall(b"GET / HTTP/1.1\r\n\r\n")
