@@ -37,7 +37,7 @@ def levels(site, *reasons):
         (LETS_ENCRYPT, 2160, {"renewBefore": "2159h", "renewal": {"policy": "Disabled"}}, ""),
     ],
 )
-def test_a_renewal_is_measured_against_the_granted_lifetime(issuer, hours, spec, level):
+def test_a_renewal_loop_is_detected_from_the_issued_certificate_lifetime(issuer, hours, spec, level):
     site = Site("shop")
     renewed(site, issuer, hours, **spec)
     assert levels(site, "RenewalLoop") == [level] * bool(level)
@@ -54,7 +54,7 @@ def test_a_renewal_is_measured_against_the_granted_lifetime(issuer, hours, spec,
         ("", "k8s.io/ingress-nginx", True),
     ],
 )
-def test_an_expired_secret_counts_only_if_the_controller_serves_it(name, controller, is_served):
+def test_an_expired_tls_secret_is_reported_only_if_the_controller_serves_it(name, controller, is_served):
     site = Site("shop")
     ended_yesterday(site)
     site.item("Ingress")["spec"]["ingressClassName"] = name

@@ -21,7 +21,7 @@ def bound_volume(site, claim, **metadata):
     volume["metadata"] |= metadata
 
 
-def test_an_empty_class_is_meant_and_the_holder_of_the_volume_is_named():
+def test_a_pvc_with_an_empty_class_names_the_pvc_that_holds_its_pv():
     site = Site("shop")
     bound_volume(site, "other")
     failures.claim(site, "Pending", storageClassName="")
@@ -32,7 +32,7 @@ def test_an_empty_class_is_meant_and_the_holder_of_the_volume_is_named():
     )
 
 
-def test_a_stuck_claim_is_not_reported_again_as_its_volume():
+def test_a_stuck_pvc_is_not_reported_again_as_its_pv():
     site = Site("shop")
     bound_volume(site, "data", **deleted(600, "kubernetes.io/pv-protection"))
     site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted(600, "example.org/snapshot"))
@@ -53,7 +53,7 @@ def test_a_stuck_claim_is_not_reported_again_as_its_volume():
         ("services", "11", "11", False),
     ],
 )
-def test_a_quota_on_the_kind_of_an_absent_object_is_a_suspect(resource, used, hard, suspect):
+def test_an_exhausted_quota_for_the_kind_of_a_missing_object_is_suspected(resource, used, hard, suspect):
     site = Site("shop")
     site.add("ResourceQuota", "team", {"hard": {resource: hard}, "used": {resource: used}})
     site.add("PersistentVolumeClaim", "other", {"phase": "Bound"})
@@ -73,7 +73,7 @@ def test_a_quota_on_the_kind_of_an_absent_object_is_a_suspect(resource, used, ha
         ({**FLUX, **Site("shop").owned("Widget", "scanner")}, False),
     ],
 )
-def test_an_old_failure_counts_only_while_git_asks_for_the_job(metadata, counts):
+def test_an_old_job_failure_is_reported_only_if_gitops_manages_the_job(metadata, counts):
     site = Site("shop")
     failed_job(site, "migrate", 3 * 86400, **metadata)
     assert names(site) == ["Job shop/migrate: JobFailed"] * counts
@@ -87,7 +87,7 @@ def test_an_old_failure_counts_only_while_git_asks_for_the_job(metadata, counts)
         ("db-migrate", "db-backup", False),
     ],
 )
-def test_only_a_later_job_of_its_name_mends_a_failure(failed, later, mended):
+def test_a_job_failure_is_cleared_only_by_a_later_job_with_the_same_base_name(failed, later, mended):
     site = Site("shop")
     failed_job(site, failed, 600)
     site.add("Job", later, said("Complete", "True"), {"creationTimestamp": ago(60)})
@@ -109,7 +109,7 @@ def test_a_failed_job_is_blamed_on_its_sidecar_only_if_nothing_else_failed(code,
 
 
 @pytest.mark.parametrize("schedule", ["0 3 * * *", "0 3 ? * *", "@every 24h"])
-def test_every_form_of_a_schedule_can_be_missed(schedule):
+def test_a_missed_run_is_detected_for_every_schedule_syntax(schedule):
     site = Site("shop")
     status = {"lastScheduleTime": ago(20 * 86400), "lastSuccessfulTime": ago(20 * 86400 - 9)}
     site.add("CronJob", "backup", status, spec={"schedule": schedule})

@@ -39,20 +39,20 @@ def findings_of(snapshot, rule):
 
 
 @pytest.mark.parametrize("rule", catalogue.load_snapshot_rules().values(), ids=lambda rule: rule.reason)
-def test_a_rule_has_both_examples(rule):
+def test_every_rule_has_a_failing_and_a_harmless_example(rule):
     assert rule in examples.FAILING
     assert rule in examples.HARMLESS
 
 
 @pytest.mark.parametrize(("rule", "build"), cases(examples.FAILING))
-def test_a_failing_example_is_found(rule, build):
+def test_a_failing_example_is_reported(rule, build):
     snapshot = snapshot_of(build)
     found = findings_of(snapshot, rule)
     assert rule in [finding.rule for finding in found if not finding.young], list(map(str, found))
 
 
 @pytest.mark.parametrize(("rule", "build"), cases(examples.HARMLESS))
-def test_a_harmless_example_is_not(rule, build):
+def test_a_harmless_example_is_not_reported(rule, build):
     snapshot = snapshot_of(build)
     found = findings_of(snapshot, rule)
     assert [
@@ -63,7 +63,7 @@ def test_a_harmless_example_is_not(rule, build):
     ] == []
 
 
-def test_the_order_of_the_analyzers_decides_no_finding(monkeypatch):
+def test_findings_do_not_depend_on_the_order_of_the_analyzers(monkeypatch):
     def stated(snapshot):
         return {ref: list(map(str, found)) for ref, found in collect_findings(snapshot).items()}
 

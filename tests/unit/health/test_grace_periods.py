@@ -28,7 +28,7 @@ def advance_clock(snapshot, delay):
 @pytest.mark.parametrize("rule", catalogue.load_snapshot_rules().values(), ids=lambda rule: rule.reason)
 @settings(derandomize=True, max_examples=2)
 @given(delay=DELAYS)
-def test_no_finding_stays_within_its_grace_period(rule, delay):
+def test_every_grace_period_eventually_ends(rule, delay):
     for build in (*examples.FAILING[rule], *examples.HARMLESS[rule]):
         snapshot = advance_clock(snapshot_of(build), delay)
         assert [str(finding) for finding in findings_of(snapshot, rule) if finding.young] == [], (
@@ -91,7 +91,7 @@ def test_a_backup_that_never_succeeds_becomes_a_problem(name, delay):
 @pytest.mark.parametrize(
     ("active", "days", "level"), [(1, 4, "warning"), (0, 4, "problem"), (1, 9, "problem")]
 )
-def test_a_first_backup_gets_a_week_only_while_it_runs(active, days, level):
+def test_an_overdue_first_backup_is_a_warning_for_a_week_only_while_it_runs(active, days, level):
     snapshot = snapshot_new_plan(lambda site: add_volsync_with_mover(site, active))
     findings = health.list_confirmed_findings(advance_clock(snapshot, timedelta(days=days)))
     assert [finding.level for finding in findings if finding.reason == "Overdue"] == [level]

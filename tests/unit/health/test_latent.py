@@ -37,7 +37,7 @@ def wrote(manager, top, *fields, since=60):
         ("Widget", "paused", "k9s", "Paused", "conditions"),
     ],
 )
-def test_what_a_person_has_suspended_is_a_finding(kind, field, manager, reason, check):
+def test_a_manually_suspended_object_is_reported(kind, field, manager, reason, check):
     site = Site("shop")
     writes = [wrote("kustomize-controller", "spec", "interval"), wrote(manager, "spec", field)]
     site.add(kind, "one", metadata={"managedFields": writes}, spec={field: True})
@@ -54,7 +54,7 @@ def test_what_a_person_has_suspended_is_a_finding(kind, field, manager, reason, 
         [wrote("flux", "spec", "suspend"), wrote("kustomize-controller", "spec", "suspend", "schedule")],
     ],
 )
-def test_what_a_manifest_or_a_controller_has_suspended_is_meant(writes):
+def test_an_object_suspended_by_a_manifest_or_controller_is_not_reported(writes):
     site = Site("shop")
     site.add("CronJob", "one", metadata={"managedFields": writes}, spec={"suspend": True})
     assert found(site) == []
@@ -85,7 +85,7 @@ REJECTIONS = [
 
 
 @pytest.mark.parametrize("log", REJECTIONS)
-def test_a_rejected_change_is_a_finding_of_what_was_changed(log):
+def test_a_failed_reload_is_reported_on_the_changed_config_map(log):
     assert found(reconfigured(f"{log}\nGET / 200")) == [
         ("ConfigMap shop/settings", "ReloadFailed", "references")
     ]
@@ -102,11 +102,11 @@ def test_a_rejected_change_is_a_finding_of_what_was_changed(log):
         reconfigured(REJECTIONS[0], subPath="app.conf"),
     ],
 )
-def test_a_mended_change_and_other_errors_are_none(site):
+def test_a_recovered_reload_and_unrelated_errors_are_not_reported(site):
     assert found(site) == []
 
 
-def test_of_a_ready_container_only_the_rejection_is_kept():
+def test_only_the_reload_error_is_kept_from_the_log_of_a_ready_container():
     lines = [(90, REJECTIONS[1]), (55, "a customer's address"), (40, "GET / 200")]
     snapshot = with_log(reconfigured(""), log(REJECTIONS[0], [50], lines))
     assert [kept.text for kept in snapshot.logs] == [REJECTIONS[0]]
@@ -130,7 +130,7 @@ def certificate(key, signer, days=90, subject="CN=one"):
 @pytest.mark.parametrize(
     ("new_key", "subject", "replaced"), [(False, "CN=one", 0), (True, "CN=one", 1), (False, "CN=two", 1)]
 )
-def test_a_certificate_of_an_earlier_authority_is_a_finding(new_key, subject, replaced):
+def test_a_certificate_signed_by_a_replaced_ca_is_reported(new_key, subject, replaced):
     leaf, earlier, later = (ec.generate_private_key(ec.SECP256R1()) for _ in range(3))
     site, present = Site("shop"), later if new_key else earlier
     site.add("Secret", "authority", data=certificate(present, present, subject=subject))
@@ -141,7 +141,7 @@ def test_a_certificate_of_an_earlier_authority_is_a_finding(new_key, subject, re
     assert found(site) == [("Certificate shop/web", "AuthorityReplaced", "references")] * replaced
 
 
-def test_an_authority_that_ends_before_the_next_renewal_is_a_finding():
+def test_a_ca_that_expires_before_the_next_renewal_is_reported():
     def site(days, due):
         made, key = Site("shop"), ec.generate_private_key(ec.SECP256R1())
         made.add("Secret", "authority", data=certificate(key, key, days))
@@ -159,7 +159,7 @@ def test_an_authority_that_ends_before_the_next_renewal_is_a_finding():
     ("mount", "started", "stale"),
     [({"subPath": "tls.crt"}, 7200, True), ({"subPath": "tls.crt"}, 60, False), ({}, 7200, False)],
 )
-def test_a_renewed_certificate_does_not_reach_a_subpath(mount, started, stale):
+def test_a_renewed_certificate_mounted_by_sub_path_is_reported_as_stale(mount, started, stale):
     site, key = Site("shop"), ec.generate_private_key(ec.SECP256R1())
     site.add("Secret", "tls", data=certificate(key, key))
     site.workload(
@@ -185,7 +185,7 @@ def test_two_kustomizations_that_overwrite_each_other_are_a_finding(generation, 
 
 
 @pytest.mark.parametrize("paused", [False, True])
-def test_a_pod_that_stays_needs_its_own_settings(paused):
+def test_a_missing_config_map_of_an_old_pod_is_reported_if_its_deployment_is_paused(paused):
     site = Site("shop")
     site.add("ConfigMap", "new", data={})
     site.workload("web", READY, app={"envFrom": [{"configMapRef": {"name": "new"}}]})
@@ -197,7 +197,7 @@ def test_a_pod_that_stays_needs_its_own_settings(paused):
 
 
 @pytest.mark.parametrize(("port", "refused"), [("80", True), ("9090", False), ("9100", False)])
-def test_pods_are_not_scraped_at_the_port_of_their_service(port, refused):
+def test_a_scrape_annotation_with_the_service_port_instead_of_the_pod_port_is_reported(port, refused):
     site = Site("shop")
     site.workload("web", READY)
     site.service()["metadata"]["annotations"] = {"prometheus.io/scrape": "true", "prometheus.io/port": port}
@@ -216,7 +216,7 @@ def test_a_job_that_keeps_later_ones_from_starting_is_a_finding(since, took, han
 
 
 @pytest.mark.parametrize("second", ["tls", "other"])
-def test_two_certificates_cannot_share_a_secret(second):
+def test_two_certificates_that_share_a_secret_are_reported(second):
     site = Site("shop")
     for name, secret in (("one", "tls"), ("two", second)):
         site.add("Certificate", name, said("Ready", "True"), spec={"secretName": secret})
@@ -227,7 +227,7 @@ def test_two_certificates_cannot_share_a_secret(second):
     ("mode", "selector", "adrift"),
     [("ReadWriteOnce", {}, True), ("ReadWriteOnce", {"name": "one"}, False), ("ReadWriteMany", {}, False)],
 )
-def test_a_folder_of_a_node_must_be_tied_to_it(mode, selector, adrift):
+def test_a_host_path_pv_without_node_affinity_is_reported(mode, selector, adrift):
     site = Site("shop")
     for name in ("one", "two"):
         site.add("Node", name, metadata={"labels": {"name": name}})
@@ -242,7 +242,7 @@ def test_a_folder_of_a_node_must_be_tied_to_it(mode, selector, adrift):
 
 
 @pytest.mark.parametrize(("since", "hangs"), [(400, False), (4000, True)])
-def test_a_job_has_an_hour_if_the_earlier_ones_are_not_kept(since, hangs):
+def test_a_job_may_run_for_an_hour_if_earlier_durations_are_unknown(since, hangs):
     site = Site("shop")
     status = {"active": [{"name": "a"}], "lastScheduleTime": ago(since), "lastSuccessfulTime": ago(since + 9)}
     site.add("CronJob", "sweep", status, spec={"schedule": "* * * * *", "concurrencyPolicy": "Forbid"})
@@ -259,7 +259,7 @@ def test_a_job_has_an_hour_if_the_earlier_ones_are_not_kept(since, hangs):
         ("web-backup", "Pending", False, False, False),
     ],
 )
-def test_a_workload_must_mount_its_claim(name, phase, listed, mounted, lost):
+def test_a_pending_pvc_that_its_workload_does_not_mount_is_reported(name, phase, listed, mounted, lost):
     site = Site("shop")
     site.add("PersistentVolumeClaim", name, {"phase": phase}, {"creationTimestamp": ago(600)})
     volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": name}}] * listed
@@ -277,7 +277,7 @@ def test_a_workload_must_mount_its_claim(name, phase, listed, mounted, lost):
         ("Deployment", 1, "/var/lib/postgresql/data", False),
     ],
 )
-def test_the_only_copy_of_a_database_must_last(kind, pods, folder, lost):
+def test_a_single_replica_database_on_an_empty_dir_is_reported(kind, pods, folder, lost):
     mounts = {"volumeMounts": [{"name": "data", "mountPath": folder}]}
     site = database(kind, pods, volumes=[{"name": "data", "emptyDir": {}}], app=mounts)
     assert found(site) == [("StatefulSet shop/db", "DataNotPersistent", "references")] * lost
@@ -293,7 +293,7 @@ def database(kind="StatefulSet", pods=1, **spec):
 
 
 @pytest.mark.parametrize("mounted", [False, True])
-def test_a_stateful_set_must_mount_the_claim_of_its_template(mounted):
+def test_a_stateful_set_that_does_not_mount_its_pvc_template_is_reported(mounted):
     site = database(app={"volumeMounts": [{"name": "data", "mountPath": "/data"}] * mounted})
     site.item("StatefulSet")["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": "data"}}]
     site.add("PersistentVolumeClaim", "data-db-0", {"phase": "Bound"}, {"creationTimestamp": ago(600)})
@@ -301,7 +301,7 @@ def test_a_stateful_set_must_mount_the_claim_of_its_template(mounted):
 
 
 @pytest.mark.parametrize(("updated", "count", "stuck"), [(0, 9, True), (1, 9, False), (0, 1, False)])
-def test_a_stateful_set_that_cannot_update_its_pod(updated, count, stuck):
+def test_a_stateful_set_that_repeatedly_fails_to_update_its_pod_is_reported(updated, count, stuck):
     site = database()
     site.item("StatefulSet")["status"].update(replicas=1, updatedReplicas=updated)
     site.warn("FailedUpdate", "pod updates may not change fields", "StatefulSet", "db", count)
@@ -314,7 +314,7 @@ def test_a_stateful_set_that_cannot_update_its_pod(updated, count, stuck):
     ("made", "spec", "left"),
     [(605, {}, True), (3600, {}, False), (605, {"dataSourceRef": {"name": "old"}}, False)],
 )
-def test_a_rollout_must_not_leave_the_data_behind(made, spec, left):
+def test_a_rollout_that_switches_to_a_new_empty_pvc_is_reported(made, spec, left):
     site = Site("shop")
     site.add("PersistentVolumeClaim", "old", {"phase": "Bound"})
     site.add("PersistentVolumeClaim", "new", {"phase": "Bound"}, {"creationTimestamp": ago(made)}, spec=spec)
@@ -328,7 +328,7 @@ def test_a_rollout_must_not_leave_the_data_behind(made, spec, left):
 
 
 @pytest.mark.parametrize("alone", [True, False])
-def test_only_a_load_balancer_gets_the_address_that_it_asks_for(alone):
+def test_a_metallb_annotation_on_a_service_that_is_not_a_load_balancer_is_reported(alone):
     site = Site("shop")
     site.workload("web", READY)
     site.service()["metadata"]["annotations"] = {"metallb.io/address-pool": "lan"}

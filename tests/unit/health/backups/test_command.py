@@ -35,7 +35,7 @@ def command(site, capsys, *options):
     return status, printed.out + printed.err
 
 
-def test_the_table_as_text_and_as_json(shop, capsys):
+def test_the_command_prints_the_table_as_text_and_as_json(shop, capsys):
     objects.claim(shop, "cache")
     objects.volsync(shop, last=10 * DAY)
     status, text = command(shop, capsys)
@@ -53,7 +53,7 @@ def test_the_table_as_text_and_as_json(shop, capsys):
 
 @pytest.mark.parametrize("name", ["cache", "prometheus-kube-prometheus-stack-db-prometheus-0"])
 @pytest.mark.parametrize("width", [64, 80, 120])
-def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name, width):
+def test_terminal_output_is_coloured_and_fits_the_width(shop, capsys, monkeypatch, name, width):
     objects.claim(shop, name)
     objects.volsync(shop, last=10 * DAY)
     monkeypatch.setattr(Style, "for_stream", lambda _stream: Style(colours=True, width=width))
@@ -79,7 +79,9 @@ def test_a_terminal_gets_what_fits_it_in_colour(shop, capsys, monkeypatch, name,
         ('data = "photos"\nmax_age = "26h"', 4, "promised_backups"),
     ],
 )
-def test_a_promise_in_a_file(shop, capsys, tmp_path, promise, expected, words):
+def test_an_unmet_or_invalid_requirement_in_a_file_sets_the_exit_status(
+    shop, capsys, tmp_path, promise, expected, words
+):
     assert command(shop, capsys)[0] == 0
     (tmp_path / "promises.toml").write_text(f"[[cluster.promised_backups]]\n{promise}\n")
     status, text = command(shop, capsys, "--accepted", "promises.toml")
@@ -93,7 +95,7 @@ def reasons(site, out, *forget):
     ]
 
 
-def test_a_deleted_backup_is_missed_until_it_is_forgotten(shop, tmp_path):
+def test_a_removed_backup_is_reported_until_it_is_forgotten(shop, tmp_path):
     source = objects.volsync(shop)
     assert reasons(shop, tmp_path) == []
     shop.items.remove(source)
@@ -101,7 +103,7 @@ def test_a_deleted_backup_is_missed_until_it_is_forgotten(shop, tmp_path):
     assert reasons(shop, tmp_path, "shop/data") == reasons(shop, tmp_path) == []
 
 
-def test_another_cluster_has_its_own_memory(shop, tmp_path):
+def test_backup_history_is_kept_per_cluster(shop, tmp_path):
     source = objects.volsync(shop)
     reasons(shop, tmp_path)
     shop.items.remove(source)
@@ -110,7 +112,7 @@ def test_another_cluster_has_its_own_memory(shop, tmp_path):
 
 
 @pytest.mark.parametrize(("content", "is_kept"), [("{", False), ('{"schema": 2}', True)])
-def test_a_damaged_memory_begins_anew_and_a_later_one_stays(shop, tmp_path, content, is_kept):
+def test_a_corrupt_history_file_is_replaced_and_a_newer_schema_is_kept(shop, tmp_path, content, is_kept):
     objects.volsync(shop)
     reasons(shop, tmp_path)
     (file,) = (tmp_path / memory.FOLDER).iterdir()
@@ -119,7 +121,7 @@ def test_a_damaged_memory_begins_anew_and_a_later_one_stays(shop, tmp_path, cont
     assert (file.read_text() == content) is is_kept
 
 
-def test_the_page_of_a_check_has_the_table(shop):
+def test_the_check_page_includes_the_backup_table(shop):
     objects.volsync(shop, trigger={"schedule": "<b>"})
     run = check_result.evaluate_snapshot(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     section = (
@@ -132,7 +134,7 @@ def test_the_page_of_a_check_has_the_table(shop):
 
 
 @pytest.mark.parametrize(("verdict", "is_shown"), [(Verdict.PASS, True), (Verdict.UNKNOWN, False)])
-def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
+def test_the_report_shows_only_passed_restore_tests_of_its_run(shop, verdict, is_shown):
     objects.volsync(shop)
     run = check_result.evaluate_snapshot(taken(shop), (), Run("id", "home", "", "2030-01-01T00:00:00Z"))
     fact = {"data": ["PersistentVolumeClaim shop/data"], "seconds": 41.6}
@@ -147,7 +149,9 @@ def test_the_report_has_the_drills_of_its_own_run(shop, verdict, is_shown):
     ("command", "words"),
     [(["backups"], "DATA"), (["without", "kubernetes.io/hostname"], "without kubernetes.io")],
 )
-def test_the_shipped_example_is_read_as_by_a_check(monkeypatch, tmp_path, capsys, command, words):
+def test_backups_and_without_commands_accept_the_example_snapshot(
+    monkeypatch, tmp_path, capsys, command, words
+):
     monkeypatch.chdir(tmp_path)
     cli.main([*command, "--snapshot", "example"])
     assert words in capsys.readouterr().out

@@ -81,7 +81,9 @@ def edited(item, field, age):
         ),
     ],
 )
-def test_what_was_wrongly_green_keeps_no_promise(capsys, name, status, expected, words):
+def test_formerly_false_passes_have_the_right_state_and_fail_the_requirement(
+    capsys, name, status, expected, words
+):
     file = REPORTED / f"{name}.yaml"
     assert {row.name: row.state for row in table.build_rows(health.load(file))} == expected
     assert cli.main(["backups", "--snapshot", str(file)]) == status
@@ -104,12 +106,12 @@ def velero(site, age=HOUR, spec=FILES, **status):
         ({"storageLocation": "default"}, {}, "backed up"),
     ],
 )
-def test_an_upload_counts_if_a_restore_can_use_it(shop, spec, upload, state):
+def test_an_upload_counts_only_if_it_can_be_restored(shop, spec, upload, state):
     objects.velero_upload(shop, velero(shop, spec={**FILES, **spec}), **upload)
     assert row(shop).state == state
 
 
-def test_a_claim_that_was_dropped_from_the_schedule_keeps_its_copy(shop):
+def test_a_pvc_dropped_from_the_schedule_keeps_its_last_backup(shop):
     objects.velero_upload(shop, velero(shop))
     shop.item("Schedule")["spec"]["template"]["excludedNamespaces"] = ["shop"]
     assert (row(shop).state, problems(shop, **PROMISE)) == ("only once", [])
@@ -118,7 +120,7 @@ def test_a_claim_that_was_dropped_from_the_schedule_keeps_its_copy(shop):
 @pytest.mark.parametrize(
     ("phase", "words"), [("Pending", "no running pod mounts it"), ("Running", "its pod was Pending")]
 )
-def test_a_claim_that_a_run_has_left_out_fails_alone(shop, phase, words):
+def test_only_the_pvc_that_a_backup_run_skipped_is_failing(shop, phase, words):
     pod = shop.item("Pod")
     pod["status"] = {**pod["status"], "phase": phase, "startTime": ago(60)}
     objects.claim(shop, "other")
@@ -127,14 +129,14 @@ def test_a_claim_that_a_run_has_left_out_fails_alone(shop, phase, words):
     assert any(words in finding.message for finding in health.list_confirmed_findings(taken(shop)))
 
 
-def test_a_claim_that_only_earlier_runs_have_has_their_time(shop):
+def test_a_pvc_missing_from_the_latest_run_has_the_time_of_its_earlier_backup(shop):
     objects.velero_upload(shop, velero(shop, 2 * DAY))
     velero(shop)
     assert taken(shop).age(row(shop).backups[0].last_success) > DAY
     assert set(problems(shop, **PROMISE)) == {LEFT_OUT, BROKEN}
 
 
-def test_an_expired_copy_is_none_before_and_after_velero_deletes_it(shop):
+def test_an_expired_backup_does_not_count_before_or_after_velero_deletes_it(shop):
     objects.velero_upload(shop, velero(shop, expiration=ago(60)))
     expires = ["Schedule velero/nightly: BackupExpires"]
     assert (row(shop).state, row(shop).backups[0].last_success, problems(shop)) == ("failing", "", expires)
@@ -145,20 +147,20 @@ def test_an_expired_copy_is_none_before_and_after_velero_deletes_it(shop):
 @pytest.mark.parametrize(
     ("schedule", "is_short"), [("0 3 * * *", False), ("0 3 * * 1-5", True), ("@every 72h", True)]
 )
-def test_the_retention_must_span_the_longest_gap(shop, schedule, is_short):
+def test_retention_shorter_than_the_longest_schedule_gap_is_a_problem(shop, schedule, is_short):
     objects.velero_upload(shop, velero(shop))
     shop.item("Schedule")["spec"] |= {"schedule": schedule, "template": {**FILES, "ttl": "48h"}}
     assert bool(problems(shop)) is is_short
 
 
-def test_the_number_of_velero_s_snapshots_names_no_claim(shop):
+def test_a_velero_snapshot_count_alone_leaves_the_pvc_unknown(shop):
     objects.velero(shop)
     objects.velero_run(shop, HOUR, backupItemOperationsCompleted=1)
     assert (row(shop).state, problems(shop, **PROMISE)) == ("unknown", [])
     assert "backup describe" in row(shop).notes[0]
 
 
-def test_a_schedule_that_has_made_no_copy_is_not_missed(shop, tmp_path):
+def test_removing_a_schedule_that_never_made_a_backup_is_not_reported(shop, tmp_path):
     shop.add("Namespace", "kube-system", metadata={"uid": "the-cluster"})
     objects.velero(shop, **FILES)
     memory.sync_backup_history(taken(shop), tmp_path)
@@ -167,7 +169,7 @@ def test_a_schedule_that_has_made_no_copy_is_not_missed(shop, tmp_path):
 
 
 @pytest.mark.parametrize(("annotated", "expected"), [(60, []), (DAY, [LEFT_OUT])])
-def test_k8up_has_what_its_jobs_mount(shop, annotated, expected):
+def test_k8up_backs_up_only_the_pvcs_that_its_job_mounted(shop, annotated, expected):
     claim = shop.item("PersistentVolumeClaim")
     claim["metadata"]["annotations"] = {"k8up.io/backup": "true"}
     edited(claim, "metadata.annotations", annotated)
@@ -190,7 +192,7 @@ def test_k8up_has_what_its_jobs_mount(shop, annotated, expected):
         ({"args": ["--excludeCaches"]}, "backed up"),
     ],
 )
-def test_a_job_of_k8up_that_keeps_less_than_it_mounts(shop, run, state):
+def test_a_k8up_job_with_a_file_list_is_a_partial_backup(shop, run, state):
     objects.k8up(shop)
     objects.k8up_run(shop, HOUR, **run)
     assert row(shop).state == state
@@ -223,20 +225,20 @@ def database(site, window=None, **store):
         ("0b0e7a52-6f0c-4f55-9d57-3c1f4a7e9b21", {}, "not yet"),
     ],
 )
-def test_a_backup_by_the_plugin_is_of_one_database_and_in_its_store(site, uid, window, state):
+def test_a_plugin_backup_counts_only_for_its_database_and_if_the_store_has_it(site, uid, window, state):
     database(site, window)
     objects.postgres_run(site, HOUR, pluginMetadata={"clusterUID": uid})
     assert row(site, "db").state == state
 
 
-def test_a_database_that_was_made_anew_is_not_in_the_store(site):
+def test_a_recreated_database_is_not_covered_by_earlier_backups(site):
     database(site, {"lastSuccessfulBackupTime": HOUR})
     objects.postgres_run(site, HOUR)
     site.item("Cluster")["metadata"]["creationTimestamp"] = ago(60)
     assert row(site, "db").state == "not yet"
 
 
-def test_the_files_of_a_running_database_are_no_sure_backup(site):
+def test_a_file_backup_of_a_running_database_is_unknown(site):
     objects.postgres(site)
     site.items.remove(site.item("ScheduledBackup"))
     objects.k8up(site)
@@ -245,31 +247,31 @@ def test_the_files_of_a_running_database_are_no_sure_backup(site):
 
 
 @pytest.mark.parametrize(("field", "state"), [("spec.sourcePVC", "unknown"), ("spec.trigger", "backed up")])
-def test_a_status_says_nothing_of_a_source_that_was_named_since(shop, field, state):
+def test_backup_state_is_unknown_if_the_source_pvc_changed_after_the_last_run(shop, field, state):
     edited(objects.volsync(shop), field, 60)
     assert (row(shop).state, row(shop).backups[0].tried) == (state, False)
 
 
 @pytest.mark.parametrize("tool", [objects.volsync, objects.kopiur])
-def test_a_status_says_nothing_of_a_claim_that_was_made_since(site, tool):
+def test_a_pvc_created_after_the_last_run_is_not_yet_backed_up(site, tool):
     objects.stored(site, age=60)
     tool(site)
     assert row(site).state == "not yet"
 
 
-def test_a_sync_that_has_skipped_an_empty_folder_is_no_copy(shop):
+def test_a_sync_that_skipped_an_empty_directory_is_unknown(shop):
     said = {"result": "Successful", "logs": "== Directory is empty skipping backup ==="}
     objects.volsync(shop, status={"latestMoverStatus": said})
     assert row(shop).state == "unknown"
 
 
-def test_one_time_of_kopiur_is_not_that_of_several_claims(shop):
+def test_one_kopiur_success_time_for_several_pvcs_leaves_them_unknown(shop):
     objects.claim(shop, "other")
     objects.kopiur(shop, sources=[{"pvc": {"name": name}} for name in ("data", "other")])
     assert states(shop) == {"data": "unknown", "other": "unknown"}
 
 
-def test_the_claim_to_which_volsync_sends_holds_copies(shop):
+def test_a_volsync_destination_pvc_is_listed_as_holding_copies(shop):
     objects.claim(shop, "mirror")
     of_tool(shop, "volsync", "ReplicationDestination", "mirror", {"rsyncTLS": {"destinationPVC": "mirror"}})
     above = {"apiVersion": objects.VERSIONS["volsync"], "kind": "ReplicationDestination", "name": "mirror"}
@@ -290,7 +292,7 @@ def test_the_claim_to_which_volsync_sends_holds_copies(shop):
         ("", "no backup", [BROKEN]),
     ],
 )
-def test_the_owner_declares_what_a_cron_job_backs_up(shop, declared, state, expected):
+def test_a_cron_job_counts_as_a_backup_only_for_the_declared_pvcs(shop, declared, state, expected):
     objects.cron_job(shop, "restic", objects.mounting("data", readOnly=True), backs_up=declared)
     assert (row(shop).state, problems(shop, **PROMISE)) == (state, expected)
 
@@ -298,7 +300,7 @@ def test_the_owner_declares_what_a_cron_job_backs_up(shop, declared, state, expe
 @pytest.mark.parametrize(
     ("log", "state"), [("processed 10 files", "backed up"), ("processed 0 files", "unknown")]
 )
-def test_the_log_of_a_job_goes_before_the_declaration(shop, log, state):
+def test_a_job_log_with_zero_files_overrides_the_backup_declaration(shop, log, state):
     cron_job = objects.cron_job(shop, "restic", objects.mounting("data"), backs_up="data")
     pod = copy.deepcopy(cron_job["spec"]["jobTemplate"]["spec"]["template"])
     objects.job(shop, "restic-1", HOUR, pod, **shop.owned("CronJob", "restic"))
@@ -320,7 +322,7 @@ def test_the_log_of_a_job_goes_before_the_declaration(shop, log, state):
         ),
     ],
 )
-def test_the_platform_declares_its_backups(file, claims):
+def test_backup_cron_jobs_of_the_platform_declare_their_sources(file, claims):
     documents = yaml.safe_load_all((paths.PLATFORM / "k8s" / file).read_text())
     (cron_job,) = (document for document in documents if document["kind"] == "CronJob")
     site, name = Site(cron_job["metadata"]["namespace"]), cron_job["metadata"]["name"]
@@ -332,7 +334,7 @@ def test_the_platform_declares_its_backups(file, claims):
     assert states(site) == claims | ({"etcd": "backed up"} if "etcd" in name else {})
 
 
-def test_a_misspelt_declaration_is_named(shop):
+def test_a_misspelt_backup_source_is_reported(shop):
     objects.cron_job(shop, "dump", backs_up="date")
     (finding,) = (
         finding for finding in health.list_confirmed_findings(taken(shop)) if finding.check == "backups"
@@ -345,7 +347,7 @@ def test_a_misspelt_declaration_is_named(shop):
 
 
 @pytest.mark.parametrize(("mounted", "state"), [("data", "backed up"), ("former", "not yet")])
-def test_a_declared_cron_job_has_what_its_job_mounted(shop, mounted, state):
+def test_a_declared_cron_job_backs_up_only_the_pvc_that_its_job_mounted(shop, mounted, state):
     cron_job = objects.cron_job(shop, "restic", objects.mounting("data"), backs_up="data")
     pod = copy.deepcopy(cron_job["spec"]["jobTemplate"]["spec"]["template"])
     pod["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = mounted
@@ -354,7 +356,7 @@ def test_a_declared_cron_job_has_what_its_job_mounted(shop, mounted, state):
 
 
 @pytest.mark.parametrize(("used", "state"), [("", "in part"), ("settings/web", "backed up")])
-def test_a_folder_is_all_only_if_the_application_has_no_other(shop, used, state):
+def test_a_sub_path_backup_is_partial_unless_it_covers_what_the_application_mounts(shop, used, state):
     shop.item("Deployment")["spec"]["template"]["spec"]["containers"][0]["volumeMounts"][0]["subPath"] = used
     objects.cron_job(shop, "restic", objects.mounting("data", subPath="settings"), backs_up="data")
     assert (row(shop).state, bool(problems(shop, **PROMISE))) == (state, state == "in part")
@@ -371,7 +373,7 @@ def test_a_folder_is_all_only_if_the_application_has_no_other(shop, used, state)
         ("http://nas:9000", "", "unknown"),
     ],
 )
-def test_a_copy_goes_with_the_place_of_its_store(site, endpoint, where, fate):
+def test_whether_a_backup_survives_a_zone_loss_depends_on_its_store_location(site, endpoint, where, fate):
     zones.zones(site)
     database(site, **({"endpointURL": endpoint} if endpoint else {}))
     objects.postgres_run(site, HOUR)
@@ -395,7 +397,7 @@ def test_a_copy_goes_with_the_place_of_its_store(site, endpoint, where, fate):
     assert ("unknown" if gone.doubt else "left" if gone.backup else "gone") == fate
 
 
-def test_a_store_that_stands_in_a_secret_is_unknown_until_it_is_declared(site, tmp_path):
+def test_a_store_configured_in_a_secret_is_unknown_until_it_is_declared(site, tmp_path):
     zones.zones(site)
     zones.local_claim(site, "data", "a")
     source = objects.volsync(site)
@@ -410,7 +412,7 @@ def test_a_store_that_stands_in_a_secret_is_unknown_until_it_is_declared(site, t
 
 
 @pytest.mark.parametrize("lose", [lost_data.not_among_the_volumes, lost_data.pruned_and_applied_again])
-def test_lost_data_is_red_without_any_backup(site, tmp_path, capsys, lose):
+def test_lost_data_fails_the_commands_even_without_a_backup(site, tmp_path, capsys, lose):
     lose(site)
     health.save(taken(site), tmp_path / "snapshot.json")
     assert row(site).state == "lost"

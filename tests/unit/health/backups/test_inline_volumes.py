@@ -123,7 +123,7 @@ def test_etcd_of_the_control_plane_has_no_row():
         ("/srv/wiki2", None, "n1", "no backup"),
     ],
 )
-def test_cron_job_must_be_declared_and_reach_the_data(path, declared, node, state):
+def test_cron_job_counts_only_if_it_is_declared_and_mounts_the_data(path, declared, node, state):
     site = make_site(host_path("/srv/wiki"))
     add_backup(site, host_path(path), declared, node)
     assert read_states(site) == {"hostPath:/srv/wiki": state}
@@ -158,7 +158,7 @@ def test_velero_upload_must_be_of_this_volume(pod, volume, state):
     assert read_states(site) == {"nfs:nas.example.org:/photos": state}
 
 
-def test_promise_includes_inline_volumes():
+def test_backup_requirement_covers_inline_volumes():
     (row,) = table.build_rows(taken(make_site(host_path("/srv/wiki")), promised_backups={"home/*": DAY}))
     assert row.findings == ("InlineVolume home/hostPath:/srv/wiki: BackupPromiseBroken",)
 

@@ -39,7 +39,7 @@ def upload(site, claim, age, total):
     objects.velero_upload(site, f"run-{age}", claim, startTimestamp=ago(age), **status)
 
 
-def test_without_a_look_it_is_a_warning_that_says_what_is_known(site):
+def test_a_recreated_pvc_without_evidence_of_its_content_is_a_warning(site):
     (finding,) = found(site)
     assert (finding.level, row(site).state, problems(site)) == ("warning", "no backup", [])
     assert "empty" not in finding.message
@@ -58,7 +58,7 @@ def test_without_a_look_it_is_a_warning_that_says_what_is_known(site):
         (0, [0], "warning"),
     ],
 )
-def test_the_last_upload_is_compared_with_that_of_the_former_claim(site, former, later, level):
+def test_a_recreated_pvc_is_lost_if_its_last_upload_is_empty_or_far_smaller(site, former, later, level):
     if former is not None:
         upload(site, "former", DAY, former)
     for number, total in enumerate(later):
@@ -66,7 +66,7 @@ def test_the_last_upload_is_compared_with_that_of_the_former_claim(site, former,
     assert (levels(site), row(site).state == "lost") == ([level], level == "problem")
 
 
-def test_a_pod_that_has_mounted_it_since_may_have_restored_it(site):
+def test_an_empty_recreated_pvc_is_a_warning_if_a_later_pod_may_have_restored_it(site):
     upload(site, "data", 600, 0)
     spec = {"containers": [{"name": "restore"}], "volumes": [objects.mounting("data")[0]]}
     site.add("Pod", "restore", {"phase": "Succeeded"}, {"creationTimestamp": ago(300)}, spec=spec)
@@ -74,13 +74,13 @@ def test_a_pod_that_has_mounted_it_since_may_have_restored_it(site):
 
 
 @pytest.mark.parametrize(("last", "level"), [(600, "problem"), (2 * HOUR, "warning")])
-def test_volsync_has_found_this_claim_empty(site, last, level):
+def test_a_recreated_pvc_that_volsync_found_empty_is_a_problem(site, last, level):
     said = {"result": "Successful", "logs": "== Directory is empty skipping backup ==="}
     objects.volsync(site, last=last, status={"latestMoverStatus": said})
     assert levels(site) == [level]
 
 
-def test_a_restore_of_velero_may_bring_back_only_the_object(site):
+def test_a_pvc_restored_by_velero_is_a_problem_if_its_next_upload_is_empty(site):
     site.item("PersistentVolumeClaim")["metadata"]["labels"] = {"velero.io/restore-name": "all"}
     assert levels(site) == []
     upload(site, "data", 600, 0)
@@ -90,7 +90,7 @@ def test_a_restore_of_velero_may_bring_back_only_the_object(site):
 @pytest.mark.parametrize(
     ("log", "expected"), [("restoring <Snapshot 0a1b2c3d>", []), ("No eligible snapshots found", ["warning"])]
 )
-def test_a_restore_of_volsync_succeeds_without_a_snapshot(site, log, expected):
+def test_a_volsync_restore_that_found_no_snapshot_is_a_warning(site, log, expected):
     status = {"latestMoverStatus": {"result": "Successful", "logs": log}}
     site.add("ReplicationDestination", "web", status, apiVersion=objects.VERSIONS["volsync"], spec={})
     source = {"apiGroup": "volsync.backube", "kind": "ReplicationDestination", "name": "web"}
@@ -150,6 +150,6 @@ def in_the_former_folder(site):
         (in_the_former_folder, []),
     ],
 )
-def test_a_provisioned_volume_is_empty_unless_something_may_have_filled_it(pruned, since, expected):
+def test_a_newly_provisioned_volume_is_a_problem_unless_something_may_have_filled_it(pruned, since, expected):
     since(pruned)
     assert levels(pruned) == expected

@@ -22,7 +22,7 @@ BEFORE, START, DURING, END, AFTER = (f"2026-01-01T03:00:{second}0Z" for second i
         (AFTER, AFTER, True),
     ],
 )
-def test_time_of_the_change_decides(created, written, is_uncertain):
+def test_a_password_changed_after_the_backup_read_it_causes_a_warning(created, written, is_uncertain):
     metadata = {
         "creationTimestamp": created,
         "managedFields": [{"fields": ["data.password"], "time": written}],

@@ -69,13 +69,13 @@ def changed(snapshot, case, change):
     return row
 
 
-def test_both_figures_meet_their_aims(rows):
+def test_backup_states_meet_both_accuracy_targets_on_recorded_restores(rows):
     score = results.compare_results(CASES, {(row.namespace, row.name): row.state for row in rows.values()})
     assert len(CASES) >= 60
     assert score.meets_the_aims, "\n".join(score.lines())
 
 
-def test_a_row_is_backed_up_if_and_only_if_its_marker_returns(rows):
+def test_a_row_is_backed_up_if_and_only_if_its_marker_was_restored(rows):
     others = {
         (case.tool, case.state): row.state
         for case, row in rows.items()
@@ -84,7 +84,7 @@ def test_a_row_is_backed_up_if_and_only_if_its_marker_returns(rows):
     assert others == WITH_A_COPY
 
 
-def test_no_promise_holds_in_silence_for_a_marker_that_does_not_return(snapshot, rows):
+def test_backup_requirement_fails_for_data_that_was_not_restored(snapshot, rows):
     promised = snapshot.expecting(Expectations(promised_backups={"*": 26 * HOUR}))
     broken = {
         (finding.object.namespace, finding.object.name)
@@ -97,7 +97,7 @@ def test_no_promise_holds_in_silence_for_a_marker_that_does_not_return(snapshot,
     assert {case for case in CASES if rows[case].state == "backed up"} <= {*silent}
 
 
-def test_the_three_tools_were_tried_and_their_store_is_elsewhere(rows):
+def test_the_three_recorded_tools_are_marked_as_tested_with_an_external_store(rows):
     copies = [each for row in rows.values() if row.state == "backed up" for each in row.backups]
     assert {(each.tool, each.tried, each.where) for each in copies} == {
         (tool, True, "elsewhere") for tool in ("Velero", "K8up", "CloudNativePG")
@@ -138,7 +138,7 @@ def test_the_three_tools_were_tried_and_their_store_is_elsewhere(rows):
         ("CloudNativePG", "whose schedule has the built-in method", "failing", "Failed"),
     ],
 )
-def test_a_row_says_why(rows, findings, tool, state, expected, words):
+def test_a_row_that_is_not_backed_up_states_the_reason(rows, findings, tool, state, expected, words):
     case = case_of(tool, state)
     claim, row = Ref("PersistentVolumeClaim", case.namespace, case.name), rows[case]
     said = (*row.notes, *row.findings, *(finding.message for finding in findings if finding.object == claim))
@@ -146,7 +146,7 @@ def test_a_row_says_why(rows, findings, tool, state, expected, words):
     assert words in " ".join(said)
 
 
-def test_no_claim_that_is_backed_up_has_a_finding_of_its_own(rows, findings):
+def test_a_backed_up_pvc_has_no_finding(rows, findings):
     blamed = {(finding.object.namespace, finding.object.name) for finding in findings}
     assert blamed.isdisjoint((row.namespace, row.name) for row in rows.values() if row.state == "backed up")
 
@@ -161,18 +161,18 @@ def hooks_in_all_pods(own):
 
 
 @pytest.mark.parametrize("change", [another_error, hooks_in_all_pods])
-def test_a_run_that_may_have_failed_for_this_claim_is_no_copy(snapshot, change):
+def test_a_run_that_may_have_failed_for_the_pvc_is_not_a_backup(snapshot, change):
     row = changed(snapshot, case_of(*HOOK), change)
     assert (row.state, row.backups[0].last_success) == ("failing", "")
 
 
-def test_an_empty_upload_is_no_sure_copy(rows):
+def test_an_empty_upload_has_no_last_success(rows):
     row = rows[case_of("Velero", "made anew and empty, its former volume Released")]
     assert row.backups[0].last_success is None
 
 
 @pytest.mark.parametrize(("is_newer", "state"), [(False, "backed up"), (True, "not yet")])
-def test_the_first_copy_of_a_schedule_may_be_made_by_hand(snapshot, is_newer, state):
+def test_a_manual_backup_counts_for_a_schedule_unless_the_schedule_is_newer(snapshot, is_newer, state):
     def by_hand(own):
         del own["Backup"][0]["metadata"]["ownerReferences"]
         own["Backup"][0]["metadata"].pop("labels", None)
@@ -182,7 +182,7 @@ def test_the_first_copy_of_a_schedule_may_be_made_by_hand(snapshot, is_newer, st
     assert changed(snapshot, case_of("K8up", "annotated before the run"), by_hand).state == state
 
 
-def test_the_data_mover_was_never_tried(snapshot):
+def test_the_velero_data_mover_is_marked_as_untested(snapshot):
     def move(own):
         own["Schedule"][0]["spec"]["template"]["snapshotMoveData"] = True
 

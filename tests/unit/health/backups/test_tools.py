@@ -40,7 +40,7 @@ def states(site):
     return {row.name: row.state for row in table.build_rows(taken(site))}
 
 
-def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
+def test_every_field_path_in_the_tool_table_exists_in_its_crd():
     for (group, kind), entry in tools.load_kinds().items():
         known = {path: fact for (*of, path), fact in definitions.facts().items() if of == [group, kind]}
         states = {**entry.succeeded, **entry.failed, **entry.running}
@@ -62,7 +62,7 @@ def test_every_path_of_the_entries_is_in_the_definition_of_its_kind():
                     assert any(fnmatchcase(word, value) for word in allowed.split(",")), (kind, value)
 
 
-def test_data_without_a_backup_is_listed_and_neither_red_nor_green(shop):
+def test_data_without_a_backup_is_listed_but_neither_fails_nor_passes(shop):
     assert (row(shop).state, row(shop).applications, row(shop).size) == (
         "no backup",
         ("Deployment web",),
@@ -93,7 +93,7 @@ TOOLS = {
 
 @pytest.mark.parametrize("tool", TOOLS)
 @pytest.mark.parametrize("hours", [1, 30])
-def test_one_start_may_be_lost(shop, tool, hours):
+def test_one_missed_backup_run_is_tolerated(shop, tool, hours):
     TOOLS[tool][0](shop, last=hours * HOUR)
     (copy,) = row(shop).backups
     assert (row(shop).state, copy.tool, copy.beside, problems(shop)) == ("backed up", tool, "", [])
@@ -109,26 +109,26 @@ def test_a_success_of_ten_days_ago_is_overdue(shop, tool):
     assert row(shop).state == "failing"
 
 
-def test_a_failed_mover_of_volsync(shop):
+def test_a_failed_volsync_mover_is_a_problem(shop):
     objects.volsync(shop, status={"latestMoverStatus": {"result": "Failed", "logs": "wrong password"}})
     assert problems(shop) == ["ReplicationSource shop/web: Failed"]
 
 
-def test_a_manual_trigger_is_no_schedule_and_no_trigger_is_one(shop):
+def test_a_manual_volsync_trigger_runs_once_and_no_trigger_runs_continuously(shop):
     source = objects.volsync(shop, last=10 * DAY, trigger={"manual": "once"})
     assert (row(shop).state, problems(shop)) == ("only once", [])
     del source["spec"]["trigger"]
     assert row(shop).backups[0].schedule == "continuously"
 
 
-def test_the_cache_of_a_tool_is_no_data(shop):
+def test_the_cache_pvc_of_a_backup_tool_is_not_listed(shop):
     owner = {"apiVersion": objects.VERSIONS["volsync"], "kind": "ReplicationSource", "name": "web"}
     objects.volsync(shop)
     objects.claim(shop, "volsync-src-web-cache", ownerReferences=[owner])
     assert states(shop) == {"data": "backed up"}
 
 
-def test_a_secret_that_is_not_written_leads_to_its_maker(shop):
+def test_a_missing_repository_secret_is_traced_to_its_external_secret(shop):
     objects.volsync(shop, restic={"repository": "restic"})
     failed = {
         "type": "Ready",
@@ -140,19 +140,19 @@ def test_a_secret_that_is_not_written_leads_to_its_maker(shop):
     assert problems(shop) == ["ExternalSecret shop/restic: SecretSyncedError"]
 
 
-def test_a_snapshot_keeps_a_name_but_no_address_in_its_place(shop):
+def test_a_repository_url_in_place_of_a_secret_name_is_redacted_from_the_snapshot(shop):
     objects.volsync(shop, restic={"repository": "rest:https://me:hunter2-hunter2@nas/shop"})
     assert "hunter2" not in str(health.to_json(taken(shop)))
     assert problems(shop) == []
 
 
-def test_a_snapshot_of_an_earlier_release_does_not_say_no_backup(shop):
+def test_redacted_names_in_an_older_snapshot_make_the_backup_state_unknown(shop):
     objects.volsync(shop, "[redacted]", restic={"repository": "[redacted]"})
     assert row(shop).state == "unknown"
     assert problems(shop, promised_backups={"shop/*": DAY}) == []
 
 
-def test_a_kind_that_may_not_be_listed_does_not_say_no_backup(shop):
+def test_a_forbidden_backup_kind_makes_the_backup_state_unknown(shop):
     snapshot = taken(shop, former_backups={"PersistentVolumeClaim shop/data": "ReplicationSource shop/web"})
     snapshot.unread["ReplicationSource"] = "forbidden"
     assert ([row.state for row in table.build_rows(snapshot)], problems(snapshot)) == (["unknown"], [])
@@ -169,7 +169,7 @@ def test_kopiur_selects_by_labels_and_needs_its_repository(shop):
     assert problems(shop) == ["SnapshotPolicy shop/web: BackupDestinationMissing"]
 
 
-def test_kopiur_with_a_suspended_schedule(shop):
+def test_a_suspended_kopiur_schedule_is_a_problem_only_if_a_backup_is_required(shop):
     objects.kopiur(shop, last=10 * DAY, suspend=True)
     assert (row(shop).state, problems(shop)) == ("suspended", [])
     assert problems(shop, promised_backups={"shop/data": DAY}) == [
@@ -177,14 +177,14 @@ def test_kopiur_with_a_suspended_schedule(shop):
     ]
 
 
-def test_a_failed_snapshot_of_kopiur(shop):
+def test_a_failed_kopiur_snapshot_is_a_problem(shop):
     objects.kopiur(shop, last=DAY)
     of_tool(shop, "kopiur", "Snapshot", "web-1", {"policyRef": {"name": "web"}}, {"phase": "Failed"}, HOUR)
     assert problems(shop) == ["Snapshot shop/web-1: Failed"]
 
 
 @pytest.mark.parametrize(("node", "beside"), [("a", "the same node, a"), ("b", "")])
-def test_a_repository_on_the_node_of_its_source(site, node, beside):
+def test_a_repository_on_the_same_node_as_its_source_is_flagged(site, node, beside):
     objects.stored(site, node="a")
     objects.claim(site, "repository", node=node)
     objects.kopiur(site, backend={"filesystem": {"volume": {"pvc": {"name": "repository"}}}})
@@ -192,7 +192,7 @@ def test_a_repository_on_the_node_of_its_source(site, node, beside):
     assert row(site, "repository").state == "holds copies"
 
 
-def test_an_object_store_on_the_node_of_its_source(site):
+def test_an_object_store_on_the_same_node_as_its_source_is_flagged(site):
     objects.stored(site, node="a")
     objects.claim(site, "buckets", node="a")
     objects.application(site, "minio", "buckets")
@@ -219,7 +219,7 @@ FILES = {"defaultVolumesToFsBackup": True}
         ({"resourcePolicy": {"kind": "configmap", "name": "policy"}}, "unknown"),
     ],
 )
-def test_what_velero_is_set_to_copy(shop, template, state):
+def test_velero_schedule_filters_decide_whether_a_pvc_is_covered(shop, template, state):
     objects.velero(shop, **template)
     objects.velero_run(shop, HOUR)
     assert row(shop).state == state
@@ -233,7 +233,7 @@ def test_what_velero_is_set_to_copy(shop, template, state):
         ("other", FILES, "not yet"),
     ],
 )
-def test_the_annotations_of_a_pod_and_the_default_of_velero_s_server(shop, annotation, server, state):
+def test_pod_annotations_and_the_velero_server_default_select_the_volumes(shop, annotation, server, state):
     shop.item("Pod")["metadata"]["annotations"] = {f"backup.velero.io/{annotation}": "logs,data"}
     objects.velero(shop)
     objects.velero_run(shop, HOUR, spec=server)
@@ -241,13 +241,13 @@ def test_the_annotations_of_a_pod_and_the_default_of_velero_s_server(shop, annot
 
 
 @pytest.mark.parametrize(("moves", "beside"), [(False, "the same storage"), (True, "")])
-def test_a_snapshot_of_velero_stays_unless_it_is_moved(shop, moves, beside):
+def test_a_velero_snapshot_is_on_the_same_storage_unless_its_data_is_moved(shop, moves, beside):
     objects.velero(shop, snapshotMoveData=moves)
     objects.velero_run(shop, HOUR, backupItemOperationsCompleted=1)
     assert row(shop).backups[0].beside == beside
 
 
-def test_an_upload_shows_what_a_policy_of_velero_has_chosen(shop):
+def test_a_data_upload_proves_that_a_velero_resource_policy_selected_the_pvc(shop):
     objects.velero(shop, resourcePolicy={"kind": "configmap", "name": "policy"})
     labels = {"velero.io/backup-name": objects.velero_run(shop, HOUR)}
     spec = {"sourceNamespace": "shop", "sourcePVC": "data"}
@@ -257,25 +257,25 @@ def test_an_upload_shows_what_a_policy_of_velero_has_chosen(shop):
     assert row(shop).state == "backed up"
 
 
-def test_a_claim_that_is_newer_than_the_last_run_is_not_in_it(site):
+def test_a_pvc_newer_than_the_last_velero_run_is_not_yet_backed_up(site):
     objects.stored(site, age=600)
     objects.velero(site, **FILES)
     objects.velero_run(site, HOUR, spec=FILES)
     assert (row(site).state, problems(site, promised_backups={"*": DAY})) == ("not yet", [])
 
 
-def test_a_failed_run_of_velero_is_one_problem(shop):
+def test_a_failed_velero_run_is_one_problem(shop):
     velero_with_files(shop, 10 * DAY)
     name = objects.velero_run(shop, HOUR, "PartiallyFailed")
     assert problems(shop) == [f"Backup velero/{name}: PartiallyFailed"]
 
 
-def test_velero_without_its_location(shop):
+def test_a_velero_schedule_with_a_missing_storage_location_is_a_problem(shop):
     objects.velero(shop, storageLocation="offsite")
     assert problems(shop) == ["Schedule velero/nightly: BackupDestinationMissing"]
 
 
-def test_what_k8up_selects(shop):
+def test_k8up_selects_pvcs_by_annotation_and_operator_setting(shop):
     objects.claim(shop, "cache", annotations={"k8up.io/backup": "false"})
     objects.claim(shop, "wanted", annotations={"k8up.io/backup": "true"})
     objects.k8up(shop)
@@ -290,7 +290,7 @@ PLUGIN = [{"name": "barman-cloud.cloudnative-pg.io", "parameters": {"barmanObjec
 
 
 @pytest.mark.parametrize(("days", "expected"), [(1, []), (10, ["ScheduledBackup shop/nightly: Overdue"])])
-def test_a_database_is_judged_by_its_last_success_and_not_by_its_last_start(site, days, expected):
+def test_a_database_backup_is_overdue_by_its_last_success_and_not_its_last_start(site, days, expected):
     site.add("Secret", "s3", data={"id": "eA=="})
     objects.postgres(site, status={"lastSuccessfulBackup": ago(days * DAY)}, backup=STORE)
     assert problems(site) == expected
@@ -306,7 +306,7 @@ def test_a_database_is_judged_by_its_last_success_and_not_by_its_last_start(site
         ("Ready", "backed up", []),
     ],
 )
-def test_of_the_conditions_of_a_database_its_archive_counts(site, failing, state, expected):
+def test_only_the_archiving_condition_of_a_database_fails_its_backup(site, failing, state, expected):
     site.add("Secret", "s3", data={"id": "eA=="})
     objects.postgres(site, status={"lastSuccessfulBackup": ago(HOUR)}, backup=STORE)
     said = {
@@ -319,7 +319,7 @@ def test_of_the_conditions_of_a_database_its_archive_counts(site, failing, state
     assert (row(site, "db").state, problems(site)) == (state, expected)
 
 
-def test_a_backup_by_a_plugin_is_known_by_its_runs_and_needs_its_store(site):
+def test_a_plugin_backup_is_read_from_its_runs_and_needs_its_object_store(site):
     objects.postgres(site, "plugin", {"lastSuccessfulBackup": ago(90 * DAY)}, plugins=PLUGIN)
     objects.postgres_run(site, HOUR)
     assert problems(site) == ["Cluster shop/db: BackupDestinationMissing"]
@@ -329,12 +329,12 @@ def test_a_backup_by_a_plugin_is_known_by_its_runs_and_needs_its_store(site):
     assert problems(site) == ["ObjectStore shop/nas: BackupDestinationMissing"]
 
 
-def test_a_database_without_settings_for_its_schedule(site):
+def test_a_scheduled_backup_of_a_database_without_a_destination_is_a_problem(site):
     objects.postgres(site)
     assert problems(site) == ["ScheduledBackup shop/nightly: BackupDestinationMissing"]
 
 
-def test_two_tools_have_a_backup_of_one_name(site):
+def test_backups_of_two_tools_with_the_same_name_are_both_listed(site):
     objects.k8up_run(site, HOUR, claims=["db-1"])
     objects.postgres(site, "plugin", plugins=[{"name": "barman"}])
     objects.postgres_run(site, HOUR)
@@ -352,19 +352,19 @@ def test_two_tools_have_a_backup_of_one_name(site):
         ({"url": ""}, "failing", ["RecurringJob longhorn-system/nightly: BackupDestinationMissing"]),
     ],
 )
-def test_the_jobs_of_longhorn(shop, settings, state, expected):
+def test_longhorn_recurring_job_settings_decide_the_backup_state(shop, settings, state, expected):
     objects.longhorn(shop, **settings)
     assert (row(shop).state, row(shop).replicas, problems(shop)) == (state, 3, expected)
 
 
-def test_a_snapshot_of_longhorn_is_on_its_own_disks(shop):
+def test_a_longhorn_snapshot_is_flagged_as_on_the_same_storage(shop):
     objects.longhorn(shop, task="snapshot", last=0)
     status = {"readyToUse": True, "userCreated": True, "creationTime": ago(HOUR)}
     of_tool(shop, "longhorn", "Snapshot", "one", {"volume": "pv-data"}, status, namespace="longhorn-system")
     assert (row(shop).state, row(shop).backups[0].beside) == ("backed up", "the same storage")
 
 
-def test_of_volume_snapshots_the_newest_is_shown(shop):
+def test_only_the_newest_volume_snapshot_is_shown(shop):
     for days in (30, 3):
         spec, status = {"source": {"persistentVolumeClaimName": "data"}}, {"readyToUse": True}
         of_tool(shop, "csi", "VolumeSnapshot", f"of-{days}", spec, status, days * DAY)
@@ -376,7 +376,7 @@ def test_of_volume_snapshots_the_newest_is_shown(shop):
     )
 
 
-def test_a_cron_job_that_reads_a_claim_and_writes_to_another(site):
+def test_a_cron_job_that_copies_between_pvcs_is_unknown_until_it_is_declared(site):
     objects.stored(site, node="a")
     objects.claim(site, "second", node="a")
     mounts = objects.mounting("data", readOnly=True), objects.mounting("second", "/to")
@@ -390,12 +390,12 @@ def test_a_cron_job_that_reads_a_claim_and_writes_to_another(site):
 @pytest.mark.parametrize(
     ("image", "state"), [("nextcloud:30", "no backup"), ("restic/restic:0.18", "unknown")]
 )
-def test_a_cron_job_that_shares_a_claim_may_be_a_backup_only_if_it_says_so(shop, image, state):
+def test_a_cron_job_that_shares_a_pvc_is_a_possible_backup_only_with_a_backup_image(shop, image, state):
     objects.cron_job(shop, "nightly", objects.mounting("data"), image=image)
     assert row(shop).state == state
 
 
-def test_a_dump_backs_up_the_database_and_not_the_store_that_it_calls(site):
+def test_a_dump_job_counts_for_the_database_and_not_for_the_object_store(site):
     for name, folder in (("db", "/var/lib/postgresql/data"), ("minio", "/data")):
         objects.claim(site, name)
         objects.application(site, name, name, folder, f"{name}:1")
@@ -406,7 +406,7 @@ def test_a_dump_backs_up_the_database_and_not_the_store_that_it_calls(site):
     assert problems(site) == ["CronJob shop/db-backup: ScheduleMissed"]
 
 
-def test_an_earlier_revision_shows_that_a_claim_was_exchanged(site):
+def test_a_backup_of_a_pvc_that_only_an_old_revision_mounts_is_a_problem(site):
     objects.claim(site, "former")
     objects.claim(site)
     objects.application(site, "wiki")
@@ -419,7 +419,7 @@ def test_an_earlier_revision_shows_that_a_claim_was_exchanged(site):
     assert problems(site) == ["ReplicationSource shop/web: BackupSourceReplaced"]
 
 
-def test_the_shortest_promise_counts_and_a_misspelt_one_is_a_problem(shop):
+def test_the_shortest_required_age_applies_and_an_unmatched_pattern_is_a_problem(shop):
     objects.volsync(shop, last=5 * HOUR)
     assert problems(shop, promised_backups={"shop/*": DAY, "*/data": HOUR, "shopp/*": DAY}) == [
         "PersistentVolumeClaim shop/data: BackupPromiseBroken",
@@ -427,20 +427,20 @@ def test_the_shortest_promise_counts_and_a_misspelt_one_is_a_problem(shop):
     ]
 
 
-def test_a_backup_of_velero_does_not_end_while_its_pod_restarts(shop):
+def test_a_velero_backup_still_counts_while_the_application_pod_is_absent(shop):
     velero_with_files(shop, HOUR)
     shop.items.remove(shop.item("Pod"))
     assert row(shop).state == "backed up"
 
 
-def test_a_degraded_volume_of_longhorn_is_no_failure_of_its_backup(shop):
+def test_a_degraded_longhorn_volume_does_not_fail_its_backup(shop):
     objects.longhorn(shop)
     shop.item("Volume")["status"]["robustness"] = "degraded"
     assert [finding.object.kind for finding in health.list_confirmed_findings(taken(shop))] == ["Volume"]
     assert (row(shop).state, problems(shop)) == ("backed up", [])
 
 
-def test_a_new_plan_that_has_worked_gets_no_time_for_its_secret(shop):
+def test_a_new_backup_plan_gets_no_grace_for_a_missing_secret_once_it_has_succeeded(shop):
     source = objects.volsync(shop, restic={"repository": "deleted"})
     source["metadata"]["creationTimestamp"] = ago(60)
     assert problems(shop) == ["ReplicationSource shop/web: BackupDestinationMissing"]

@@ -56,7 +56,7 @@ def log_of_k8up(errors):
     ("earlier", "last", "unknown"),
     [(0, 0, []), (3, 0, []), (3, 3, ["data"]), (3, 900, ["data", "other"])],
 )
-def test_only_the_log_of_k8up_shows_files_that_it_could_not_read(
+def test_unreadable_files_in_the_last_k8up_log_make_the_backup_incomplete(
     shop, tmp_path, capsys, earlier, last, unknown
 ):
     objects.claim(shop, "other")
@@ -78,14 +78,14 @@ def test_only_the_log_of_k8up_shows_files_that_it_could_not_read(
     assert ("BackupIncomplete" in capsys.readouterr().out) == bool(unknown)
 
 
-def test_the_snapshots_of_k8up_outlast_a_repository_in_its_pod(shop):
+def test_a_k8up_snapshot_in_a_pod_local_repository_is_not_a_backup(shop):
     objects.k8up(shop)
     objects.k8up_run(shop, HOUR, claims=(), spec={"backend": {"local": {"mountPath": "/repository"}}})
     of_tool(shop, "k8up", "Snapshot", "0a1b2c3d", {"date": ago(HOUR - 10), "paths": ["/data/data"]})
     assert problems(shop) == [LEFT_OUT]
 
 
-def test_an_earlier_job_whose_log_was_not_read_does_not_make_up_for_the_last(shop):
+def test_an_earlier_job_with_an_unread_log_does_not_hide_an_empty_last_backup(shop):
     cron_job = objects.cron_job(shop, "restic", objects.mounting("data"), backs_up="data")
     pod = cron_job["spec"]["jobTemplate"]["spec"]["template"]
     for age in (DAY, HOUR):
@@ -97,14 +97,14 @@ def test_an_earlier_job_whose_log_was_not_read_does_not_make_up_for_the_last(sho
 
 
 @pytest.mark.parametrize(("phase", "expected"), [("Bound", [LEFT_OUT]), ("Pending", [])])
-def test_velero_cannot_leave_out_a_claim_without_a_volume(shop, phase, expected):
+def test_an_unbound_pvc_is_not_reported_as_skipped_by_velero(shop, phase, expected):
     shop.items.remove(shop.item("Pod"))
     shop.item("PersistentVolumeClaim")["status"]["phase"] = phase
     velero(shop)
     assert problems(shop) == expected
 
 
-def test_a_volume_that_was_provisioned_after_a_run_is_not_left_out(shop):
+def test_a_volume_provisioned_after_the_run_is_not_reported_as_skipped(shop):
     shop.items.remove(shop.item("Pod"))
     provisioned = {
         "creationTimestamp": ago(60),
@@ -116,7 +116,7 @@ def test_a_volume_that_was_provisioned_after_a_run_is_not_left_out(shop):
 
 
 @pytest.mark.parametrize(("moved", "expected"), [([DAY], [LEFT_OUT]), ([DAY, HOUR], [])])
-def test_the_data_mover_no_longer_has_a_claim(shop, moved, expected):
+def test_a_pvc_missing_from_the_latest_data_mover_run_is_reported_as_skipped(shop, moved, expected):
     objects.velero(shop, snapshotMoveData=True)
     for age in (DAY, HOUR):
         run = objects.velero_run(shop, age, spec={"snapshotMoveData": True}, backupItemOperationsCompleted=1)
@@ -145,7 +145,7 @@ def built_in(site, **status):
 
 
 @pytest.mark.parametrize(("failing", "has_copy"), [(DAY, False), (60, True)])
-def test_a_base_backup_after_the_archive_has_stopped(site, failing, has_copy):
+def test_a_base_backup_taken_after_wal_archiving_stopped_does_not_count(site, failing, has_copy):
     built_in(site)
     said = {"type": "ContinuousArchiving", "status": "False", "lastTransitionTime": ago(failing)}
     site.item("Cluster")["status"]["conditions"] = [said]
@@ -153,7 +153,7 @@ def test_a_base_backup_after_the_archive_has_stopped(site, failing, has_copy):
 
 
 @pytest.mark.parametrize(("present", "state"), [("db-1-nightly", "backed up"), ("another", "not yet")])
-def test_a_backup_stays_completed_without_its_volume_snapshots(site, present, state):
+def test_a_completed_backup_does_not_count_without_its_volume_snapshots(site, present, state):
     objects.postgres(site, "volumeSnapshot", {"lastSuccessfulBackup": ago(HOUR)})
     objects.postgres_run(
         site, HOUR, method="volumeSnapshot", snapshotBackupStatus={"elements": [{"name": "db-1-nightly"}]}
@@ -162,7 +162,7 @@ def test_a_backup_stays_completed_without_its_volume_snapshots(site, present, st
     assert row(site, "db").state == state
 
 
-def test_the_copy_of_a_database_stays_where_its_run_has_put_it(site):
+def test_the_location_of_a_database_backup_is_read_from_its_run(site):
     site.service("minio")
     built_in(site, destinationPath="s3://db/", endpointURL="http://minio.shop.svc:9000")
     assert row(site, "db").backups[0].where == "this cluster"
@@ -178,7 +178,7 @@ def test_the_copy_of_a_database_stays_where_its_run_has_put_it(site):
         ("https://nas.shop.example", "elsewhere", True),
     ],
 )
-def test_the_service_behind_the_address_of_a_store(site, endpoint, where, is_left):
+def test_a_store_endpoint_is_resolved_to_the_service_and_node_behind_it(site, endpoint, where, is_left):
     zones.zones(site)
     site.item("Node")["status"]["addresses"] = [{"type": "InternalIP", "address": "192.0.2.3"}]
     for name in ("data", "buckets"):
@@ -206,7 +206,7 @@ def gone(site):
 
 
 @pytest.mark.parametrize(("node", "doubted"), [("a", [True]), ("c", [])])
-def test_a_host_path_that_names_no_node_is_where_its_pod_runs(site, node, doubted):
+def test_a_host_path_without_node_affinity_is_located_by_its_pod(site, node, doubted):
     zones.zones(site)
     objects.stored(site, volume={"hostPath": {"path": "/srv/data"}})
     site.item("Pod")["spec"]["nodeName"] = node
@@ -214,7 +214,7 @@ def test_a_host_path_that_names_no_node_is_where_its_pod_runs(site, node, doubte
 
 
 @pytest.mark.parametrize(("healthy", "expected"), [("", ["data"]), ("2026-01-01T00:00:00Z", [])])
-def test_a_replica_that_is_being_built_is_no_copy(site, healthy, expected):
+def test_a_replica_that_is_still_rebuilding_does_not_protect_the_data(site, healthy, expected):
     zones.zones(site)
     objects.claim(site)
     objects.longhorn(site, group="other", last=0)

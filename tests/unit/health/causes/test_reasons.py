@@ -39,7 +39,7 @@ def cause(site):
         ({"volumeName": "disk"}, {"storageClassName": "slow"}, "has the class slow"),
     ],
 )
-def test_a_claim_says_why_a_free_volume_does_not_fit(wanted, has, words):
+def test_a_pending_pvc_states_why_an_available_pv_does_not_match(wanted, has, words):
     site, spec = Site("shop"), {"storageClassName": "local"}
     site.add("StorageClass", "local", provisioner="kubernetes.io/no-provisioner")
     site.add(
@@ -68,7 +68,7 @@ def test_the_scheduler_is_not_blamed_while_it_waits_for_a_volume():
     assert cause(site) == "PersistentVolumeClaim shop/data: ProvisioningFailed: only ReadWriteOnce"
 
 
-def test_a_request_leads_through_its_silent_order_to_the_challenge():
+def test_a_pending_certificate_request_is_traced_through_its_order_to_the_challenge():
     site = Site("shop")
     site.add("CertificateRequest", "web", said("Ready", "False", "Pending", "waits for its order"))
     site.add("Order", "web", {"state": "pending"}, site.owned("CertificateRequest", "web"))
@@ -79,7 +79,7 @@ def test_a_request_leads_through_its_silent_order_to_the_challenge():
 
 
 @pytest.mark.parametrize(("revision", "outdated"), [("1", True), ("2", False)])
-def test_a_stateful_set_says_that_its_correction_does_not_reach_the_pod(revision, outdated):
+def test_a_stateful_set_pod_with_an_outdated_template_is_mentioned_in_the_cause(revision, outdated):
     site = Site("shop")
     site.add("StatefulSet", "db", {"updateRevision": "2"}, spec={"replicas": 1})
     metadata = {"labels": {"controller-revision-hash": revision}, **site.owned("StatefulSet", "db")}
@@ -96,7 +96,7 @@ def test_a_stateful_set_says_that_its_correction_does_not_reach_the_pod(revision
         ("Local", "one", ""),
     ],
 )
-def test_an_address_needs_a_node_that_may_announce_it(policy, selected, words):
+def test_a_load_balancer_address_that_no_node_may_announce_is_reported(policy, selected, words):
     site = Site("shop")
     for name in ("one", "two"):
         site.add("Node", name, metadata={"labels": {"name": name}})
@@ -122,7 +122,7 @@ def test_an_address_needs_a_node_that_may_announce_it(policy, selected, words):
         ("auth-url", "https://shop.example.org/check", "unknown"),
     ],
 )
-def test_what_an_ingress_asks_before_each_request_is_on_its_path(key, value, expected):
+def test_auth_secrets_and_services_of_an_ingress_are_traced_as_causes(key, value, expected):
     site = Site("shop")
     site.web(READY)
     site.add("Secret", "other", data={})

@@ -27,7 +27,7 @@ def traced(*, served, age):
     return health.trace_root_cause(snapshot, site.host, "tls")
 
 
-def test_a_class_that_alone_gets_no_address_is_suspected_when_its_host_fails():
+def test_the_only_ingress_class_without_addresses_is_suspected_when_its_host_fails():
     cause = traced(served=["public"], age=3600)
     assert cause.certainty == "suspect"
     assert str(cause.finding).startswith("Ingress shop/web: ClassNotServed: ")
@@ -39,7 +39,7 @@ def test_a_class_that_alone_gets_no_address_is_suspected_when_its_host_fails():
     [(["public"], 5), (["public", "private"], 3600), ([], 3600)],
     ids=["it is new", "another of its class has one", "no controller writes addresses"],
 )
-def test_a_missing_address_alone_says_nothing_of_the_class(served, age):
+def test_a_missing_address_alone_does_not_blame_the_ingress_class(served, age):
     assert traced(served=served, age=age).finding is None
 
 
@@ -57,7 +57,7 @@ def reasons(site):
     ("target", "probed", "count"),
     [("/$2", "/maps/", 1), ("/maps/$2", "/maps/", 0), ("/$2", "/", 0), ("/$2", "/maps/health", 0)],
 )
-def test_a_rewrite_must_leave_the_prefix_at_which_the_backend_serves(target, probed, count):
+def test_a_rewrite_that_strips_the_prefix_of_the_backend_is_reported(target, probed, count):
     site = Site("shop")
     site.web(READY, app={"readinessProbe": {"httpGet": {"port": "http", "path": probed}}})
     ingress = site.item("Ingress")
@@ -76,7 +76,7 @@ def test_a_rewrite_must_leave_the_prefix_at_which_the_backend_serves(target, pro
         ("API_URL", "http://localhost:3000", 0),
     ],
 )
-def test_a_website_must_not_send_its_visitors_into_the_cluster(name, value, count):
+def test_a_public_url_setting_with_an_internal_address_is_reported(name, value, count):
     site = Site("shop")
     site.web(READY, app={"env": [{"name": name, "value": value}]})
     assert reasons(site) == ["PublicUrlInternal"] * count

@@ -26,7 +26,7 @@ FULL = "write /data/wal: no space left on device"
         ("store:80", [NO_NAME, NO_ANSWER] * 2, None),
     ],
 )
-def test_a_repeated_error_counts_where_an_object_explains_it(address, lines, finding):
+def test_a_repeated_log_error_is_reported_only_if_an_object_explains_it(address, lines, finding):
     site = Site("shop")
     site.workload("store", READY)
     site.service("store")["spec"]["clusterIP"] = "10.96.0.7"

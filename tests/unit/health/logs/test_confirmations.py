@@ -46,11 +46,11 @@ def of_web(reason, level="warning"):
         ("ERROR dial tcp store:80: connection refused", "warning"),
     ],
 )
-def test_a_service_that_the_error_names_is_absent(text, level):
+def test_a_connection_error_is_a_problem_only_if_the_named_service_is_certainly_absent(text, level):
     assert causes(shop(), text) == of_web("CannotConnect", level)
 
 
-def test_a_service_that_the_error_names_has_no_pods():
+def test_a_connection_error_is_a_problem_if_the_service_has_no_pods():
     site = shop()
     site.workload("queue", replicas=0)
     site.service("queue")
@@ -59,7 +59,7 @@ def test_a_service_that_the_error_names_has_no_pods():
 
 
 @pytest.mark.parametrize(("ready_for", "level"), [(600, "problem"), (2, "warning")])
-def test_a_probe_fails_beside_the_error(ready_for, level):
+def test_a_log_error_is_a_problem_if_a_probe_fails_after_startup(ready_for, level):
     site = shop({**READY, **said("Ready", "True", since=ready_for)})
     site.item("Deployment")["status"]["readyReplicas"] = 1
     site.warn("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 500")
@@ -67,7 +67,7 @@ def test_a_probe_fails_beside_the_error(ready_for, level):
     assert [finding.level for finding in found if finding.reason == "ErrorLogged"] == [level]
 
 
-def test_a_request_has_just_failed():
+def test_a_recent_log_error_is_a_problem_when_tracing_a_failed_request():
     snapshot = with_log(shop(), log("ERROR the queue is gone", [5]))
     assert errors.find_last_logged_errors(snapshot, health.Ref("Pod", "shop", "web-0")).level == "problem"
 
@@ -82,13 +82,13 @@ def test_a_request_has_just_failed():
         ({"exec": {"command": ["ping"]}}, "ERROR login of root@localhost failed", False),
     ],
 )
-def test_an_error_in_step_with_a_probe(probe, text, counts):
+def test_an_error_caused_by_a_periodic_probe_is_ignored(probe, text, counts):
     assert (
         causes(shop(app={"livenessProbe": probe}), text, EVERY_TEN_SECONDS) == of_web("ErrorLogged") * counts
     )
 
 
-def test_the_lines_about_one_visit_belong_together():
+def test_an_error_logged_with_a_periodic_node_connection_is_ignored():
     visits = [(age, "New connection from 10.42.0.1:52062 on port 8883.") for age in EVERY_TEN_SECONDS]
     assert causes(shop(), "OpenSSL Error[0]: wrong version number", EVERY_TEN_SECONDS, visits) == []
 
@@ -101,18 +101,18 @@ def test_the_lines_about_one_visit_belong_together():
         ("ERROR dial tcp 127.0.0.1:5432: connection refused", {}, True),
     ],
 )
-def test_telemetry_to_localhost_counts_only_if_a_setting_asks_for_it(text, variables, counts):
+def test_a_telemetry_error_on_localhost_counts_only_if_the_endpoint_is_configured(text, variables, counts):
     assert causes(shop(**variables), text) == of_web("CannotConnect") * counts
 
 
 @pytest.mark.parametrize(
     "variables", [{"CACHE_ADDR": "cache:6379"}, {"CACHE": "cache:6379"}, {"CACHE_HOST": "cache"}]
 )
-def test_a_bare_name_whose_service_is_absent(variables):
+def test_an_unresolvable_short_name_from_a_variable_is_reported_as_a_missing_service(variables):
     assert causes(shop(**variables), NO_NAME) == [("Service shop/cache", "NotFound", "problem")]
 
 
-def test_a_login_is_not_kept_as_an_address():
+def test_a_user_and_password_pair_is_not_stored_as_host_and_port():
     assert "12345" not in json.dumps(health.to_json(with_log(shop(LOGIN="admin:12345"), log(NO_NAME))))
 
 
@@ -146,7 +146,7 @@ def test_a_wrong_port_in_a_secret_explains_a_refused_connection(status, values):
     ("resources", "known", "answer"),
     [(["pods"], True, "confirmed"), (["secrets"], True, "granted"), (["pods"], False, "unknown")],
 )
-def test_the_roles_confirm_a_refusal(resources, known, answer):
+def test_a_logged_rbac_denial_is_verified_against_the_roles(resources, known, answer):
     site = Site("shop")
     site.add("Role", "reader", rules=[{"apiGroups": [""], "resources": resources, "verbs": ["list"]}])
     subjects = [{"kind": "ServiceAccount", "name": "web"}]
@@ -159,7 +159,7 @@ def test_the_roles_confirm_a_refusal(resources, known, answer):
     assert rights.verify_denial(snapshot, json.dumps(line)) == answer
 
 
-def test_own_name_servers_are_a_suspect_when_a_name_fails():
+def test_custom_name_servers_are_a_possible_cause_of_a_failed_lookup():
     site = Site("shop")
     site.workload("web", READY, dnsPolicy="None", dnsConfig={"nameservers": ["192.0.2.53"]})
     (finding,) = health.list_confirmed_findings(with_log(site, log(NO_NAME)))

@@ -66,7 +66,7 @@ def logging(*given, **more):
         ("error: Ingress clusterspec-0123abcd-x/new has no Secret", None),
     ],
 )
-def test_an_error_that_goes_on_is_named_by_its_mechanism(text, reason):
+def test_an_ongoing_log_error_is_reported_with_a_specific_reason(text, reason):
     assert causes(logging(text)) == [f"Deployment shop/web: {reason}"] * bool(reason)
 
 
@@ -81,11 +81,11 @@ def test_an_error_that_goes_on_is_named_by_its_mechanism(text, reason):
         pytest.param(GOES_ON, [(age, "uploaded") for age in range(6, 90, 2)], id="mostly works"),
     ],
 )
-def test_other_errors_are_no_finding(ages, others):
+def test_rare_brief_or_ended_log_errors_are_not_reported(ages, others):
     assert causes(logging(REFUSED, ages, others)) == []
 
 
-def test_a_client_is_not_blamed_for_its_server():
+def test_a_client_is_not_blamed_when_its_server_crashes():
     site = logging("dial tcp store:80: connection refused")
     site.workload("store", ended())
     site.service("store")
@@ -116,12 +116,12 @@ def test_a_controller_error_is_dropped_only_if_another_finding_reports_it(text, 
 @pytest.mark.parametrize(
     ("kind", "name", "count"), [("Deployment", "web", 1), ("Deployment", "deleted", 0), ("Unread", "one", 1)]
 )
-def test_the_errors_of_a_controller_end_with_their_object(kind, name, count):
+def test_controller_errors_about_a_deleted_object_are_ignored(kind, name, count):
     text = json.dumps({"level": "error", "controllerKind": kind, kind: {"name": name}})
     assert len(causes(logging(text))) == count
 
 
-def test_a_snapshot_has_neither_secrets_nor_other_lines():
+def test_a_snapshot_keeps_error_lines_but_no_secrets_or_other_log_lines():
     site = logging("error: hunter2-hunter2 is refused", GOES_ON, [(50, "a private line")])
     site.add("Secret", "login", stringData={"password": "hunter2-hunter2"})
     assert [each in saved(site) for each in ("is refused", "hunter2", "private")] == [True, False, False]
@@ -138,7 +138,7 @@ def test_a_snapshot_has_neither_secrets_nor_other_lines():
         ("no errors were found", 600, 0),
     ],
 )
-def test_a_job_that_succeeds_after_an_error(text, age, count):
+def test_a_succeeded_job_whose_log_has_an_unrecovered_error_is_reported(text, age, count):
     site = Site("shop")
     site.add("CronJob", "dump", spec={"schedule": "@daily"})
     site.add("Job", "dump-1", metadata=site.owned("CronJob", "dump"))
@@ -164,7 +164,7 @@ def test_a_job_that_succeeds_after_an_error(text, age, count):
         ("", "error: the queue is gone", ["Deployment shop/web: ErrorLogged"]),
     ],
 )
-def test_a_flawed_value_of_a_secret(value, text, found):
+def test_an_undecrypted_unrendered_or_malformed_secret_value_is_reported(value, text, found):
     site = logging(text, app={"envFrom": [{"secretRef": {"name": "login"}}]})
     site.add("Secret", "login", stringData={"API_KEY": value})
     assert causes(site) == found
@@ -173,7 +173,7 @@ def test_a_flawed_value_of_a_secret(value, text, found):
 @pytest.mark.parametrize(
     ("count", "first", "last", "found"), [(9, 600, 5, 1), (2, 600, 5, 0), (9, 20, 5, 0), (9, 900, 600, 0)]
 )
-def test_a_warning_that_keeps_coming(count, first, last, found):
+def test_a_warning_event_is_reported_only_if_it_is_frequent_and_ongoing(count, first, last, found):
     site = Site("shop")
     site.add("Widget", "chat")
     site.warn("NotificationDispatchFailed", "status 404", "Widget", "chat", count)
@@ -217,7 +217,7 @@ def test_a_flood_of_errors_is_read_far_enough_back(text, seconds, requests, goes
         ("DATABASE_URL_FILE=/vault/url", "/data", False),
     ],
 )
-def test_a_setting_must_put_the_data_on_a_volume(setting, claim_at, lost):
+def test_a_data_path_setting_outside_any_pvc_is_reported(setting, claim_at, lost):
     site = Site("shop")
     name, _, value = setting.partition("=")
     app = {"args": setting.split()} if name.startswith("--") else {"env": [{"name": name, "value": value}]}
@@ -242,20 +242,20 @@ def test_a_setting_must_put_the_data_on_a_volume(setting, claim_at, lost):
 @pytest.mark.parametrize(
     ("status", "served", "count"), [(500, 5, 1), (500, 120, 0), (503, 0, 0), (404, 0, 0)]
 )
-def test_requests_that_keep_failing_count_by_their_share(form, status, served, count):
+def test_failing_requests_are_reported_only_if_they_are_a_large_share_of_traffic(form, status, served, count):
     site = logging(form.format(status), GOES_ON, [(age + 6, form.format(200)) for age in range(served)])
     assert causes(site) == ["Deployment shop/web: RequestsFail"] * count
 
 
-def test_a_request_is_kept_without_its_query():
+def test_a_logged_request_is_stored_without_its_query_string():
     assert excerpt('"GET /callback?code=abc&s=x HTTP/1.1" 500').endswith('"GET /callback HTTP/1.1" 500')
 
 
-def test_an_error_that_quotes_a_status_is_kept_like_any_other():
+def test_an_error_line_with_an_http_status_is_stored_like_any_other():
     assert excerpt('level=error msg="upload failed" status=500', [5]).endswith("status=500")
 
 
-def test_two_errors_that_differ_in_a_query_are_not_one_that_goes_on():
+def test_errors_with_different_query_strings_are_not_one_ongoing_error():
     assert (
         causes(logging("error: cannot get /find?q=cat", [5], [(900, "error: cannot get /find?q=dog")])) == []
     )
@@ -264,7 +264,7 @@ def test_two_errors_that_differ_in_a_query_are_not_one_that_goes_on():
 @pytest.mark.parametrize(
     ("silent", "operator", "goes_on"), [(200, False, True), (300, False, False), (200, True, False)]
 )
-def test_a_client_that_backs_off_fails_until_its_next_retry(silent, operator, goes_on):
+def test_an_error_with_backoff_counts_as_ongoing_until_the_next_retry(silent, operator, goes_on):
     lines = loglines.parse_timestamped(log(REFUSED, [silent + 256 - 2**power for power in range(9)]))
     assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
 
@@ -272,7 +272,7 @@ def test_a_client_that_backs_off_fails_until_its_next_retry(silent, operator, go
 @pytest.mark.parametrize(
     ("operator", "second", "goes_on"), [(True, 1100, True), (True, 1400, False), (False, 1100, False)]
 )
-def test_a_controller_that_retries_rarely_among_other_work_keeps_failing(operator, second, goes_on):
+def test_a_rare_regular_error_among_other_lines_is_ongoing_only_for_an_operator(operator, second, goes_on):
     others = [(age, "reconciled") for age in range(10, 2100, 50)]
     lines = loglines.parse_timestamped(log(REFUSED, (2100, second, 100), others))
     assert any(loglines.find_ongoing_errors(lines, datetime.now(UTC), operator=operator)) is goes_on
@@ -296,7 +296,7 @@ def only_cause(site):
     ("kind", "name", "quoted"),
     [("Widget", "chat", True), ("Widget", "chat-2", False), ("Gadget", "chat", False)],
 )
-def test_a_controller_is_quoted_with_the_object_that_it_names(kind, name, quoted):
+def test_a_controller_log_line_is_evidence_only_for_the_object_that_it_names(kind, name, quoted):
     site = controller(
         json.dumps({"level": "error", kind: {"name": name, "namespace": "shop"}, "error": "no room"})
     )
@@ -305,7 +305,7 @@ def test_a_controller_is_quoted_with_the_object_that_it_names(kind, name, quoted
 
 
 @pytest.mark.parametrize("asks", [True, False])
-def test_an_ingress_for_which_no_certificate_is_made(asks):
+def test_a_certificate_that_ingress_shim_did_not_create_is_reported_with_its_error(asks):
     site = controller('E0102 ingress-shim "error"="commonName: Too long" "key"="shop/web"')
     site.service()
     site.add("Secret", "other")
@@ -320,7 +320,7 @@ def test_an_ingress_for_which_no_certificate_is_made(asks):
 
 
 @pytest.mark.parametrize(("path", "sealed"), [("/v1/sys/health?standbyok=true", True), ("/health", False)])
-def test_the_status_of_a_probe_tells_that_vault_is_sealed(path, sealed):
+def test_a_503_from_the_vault_health_probe_is_reported_as_sealed(path, sealed):
     site = Site("shop")
     site.workload("web", running(600), app={"readinessProbe": {"httpGet": {"port": "http", "path": path}}})
     site.warn("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 503")
@@ -331,7 +331,7 @@ def test_the_status_of_a_probe_tells_that_vault_is_sealed(path, sealed):
     ("key", "value", "count"),
     [("store.p12", "MIIK" * 20, 1), ("session.key", "MIIK" * 20, 0), ("app.yaml", "level: info", 0)],
 )
-def test_a_file_that_is_still_encoded(key, value, count):
+def test_a_binary_secret_file_that_is_still_base64_encoded_is_reported(key, value, count):
     site = logging("fine", volumes=[{"name": "files", "secret": {"secretName": "files"}}])
     site.add("Secret", "files", stringData={key: value})
     assert causes(site) == ["Secret shop/files: NotDecoded"] * count
@@ -345,7 +345,7 @@ def test_a_file_that_is_still_encoded(key, value, count):
         ("example.org/app:2", 404, "Deployment shop/web: ErrorLogged"),
     ],
 )
-def test_a_client_is_not_blamed_for_a_service_that_mixes_programs(image, status, cause):
+def test_a_404_from_a_service_that_selects_different_programs_blames_the_selector(image, status, cause):
     site = logging(f"error: http://store/push answers {status}")
     for name, app in (("store", {}), ("other", {"image": image})):
         site.workload(name, READY, app=app)
@@ -357,7 +357,7 @@ def test_a_client_is_not_blamed_for_a_service_that_mixes_programs(image, status,
 @pytest.mark.parametrize(
     ("members", "ready", "absent"), [(2, False, True), (1, False, False), (2, True, False)]
 )
-def test_a_failing_statefulset_lists_more_members_than_it_has(members, ready, absent):
+def test_a_failing_stateful_set_that_lists_more_members_than_replicas_is_reported(members, ready, absent):
     site = Site("shop")
     names = " ".join(f"web-{one}.web.shop.svc" for one in range(members))
     app = {"env": [{"name": "NODES", "value": names}], "readinessProbe": {"tcpSocket": {"port": "http"}}}

@@ -52,7 +52,7 @@ def server():
         ([(90, ERROR)], []),
     ],
 )
-def test_an_error_that_no_retry_mends(lines, found):
+def test_a_single_permanent_error_is_reported_unless_the_program_recovered(lines, found):
     assert reasons(server(), *lines) == found
 
 
@@ -66,7 +66,7 @@ def test_an_error_that_no_retry_mends(lines, found):
         ((9000, 700), "error: wrong password", 0),
     ],
 )
-def test_an_error_after_a_rollout(versions, text, count):
+def test_a_single_error_is_reported_if_it_follows_a_recent_rollout(versions, text, count):
     site = server()
     for age in versions:
         metadata = {**site.owned("Deployment", "web"), "creationTimestamp": ago(age)}
@@ -76,7 +76,7 @@ def test_an_error_after_a_rollout(versions, text, count):
 
 
 @pytest.mark.parametrize(("host", "age", "count"), [("web", 295, 1), ("web", 90, 0), ("example.org", 295, 0)])
-def test_a_server_fails_at_what_a_job_has_asked_for(host, age, count):
+def test_a_single_server_error_is_reported_if_it_coincides_with_a_job_that_calls_it(host, age, count):
     site = server()
     site.service()
     pod = {"spec": {"containers": [{"name": "ask", "args": [f"http://{host}/backups"]}]}}
@@ -102,7 +102,7 @@ def job(name, pod, status=None, **spec):
         ("Allow", (120, ERROR), 0),
     ],
 )
-def test_a_job_that_is_silent_after_an_error_and_blocks_the_next(policy, line, count):
+def test_a_job_that_is_silent_after_an_error_and_blocks_the_next_run_is_reported(policy, line, count):
     status = {"active": [{"name": "last"}], "lastScheduleTime": ago(130)}
     assert reasons(job("sweep", READY, status, concurrencyPolicy=policy), line) == ["JobHangs"] * count
 
@@ -118,7 +118,7 @@ def test_a_job_that_is_silent_after_an_error_and_blocks_the_next(policy, line, c
         ("import", "processed 0 files", 0),
     ],
 )
-def test_a_backup_that_succeeds_without_its_data(name, text, count):
+def test_a_succeeded_backup_job_that_skipped_its_data_is_incomplete(name, text, count):
     assert (
         reasons(job(name, {"phase": "Succeeded"}), (90, text), (80, "done")) == ["BackupIncomplete"] * count
     )
@@ -132,7 +132,7 @@ def test_a_backup_that_succeeds_without_its_data(name, text, count):
         ({}, "Nothing to back up"),
     ],
 )
-def test_a_backup_may_have_any_name(app, text):
+def test_a_backup_job_is_recognized_by_its_image_command_or_log(app, text):
     site = job("offsite", {"phase": "Succeeded"})
     site.item("Pod")["spec"] = {"containers": [{"name": "app", **app}]}
     assert reasons(site, (90, text)) == ["BackupIncomplete"]

@@ -117,14 +117,14 @@ def test_a_rejected_probe_is_shown_with_the_reason_in_the_log():
     assert "Host header" in output
 
 
-def test_a_long_log_without_errors_is_worth_reading():
+def test_reading_the_log_is_advised_if_a_long_log_has_no_error_line():
     text = "\n".join(f"INFO loaded module {name}" for name in "abcde")
     assert "logs pod/web-0 -c app" in show(snapshot_with(crashing(), app=text))
 
 
 @pytest.mark.parametrize("field", ["containerStatuses", "initContainerStatuses"])
 @pytest.mark.parametrize(("later_lines", "is_shown"), [(1, True), (30, False)])
-def test_the_last_error_of_a_working_container_is_shown_with_its_failing_pod(field, later_lines, is_shown):
+def test_a_recent_error_of_a_healthy_container_is_shown_with_its_failing_pod(field, later_lines, is_shown):
     status, site = running(600), Site("shop")
     state = (
         {"running": {"startedAt": ago(600)}}
@@ -138,7 +138,7 @@ def test_the_last_error_of_a_working_container_is_shown_with_its_failing_pod(fie
     assert ("container sync: ERROR branch trunk is gone" in output) is is_shown
 
 
-def test_an_unready_container_beside_a_crashing_one_is_no_second_problem():
+def test_an_unready_container_beside_a_crashing_one_is_not_a_second_problem():
     status, site = ended(), Site("shop")
     status["containerStatuses"].append({**running(600)["containerStatuses"][0], "name": "proxy"})
     site.workload("web", status, sidecars=[{"name": "proxy", "image": "example.org/proxy:1"}])
@@ -225,7 +225,7 @@ def test_a_lock_on_a_shared_volume_is_traced_to_the_other_pod(text, replicas, ad
         ),
     ],
 )
-def test_a_request_that_keeps_failing_counts_at_any_level(text, counts):
+def test_a_repeatedly_failing_request_is_reported_even_at_warning_level(text, counts):
     site = Site("shop")
     site.workload("web", READY)
     assert bool(causes(with_log(site, log(text)))) is counts
@@ -244,7 +244,7 @@ def test_a_request_that_keeps_failing_counts_at_any_level(text, counts):
         ],
     ],
 )
-def test_a_recurring_error_of_several_lines_is_quoted_with_its_reason(entry):
+def test_a_recurring_multiline_error_is_quoted_with_its_reason(entry):
     site = Site("shop")
     site.workload("web", READY)
     text = "\n".join(f"{stamp} {line}" for stamp in map(ago, (125, 95, 65, 35, 5)) for line in entry)

@@ -14,7 +14,7 @@ from clusterspec.health.logs.rules import (
 
 
 @pytest.mark.parametrize("signature", signatures.SIGNATURES, ids=lambda signature: signature.matches[:40])
-def test_a_signature_finds_its_line_and_not_the_similar_one(signature):
+def test_a_signature_matches_its_example_and_not_its_harmless_counterpart(signature):
     pattern = signatures.combine_patterns([signature])
     assert signature.source
     assert signature.rule or signature.means in {"inbound", "hang-up", "routine", "omission"}
@@ -65,7 +65,7 @@ def test_a_signature_finds_its_line_and_not_the_similar_one(signature):
         ("error count 0", ""),
     ],
 )
-def test_the_level_is_read_before_any_word(text, level):
+def test_the_log_level_is_parsed_from_its_field_and_not_from_the_message(text, level):
     assert lines.parse_level(text) == level
 
 
@@ -91,7 +91,7 @@ def test_the_level_is_read_before_any_word(text, level):
         'level=error msg="query failed" err="Get \\"http://loki/query\\": context canceled"',
     ],
 )
-def test_a_line_that_is_no_error_of_the_program(text):
+def test_a_harmless_line_with_error_words_is_not_an_error(text):
     assert not lines.is_error(text)
 
 
@@ -115,7 +115,7 @@ def test_a_line_that_is_no_error_of_the_program(text):
         ("[error] connect() failed (111: Connection refused), client: 192.0.2.7", CANNOT_CONNECT),
     ],
 )
-def test_an_error_is_named_only_by_a_sure_mechanism(text, rule):
+def test_an_error_line_matches_a_rule_only_if_its_cause_is_unambiguous(text, rule):
     assert (lines.is_error(text), lines.match_rule(text)) == (True, rule)
 
 
@@ -167,7 +167,7 @@ ADVICE = "[ERROR] Data folder '/data' doesn't exist.\n[ERROR] Create the data fo
     ],
     ids=["Java", "Python", "Go", "an earlier trace", "advice", "fatal", "only information", "empty"],
 )
-def test_the_telling_line_of_a_crash(log, beginning, rule):
+def test_the_key_line_of_a_crash_log_is_found_and_classified(log, beginning, rule):
     line = crashes.find_key_line(log)
     assert (line[: len(beginning)], crashes.classify_failure_line(line)) == (beginning, rule)
 
@@ -191,5 +191,5 @@ def test_the_telling_line_of_a_crash(log, beginning, rule):
         ("started with --fast\nbye", "bye"),
     ],
 )
-def test_the_help_of_a_program_is_not_its_complaint(log, telling):
+def test_usage_text_is_skipped_when_finding_the_key_line(log, telling):
     assert crashes.find_key_line(log) == telling

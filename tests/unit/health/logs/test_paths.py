@@ -59,7 +59,7 @@ PATHS = LogPathMatcher(
         ("db-0_blog_db.log", "blog/db-0 db"),
     ],
 )
-def test_a_log_is_found_by_its_names(path, run):
+def test_a_log_path_is_matched_to_its_pod_and_container(path, run):
     pod, container, previous = PATHS.match(path).run
     assert f"{pod.namespace}/{pod.name} {container}{' previous' * previous}" == run
 
@@ -84,11 +84,11 @@ def test_a_log_is_found_by_its_names(path, run):
         "logs/gops-agent-x2k4q-agent-20300101-120000-stack.txt",
     ],
 )
-def test_a_path_that_may_be_anothers_names_no_log(path):
+def test_an_ambiguous_or_unrelated_path_matches_no_log(path):
     assert PATHS.match(path) is None
 
 
-def test_of_several_pods_one_is_read_whose_log_the_file_has(tmp_path):
+def test_among_failing_replicas_one_whose_log_is_in_the_bundle_is_read(tmp_path):
     site = Site("shop")
     site.workload("web", ended(), ended(), ended())
     files = {"all": as_json(listed(stored(site))), "web-1/app.log": CRASH, "web-2/app.log": CRASH}
@@ -97,7 +97,7 @@ def test_of_several_pods_one_is_read_whose_log_the_file_has(tmp_path):
     assert (snapshot.unread_logs, left_out(snapshot)) == ((), {Omitted.OTHER_LOG.value: 1})
 
 
-def test_logs_that_a_file_lacks_are_not_beyond_the_limit(tmp_path, monkeypatch):
+def test_logs_missing_from_the_bundle_are_not_counted_as_over_the_limit(tmp_path, monkeypatch):
     monkeypatch.setattr(selection, "MAX_HEALTHY_CONTAINERS", 1)
     site = Site("shop")
     for name in "abcd":

@@ -59,7 +59,7 @@ def test_a_kubelet_that_does_not_answer_is_waited_for_once():
     assert len(api.asked) <= excerpts.MAX_CONCURRENT_REQUESTS
 
 
-def test_a_node_that_does_not_report_is_not_asked():
+def test_logs_are_not_requested_from_a_node_that_is_not_ready():
     api = Answering(lambda *_: "")
     assert [log.why for log in with_answers(site_with(1, "Unknown"), api).unread_logs] == [Why.NODE_NOT_READY]
     assert api.asked == []
@@ -71,7 +71,7 @@ def test_logs_beyond_the_limit_are_counted(monkeypatch):
     assert [log.why for log in unread] == [Why.BEYOND_LIMIT] * 3
 
 
-def test_logs_that_are_switched_off_are_counted():
+def test_logs_are_counted_as_unread_when_log_collection_is_disabled():
     logs, unread = excerpts.collect_excerpts(health.snapshot_from_objects(site_with(2).items), NoLogs())
     assert (logs, [log.why for log in unread]) == ([], [Why.SWITCHED_OFF] * 2)
 
@@ -98,6 +98,6 @@ def test_the_cause_of_a_crash_is_among_the_lines_that_are_kept(lines):
 
 
 @pytest.mark.parametrize("answer", [TimedOut(10), (500, f"{KUBELET}remote error: tls: internal error")])
-def test_an_unread_log_is_no_suspect_for_the_pods_of_its_node(answer):
+def test_an_unreadable_log_is_not_a_root_cause_for_the_pods_of_its_node(answer):
     snapshot = with_answers(site_with(3), Answering(lambda *_: answer))
     assert health.trace_root_cause(snapshot, health.Ref("Deployment", "shop", "web0")).finding is None

@@ -39,7 +39,9 @@ def repeated(error):
         ([{"containerPort": 8082}], True, {"clusterIP": "None"}, []),
     ],
 )
-def test_a_selector_is_too_wide_although_no_object_names_the_service(ports, own_service, more, said):
+def test_a_too_wide_selector_is_reported_even_if_nothing_references_the_service(
+    ports, own_service, more, said
+):
     site = Site("shop")
     site.workload("web", READY)
     site.workload("search", READY, app={"ports": ports})
@@ -49,7 +51,7 @@ def test_a_selector_is_too_wide_although_no_object_names_the_service(ports, own_
     assert [*reported(site)] == [f"{level} Service shop/web: SelectorTooWide" for level in said]
 
 
-def test_a_canary_may_lack_the_port_of_the_metrics():
+def test_a_canary_without_the_metrics_port_is_not_reported():
     site = Site("shop")
     site.workload("web", READY, app={"ports": [{"containerPort": 9090}, {"containerPort": 9100}]})
     site.workload("canary", READY)
@@ -59,7 +61,7 @@ def test_a_canary_may_lack_the_port_of_the_metrics():
 
 
 @pytest.mark.parametrize("crashes", [False, True])
-def test_an_absent_service_and_the_full_quota_are_one_cause(crashes):
+def test_a_missing_service_and_an_exhausted_quota_are_one_finding(crashes):
     site = Site("shop")
     site.add("ResourceQuota", "team", {"hard": {"services": "1"}, "used": {"services": "1"}})
     site.workload(
@@ -87,7 +89,7 @@ def test_a_quota_that_refuses_pods_is_one_problem():
 
 
 @pytest.mark.parametrize("crashes", [False, True])
-def test_a_time_out_confirms_the_local_traffic_policy(crashes):
+def test_a_client_timeout_confirms_that_a_local_traffic_policy_has_no_endpoint(crashes):
     site = Site("shop")
     errors = repeated("dial tcp prices:80: i/o timeout")
     local_only(site, client_node="n2", errors=errors)
@@ -101,7 +103,7 @@ def test_a_time_out_confirms_the_local_traffic_policy(crashes):
     assert "are on n1, but the pods of Deployment shop/web on n2 fail to reach it" in finding.message
 
 
-def test_a_time_out_on_the_node_of_the_pod_is_not_put_down_to_the_policy():
+def test_a_timeout_on_the_endpoint_node_is_not_blamed_on_the_traffic_policy():
     site = Site("shop")
     local_only(site, client_node="n1", errors=repeated("dial tcp prices:80: i/o timeout"))
     assert [*reported(site)] == ["warning Deployment shop/web: CannotConnect"]
@@ -121,14 +123,14 @@ def test_a_time_out_on_the_node_of_the_pod_is_not_put_down_to_the_policy():
         ("template IN A {\n match ^(.*)*x$\n rcode NXDOMAIN\n }", "", ""),
     ],
 )
-def test_a_template_is_followed_as_coredns_does(template, servers, answer):
+def test_a_coredns_template_that_breaks_a_service_name_is_reported(template, servers, answer):
     site = Site("shop")
     corefile(site, template, servers)
     expected = [f"a template in its Corefile answers {answer} for Service shop/web"] if answer else []
     assert [finding.message for finding in reported(site).values()] == expected
 
 
-def test_a_failed_lookup_confirms_the_template():
+def test_a_failed_lookup_makes_the_coredns_template_a_problem():
     site = Site("shop")
     corefile(site, "template IN A shop.svc.cluster.local {\n rcode NXDOMAIN\n }")
     site.workload("client", ended())
@@ -150,7 +152,7 @@ ROUTES = {
 
 @pytest.mark.parametrize("kind", ROUTES)
 @pytest.mark.parametrize(("name", "said"), [("web", []), ("next", ["problem Service shop/next: NotFound"])])
-def test_the_backend_of_any_route_must_exist(kind, name, said):
+def test_a_missing_backend_service_is_reported_for_every_route_kind(kind, name, said):
     site = Site("shop")
     site.workload("web", READY)
     site.service()
@@ -168,7 +170,7 @@ def test_the_backend_of_any_route_must_exist(kind, name, said):
         ({"tier": "cache", "version": "v1"}, False),
     ],
 )
-def test_one_shared_label_does_not_point_a_service_at_a_workload(selector, is_pointed_at):
+def test_a_workload_is_suggested_only_if_its_labels_nearly_match_the_selector(selector, is_pointed_at):
     site = Site("shop")
     site.workload("web", READY)
     site.service()
@@ -181,7 +183,7 @@ def test_one_shared_label_does_not_point_a_service_at_a_workload(selector, is_po
     ("days", "used", "level"),
     [(90, False, "warning"), (90, True, "problem"), (1, False, "warning"), (0.01, False, "problem")],
 )
-def test_a_service_that_nobody_has_missed_for_an_hour_is_left_over(days, used, level):
+def test_an_unreferenced_service_without_pods_for_an_hour_is_only_a_warning(days, used, level):
     site, since = Site("shop"), ago(days * 86400)
     site.workload("other", READY)
     site.service()
@@ -194,7 +196,7 @@ def test_a_service_that_nobody_has_missed_for_an_hour_is_left_over(days, used, l
     assert reported(site)[f"{level} Service shop/web: SelectorMatchesNoPod"].since == since
 
 
-def test_the_outage_stands_before_the_leftover(tmp_path, capsys):
+def test_a_recent_outage_is_printed_before_a_long_abandoned_service(tmp_path, capsys):
     site = Site("shop")
     site.workload("web", replicas=0)
     site.workload("other", READY)

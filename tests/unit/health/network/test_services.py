@@ -22,7 +22,7 @@ EMPTY = ", and no free address is left in IPAddressPool shop/{}"
         ("absent", {"common": 0}, ""),
     ],
 )
-def test_only_the_pools_that_may_serve_it_are_named_as_used_up(asks_for, free, more):
+def test_only_exhausted_pools_that_could_serve_the_service_are_mentioned(asks_for, free, more):
     site = Site("shop")
     for name, left in free.items():
         status = None if left is None else {"availableIPv4": left, "availableIPv6": 0}
@@ -66,7 +66,7 @@ def test_a_service_without_an_address_quotes_its_own_condition():
     assert found.message == "no load balancer has given it an address: no pool contains 192.0.2.7"
 
 
-def test_on_k3s_the_cause_is_the_daemon_set_of_the_service():
+def test_on_k3s_a_missing_address_is_traced_to_the_svclb_daemon_set():
     site = Site("shop")
     site.add("Service", "web", spec={"type": "LoadBalancer"})
     site.workload("svclb-web", unschedulable("0/1 nodes are available: 1 node(s) didn't have free ports"))
@@ -80,7 +80,7 @@ def test_on_k3s_the_cause_is_the_daemon_set_of_the_service():
     assert [found.reason for found in cause.symptoms] == ["NoAddress"]
 
 
-def test_a_pod_that_kept_an_old_label_is_named_with_it():
+def test_a_pod_with_an_outdated_label_is_reported_with_that_label():
     site = Site("shop")
     site.workload("web", READY)
     site.service(version="v1")
@@ -110,14 +110,14 @@ def at_zero():
         ("HorizontalPodAutoscaler", {}, "True", ["problem NoReadyEndpoints"]),
     ],
 )
-def test_zero_is_meant_if_a_working_autoscaler_allows_it(kind, spec, ready, found):
+def test_zero_replicas_are_accepted_if_a_working_autoscaler_allows_them(kind, spec, ready, found):
     site = at_zero()
     site.ingress()
     site.add(kind, "web", said("Ready", ready), spec={"scaleTargetRef": {"name": "web"}, **spec})
     assert verdicts(site) == found
 
 
-def test_zero_is_meant_if_the_owner_or_a_starter_on_demand_says_so():
+def test_zero_replicas_are_accepted_if_declared_idle_or_started_on_demand():
     site = at_zero()
     site.ingress()
     assert verdicts(site) == ["problem NoReadyEndpoints"]
@@ -135,7 +135,7 @@ def test_zero_is_meant_if_the_owner_or_a_starter_on_demand_says_so():
         ("ERROR No instances available for web", "problem", False),
     ],
 )
-def test_zero_behind_a_service_that_no_object_names_depends_on_the_callers(error, level, suspect):
+def test_an_unreferenced_service_at_zero_replicas_is_rated_by_client_errors(error, level, suspect):
     site = at_zero()
     site.log("", pod="other-0", errors=error and f"{ago(5)} {error}")
     (found,) = (found for found in reported(site) if found.check == "services")
@@ -151,7 +151,7 @@ def test_zero_behind_a_service_that_no_object_names_depends_on_the_callers(error
         ({"envFrom": [{"configMapRef": {"name": "not-in-the-file"}}]}, []),
     ],
 )
-def test_only_a_declared_port_with_known_settings_excludes_another(app, found):
+def test_an_undeclared_target_port_is_a_problem_only_if_nothing_else_could_open_it(app, found):
     site = Site("shop")
     site.workload("web", READY, app=app)
     site.service(target=8080)
@@ -166,7 +166,7 @@ def test_a_second_service_on_an_undeclared_port_is_only_a_warning():
     assert verdicts(site) == ["warning TargetPortNotFound"]
 
 
-def test_a_wrong_protocol_is_named():
+def test_a_protocol_mismatch_is_reported_with_both_protocols():
     site = Site("shop")
     site.workload("web", READY)
     site.service(target=9090)["spec"]["ports"][0]["protocol"] = "UDP"
@@ -177,7 +177,7 @@ def test_a_wrong_protocol_is_named():
 
 
 @pytest.mark.parametrize(("optional", "found"), [((), ["problem NoReadyEndpoints"]), (("laptop",), [])])
-def test_what_runs_only_on_a_node_that_is_away_needs_no_endpoint(optional, found):
+def test_a_service_whose_pods_are_on_an_offline_optional_node_is_not_reported(optional, found):
     site = Site("shop")
     site.add("Node", "laptop", said("Ready", "Unknown"))
     site.workload("web", running(3600), nodeName="laptop")

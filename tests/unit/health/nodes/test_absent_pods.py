@@ -48,7 +48,7 @@ def as_stateful_set(site, *revisions):
 
 
 @pytest.mark.parametrize("pin", ["selector", "volume"])
-def test_a_pinned_workload_rests_with_its_node(site, pin):
+def test_a_workload_pinned_to_an_offline_optional_node_is_not_reported(site, pin):
     failures.volume(site, "laptop")
     spec = {"nodeSelector": ON_THE_LAPTOP} if pin == "selector" else failures.mounts()
     site.workload("web", NO_NODE, LOST, replicas=1, **spec)
@@ -58,14 +58,14 @@ def test_a_pinned_workload_rests_with_its_node(site, pin):
     assert names(site) == ["Node laptop: NotReady"]
 
 
-def test_a_pinned_workload_is_judged_while_its_node_is_there():
+def test_a_pinned_workload_is_checked_while_its_optional_node_is_ready():
     site = Site("shop")
     failures.node(site, "laptop")
     site.workload("web", ended(), nodeSelector=ON_THE_LAPTOP, nodeName="laptop")
     assert names(with_laptops(site)) == ["Deployment shop/web: CrashLoopBackOff"]
 
 
-def test_a_workload_that_could_run_elsewhere_is_not_excused(site):
+def test_an_unpinned_workload_stuck_on_an_offline_optional_node_is_reported(site):
     site.workload("web", LOST)
     as_stateful_set(site, "2")
     delete(site.item("Pod"))
@@ -74,17 +74,17 @@ def test_a_workload_that_could_run_elsewhere_is_not_excused(site):
     )
 
 
-def test_a_daemon_set_is_still_judged_on_the_other_nodes(site):
+def test_a_daemon_set_is_still_checked_on_the_other_nodes(site):
     daemon_set(site, {"east": ended(), "laptop": LOST})
     assert names(with_laptops(site)) == ["DaemonSet shop/agent: CrashLoopBackOff"]
 
 
-def test_a_laptop_does_not_excuse_the_pod_that_another_node_lacks(site):
+def test_an_offline_optional_node_does_not_hide_a_missing_pod_on_another_node(site):
     daemon_set(site, {"laptop": LOST}, status={"numberMisscheduled": 1})
     assert names(with_laptops(site)) == ["DaemonSet shop/agent: Unavailable"]
 
 
-def test_a_pod_that_is_terminating_there_blocks_a_rollout(site):
+def test_a_pod_terminating_on_an_offline_node_is_reported_as_blocking_the_rollout(site):
     status = {"desiredNumberScheduled": 1, "updatedNumberScheduled": 0, "numberMisscheduled": 1}
     daemon_set(site, {"east": READY, "laptop": LOST}, status=status)
     delete(site.item("Pod"))
@@ -95,7 +95,7 @@ def test_a_pod_that_is_terminating_there_blocks_a_rollout(site):
 
 
 @pytest.mark.parametrize(("revision", "blocked"), [("1", True), ("2", False)])
-def test_a_stateful_set_waits_for_its_pod_there(site, revision, blocked):
+def test_a_stateful_set_rollout_blocked_by_an_offline_node_is_reported(site, revision, blocked):
     failures.volume(site, "laptop")
     site.workload("web", READY, NO_NODE)
     _, last = as_stateful_set(site, revision, "2")
@@ -103,7 +103,7 @@ def test_a_stateful_set_waits_for_its_pod_there(site, revision, blocked):
     assert names(with_laptops(site)) == ["StatefulSet shop/web: RolloutBlocked"] * blocked
 
 
-def test_a_blocked_rollout_is_not_accepted_with_its_node():
+def test_accepting_a_not_ready_node_does_not_accept_the_rollout_that_it_blocks():
     site = Site("shop")
     agents_and_a_laptop(site, 0)
     accepted = SimpleNamespace(
@@ -113,7 +113,7 @@ def test_a_blocked_rollout_is_not_accepted_with_its_node():
     assert [finding.reason for finding in judged.open] == ["RolloutBlocked"]
 
 
-def test_a_claim_and_a_namespace_wait_for_a_pod_there(site):
+def test_a_pvc_and_namespace_that_wait_for_a_pod_on_an_offline_node_are_not_reported(site):
     failures.claim(site, "Bound")
     site.add("Pod", "web", LOST, spec={"containers": [{"name": "app"}], **failures.mounts()})
     delete(site.item("Pod"))

@@ -24,7 +24,7 @@ def without(site, zone):
     return failure_domains.simulate_domain_loss(objects.taken(site), "zone", zone)
 
 
-def test_pods_move_as_far_as_there_is_room(site):
+def test_workloads_move_to_surviving_nodes_only_while_capacity_lasts(site):
     placed(site, "a", "first", app=asks("3Gi"))
     placed(site, "b", "second", app=asks("3Gi"))
     placed(site, "ac", "spread")
@@ -33,7 +33,7 @@ def test_pods_move_as_far_as_there_is_room(site):
     assert [(workload.name, "memory" in why) for workload, why in loss.stopped.items()] == [("second", True)]
 
 
-def test_a_stateful_set_needs_its_majority_and_its_data_has_peers(site):
+def test_a_stateful_set_stops_only_if_it_loses_its_majority(site):
     for number, home in enumerate("abc"):
         examples.local_claim(site, f"data-db-{number}", home)
     placed(site, "abc", "db", kind="StatefulSet")
@@ -45,7 +45,7 @@ def test_a_stateful_set_needs_its_majority_and_its_data_has_peers(site):
 
 
 @pytest.mark.parametrize(("nodes", "is_gone"), [("ab", True), ("ac", False)])
-def test_a_volume_of_longhorn_is_where_its_replicas_are(site, nodes, is_gone):
+def test_a_longhorn_volume_is_lost_only_if_all_replicas_are_in_the_lost_zone(site, nodes, is_gone):
     objects.claim(site)
     placed(site, "c", volumes=[objects.mounting("data")[0]])
     objects.longhorn(site)
@@ -55,14 +55,14 @@ def test_a_volume_of_longhorn_is_where_its_replicas_are(site, nodes, is_gone):
     assert (bool(loss.stopped), [bool(stored.backup) for stored in loss.data]) == (is_gone, [True] * is_gone)
 
 
-def test_the_control_plane_needs_its_majority(site):
+def test_the_control_plane_is_reported_only_if_it_loses_its_majority(site):
     for node in site.items[1:]:
         node["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = ""
     assert without(site, "home").control_plane == "2 of the 3 control-plane nodes are there"
     assert without(site, "cloud").control_plane == ""
 
 
-def test_a_misspelt_label_is_no_promise_that_holds(site):
+def test_a_failure_domain_label_that_no_node_has_is_a_finding(site):
     (finding,) = select_opt_in_findings(objects.taken(site, failure_domains=("zones",)), "spreading")
     assert str(finding) == "Label zones: StopsWithDomain: no node has this label"
 
@@ -76,7 +76,7 @@ def test_a_misspelt_label_is_no_promise_that_holds(site):
         ("zones", 4, "no node has the label zones"),
     ],
 )
-def test_the_command(tmp_path, capsys, label, status, words):
+def test_the_without_command_prints_the_loss_and_sets_its_exit_status(tmp_path, capsys, label, status, words):
     health.save(examples.volume_and_backup_at_home(Site("shop")), tmp_path / "snapshot.json")
     arguments = ["without", label, "--snapshot", str(tmp_path / "snapshot.json")]
     assert cli.main(arguments) == status

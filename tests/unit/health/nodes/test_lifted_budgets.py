@@ -56,14 +56,14 @@ def longhorn(site, replicas, policy=None, state="attached"):
         ({"a": HEALTHY, "b": HEALTHY}, "block-for-eviction", "attached", "ab"),
     ],
 )
-def test_longhorn_keeps_a_budget_by_its_policy(site, replicas, policy, state, nodes):
+def test_longhorn_pdbs_block_a_drain_according_to_the_drain_policy(site, replicas, policy, state, nodes):
     longhorn(site, replicas, policy, state)
     assert blocking(site) == [f"instance-manager-{name}" for name in nodes]
     assert blocking(site, before_drain=False) == []
 
 
 @pytest.mark.parametrize(("kind", "nodes"), [("DaemonSet", "a"), ("StatefulSet", "")])
-def test_a_daemon_set_keeps_its_volume_attached(site, kind, nodes):
+def test_a_longhorn_volume_used_by_a_daemon_set_blocks_the_drain(site, kind, nodes):
     longhorn(site, {"a": HEALTHY, "b": HEALTHY})
     objects.claim(site)
     volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
@@ -82,19 +82,21 @@ def test_a_daemon_set_keeps_its_volume_attached(site, kind, nodes):
         ("b", False, 2, crashing(), 1),
     ],
 )
-def test_a_primary_needs_a_replica_to_switch_over_to(site, replica_on, is_local, ready, operator, count):
+def test_a_primary_pdb_blocks_the_drain_unless_a_switchover_is_possible(
+    site, replica_on, is_local, ready, operator, count
+):
     database(site, replica_on, ready, operator, is_local=is_local)
     assert blocking(site) == ["db-primary"] * count
 
 
 @pytest.mark.parametrize(("value", "count"), [("disabled", 1), ("enabled", 0)])
-def test_the_operator_may_be_told_to_leave_a_database_alone(site, value, count):
+def test_a_primary_pdb_blocks_the_drain_if_reconciliation_is_disabled(site, value, count):
     database(site)
     site.item("Cluster")["metadata"]["annotations"] = {"cnpg.io/reconciliationLoop": value}
     assert blocking(site) == ["db-primary"] * count
 
 
-def test_an_operator_that_is_scaled_to_zero_lifts_nothing(site):
+def test_a_primary_pdb_blocks_the_drain_if_the_operator_is_scaled_to_zero(site):
     database(site)
     operator = site.item("Pod")
     site.items.remove(operator)

@@ -43,7 +43,7 @@ def budget(site, name="web", healthy=1, wanted=1, pods=1, metadata=None, **spec)
     site.add("PodDisruptionBudget", name, status, metadata, apiVersion="policy/v1", spec=spec)
 
 
-def test_a_cluster_that_is_red_for_something_else_is_safe(site):
+def test_unrelated_problems_do_not_make_a_drain_unsafe(site):
     lacks_settings = {"envFrom": [{"configMapRef": {"name": "absent"}}]}
     placed(site, "a", "broken", pod=crashing(), app=lacks_settings)
     placed(site, "bb", "huddled")
@@ -55,25 +55,25 @@ def test_a_cluster_that_is_red_for_something_else_is_safe(site):
     assert unsafe(site) == []
 
 
-def test_the_node_before_must_be_back(site):
+def test_a_cordoned_or_not_ready_node_makes_a_drain_unsafe(site):
     site.item("Node")["spec"]["unschedulable"] = True
     node(site, "c", ready="Unknown")
     assert unsafe(site) == ["Node b: Cordoned", "Node c: NotReady"]
     assert unsafe(site, optional_nodes=("c",)) == ["Node b: Cordoned"]
 
 
-def test_a_running_pod_whose_settings_are_gone(site):
+def test_a_running_pod_whose_config_map_is_missing_makes_a_drain_unsafe(site):
     placed(site, "a", app={"envFrom": [{"configMapRef": {"name": "absent"}}]})
     assert unsafe(site) == ["ConfigMap shop/absent: NotFound"]
 
 
-def test_no_room_on_the_other_node(site):
+def test_lack_of_spare_capacity_makes_a_drain_unsafe(site):
     placed(site, "a", app=asks("3Gi"))
     placed(site, "b", "wiki", app=asks("3Gi"))
     assert unsafe(site) == ["Node a: NoSpareCapacity", "Node b: NoSpareCapacity"]
 
 
-def test_an_exhausted_budget_counts_only_before_a_drain(site):
+def test_an_exhausted_pdb_is_reported_only_before_a_drain(site):
     placed(site, "abb")
     site.item("Pod")["status"] = examples.starting()
     budget(site, healthy=2, wanted=2, pods=3)
@@ -82,14 +82,14 @@ def test_an_exhausted_budget_counts_only_before_a_drain(site):
 
 
 @pytest.mark.parametrize(("policy", "count"), [("IfHealthyBudget", 1), ("AlwaysAllow", 0)])
-def test_a_crashing_pod_stops_a_drain_by_its_budget(site, policy, count):
+def test_a_pdb_with_a_crashing_pod_blocks_a_drain_unless_eviction_is_always_allowed(site, policy, count):
     placed(site, "a", pod=crashing())
     budget(site, healthy=0, unhealthyPodEvictionPolicy=policy)
     assert unsafe(site) == ["PodDisruptionBudget shop/web: BlocksEviction"] * count
 
 
 @pytest.mark.parametrize(("instances", "count"), [(1, 2), (2, 0)])
-def test_the_budget_of_a_primary_is_no_obstacle_if_it_can_switch_over(site, instances, count):
+def test_a_primary_pdb_does_not_block_if_a_second_instance_exists(site, instances, count):
     objects.of_tool(site, "cnpg", "Cluster", "db", {"instances": instances})
     owner = {"apiVersion": objects.VERSIONS["cnpg"], "kind": "Cluster", "name": "db"}
     primary = {"cnpg.io/instanceRole": "primary"}
@@ -104,7 +104,7 @@ def test_the_budget_of_a_primary_is_no_obstacle_if_it_can_switch_over(site, inst
 
 
 @pytest.mark.parametrize(("nodes", "count"), [("aa", 1), ("ab", 0)])
-def test_a_webhook_in_its_own_way_is_safe_on_two_nodes(site, nodes, count):
+def test_a_self_blocking_webhook_is_safe_if_it_runs_on_two_nodes(site, nodes, count):
     placed(site, nodes, "policy")
     site.service("policy")
     examples.webhook(site, "policy")
@@ -122,13 +122,13 @@ def test_a_webhook_in_its_own_way_is_safe_on_two_nodes(site, nodes, count):
         ([], [34, 30], ["n1"]),
     ],
 )
-def test_version_skew(control_planes, workers, expected):
+def test_unsupported_version_skew_makes_a_drain_unsafe(control_planes, workers, expected):
     site = Site("shop")
     examples.versions(site, control_planes, workers)
     assert unsafe(site) == [f"Node {name}: VersionSkew" for name in expected]
 
 
-def test_the_pods_of_the_api_servers_go_before_the_kubelets_of_their_nodes():
+def test_the_api_server_version_is_taken_from_its_pod_before_the_kubelet():
     site = Site("kube-system")
     examples.versions(site, [33], [34])
     container = {"name": "kube-apiserver", "image": "registry.example.org/kube-apiserver:v1.34.1"}
@@ -136,6 +136,6 @@ def test_the_pods_of_the_api_servers_go_before_the_kubelets_of_their_nodes():
     assert unsafe(site) == []
 
 
-def test_a_night_of_this_profile_says_nothing_of_the_others():
+def test_the_next_node_profile_covers_no_other_profile():
     assert list_covered_profiles("next-node") == ("next-node",)
     assert list_covered_profiles("all") == ("smoke", "readonly", "conformance", "all")

@@ -41,16 +41,16 @@ def test_a_node_is_optional_by_name_label_or_taint(selector, optional):
     assert is_offline_optional_node(cluster(selector), Ref("Node", "", "laptop-1")) is optional
 
 
-def test_an_optional_node_that_is_ready_is_not_away():
+def test_an_optional_node_that_is_ready_is_not_offline():
     assert not is_offline_optional_node(cluster("laptop-*", "True"), "laptop-1")
 
 
-def test_a_node_without_object_is_away_only_if_all_nodes_are_known():
+def test_a_missing_optional_node_is_offline_only_if_the_node_list_is_complete():
     assert is_offline_optional_node(cluster("laptop-*"), "laptop-2")
     assert not is_offline_optional_node(cluster("laptop-*", complete=()), "laptop-2")
 
 
-def test_a_pod_without_a_node_is_on_no_optional_one():
+def test_an_empty_node_name_is_not_an_optional_node():
     assert not is_optional_node(cluster("*"), "")
 
 
@@ -64,7 +64,7 @@ def test_a_selector_that_can_match_nothing_is_refused(selector):
     ("ready", "role", "mentioned"),
     [("Unknown", "worker", True), ("False", "worker", False), ("Unknown", "control-plane", False)],
 )
-def test_the_red_of_a_silent_worker_mentions_them(ready, role, mentioned):
+def test_only_the_advice_for_an_unreachable_worker_mentions_optional_nodes(ready, role, mentioned):
     node = {
         "apiVersion": "v1",
         "kind": "Node",

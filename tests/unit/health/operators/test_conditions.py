@@ -45,12 +45,12 @@ def widget(*conditions, since=3600, **status):
         (["Ready False Broken", "Ready True"], []),
     ],
 )
-def test_a_condition_is_read_by_its_name(conditions, found):
+def test_the_type_of_a_condition_decides_which_status_is_healthy(conditions, found):
     assert reasons(widget(*conditions)) == found
 
 
 @pytest.mark.parametrize(("reason", "found"), [("Reconciling", []), ("ReconcileFailed", ["ReconcileFailed"])])
-def test_only_what_is_under_way_gets_time(reason, found):
+def test_only_an_in_progress_reason_gets_a_grace_period(reason, found):
     assert reasons(widget(f"Ready False {reason}", since=5)) == found
 
 
@@ -63,11 +63,11 @@ def test_only_what_is_under_way_gets_time(reason, found):
         ({"error": {"message": "cannot take it"}}, ["Error"]),
     ],
 )
-def test_a_phase_counts_without_conditions(status, found):
+def test_a_failed_phase_is_reported_for_an_object_without_conditions(status, found):
     assert reasons(widget(**status)) == found
 
 
-def test_a_failed_run_is_history_after_a_later_one():
+def test_a_failed_run_is_ignored_after_a_later_success():
     def backup(day, phase):
         metadata = {
             "name": f"daily-2030010{day}",
@@ -85,7 +85,7 @@ def test_a_failed_run_is_history_after_a_later_one():
     assert reasons(backup(1, "Completed"), backup(2, "Failed")) == ["Failed"]
 
 
-def test_a_kind_with_a_well_known_name_is_not_taken_for_that():
+def test_a_custom_kind_named_like_a_core_kind_is_qualified_by_its_group():
     node = {**widget("Ready False ManagerDown"), "apiVersion": "longhorn.io/v1beta2", "kind": "Node"}
     (found,) = health.list_confirmed_findings(health.snapshot_from_objects([node]))
     assert str(found.object) == "Node.longhorn.io shop/one"
@@ -118,7 +118,7 @@ FIELDS += [
 
 
 @pytest.mark.parametrize("odd", ODD, ids=str)
-def test_a_custom_resource_may_have_any_shape(odd):
+def test_a_custom_resource_of_any_shape_does_not_crash_the_analysis(odd):
     site = Site("shop")
     for number, body in enumerate((odd, dict.fromkeys(FIELDS, odd))):
         site.add("Widget", f"odd-{number}", spec=body)["status"] = body
@@ -128,7 +128,7 @@ def test_a_custom_resource_may_have_any_shape(odd):
 
 
 @pytest.mark.parametrize(("warned", "found"), [(False, []), (True, ["its state is pending: no solver fits"])])
-def test_what_is_pending_counts_if_a_warning_says_why(warned, found):
+def test_a_pending_object_is_reported_only_with_a_warning_event(warned, found):
     site = Site("shop")
     site.add("Widget", "one", {"state": "pending"})
     if warned:

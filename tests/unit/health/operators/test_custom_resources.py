@@ -274,18 +274,18 @@ def shapes():
 
 
 @pytest.mark.parametrize("name", shapes())
-def test_an_object_alone(name):
+def test_each_sample_custom_resource_has_its_expected_verdict(name):
     item, verdict = shapes()[name]
     assert verdicts(item) == ([verdict] if verdict else [])
 
 
-def test_a_single_failed_backup_is_history_a_day_after_when_a_later_one_has_succeeded():
+def test_a_day_old_failed_backup_is_ignored_after_a_later_success():
     later = make(VELERO, name="daily-20300102030000", age=HOUR, phase="Completed")
     assert verdicts(make(VELERO, phase="Failed"), later) == []
     assert verdicts(make(VELERO, age=2 * HOUR, phase="Failed"), later) == ["problem Failed"]
 
 
-def test_the_steps_of_a_replaced_backup_are_history_with_it():
+def test_failed_children_of_a_superseded_backup_are_ignored():
     failed = make(VELERO, name="daily-20300101030000", phase="PartiallyFailed")
     step = make("velero.io/DataUpload", metadata=owned_by(failed), phase="Failed")
     later = make(VELERO, name="daily-20300102030000", age=HOUR, phase="Completed")
@@ -295,7 +295,7 @@ def test_the_steps_of_a_replaced_backup_are_history_with_it():
     ]
 
 
-def test_runs_with_random_names_are_a_series_by_their_owner():
+def test_runs_with_random_names_are_grouped_by_their_owner():
     schedule = make("k8up.io/Schedule")
     runs = [
         make("k8up.io/Backup", f"Completed True {end}", name=name, age=age, metadata=owned_by(schedule))
@@ -306,7 +306,7 @@ def test_runs_with_random_names_are_a_series_by_their_owner():
 
 
 @pytest.mark.parametrize(("generation", "found"), [(1, []), (2, ["problem NoMatchingParent"])])
-def test_a_condition_of_an_earlier_generation_yields_to_a_current_one(generation, found):
+def test_a_condition_from_an_older_generation_is_overridden_by_a_current_one(generation, found):
     parents = [
         {"parentRef": {"name": "main"}, "conditions": said(text, observedGeneration=observed)}
         for text, observed in (("Accepted False NoMatchingParent", generation), ("Accepted True", 2))
@@ -340,11 +340,11 @@ def test_a_class_without_a_controller_is_the_cause_of_its_gateway_and_routes():
     assert {finding.object.kind for finding in cause.symptoms} == {"Gateway", "HTTPRoute"}
 
 
-def test_a_new_gateway_gets_time_from_its_creation():
+def test_a_new_gateway_has_a_grace_period():
     assert verdicts(*unserved_gateway(5)) == []
 
 
-def test_what_hangs_says_since_when_and_names_its_controller():
+def test_a_stuck_object_is_reported_with_its_last_change_and_controller():
     writes = [{"manager": "tf-controller", "subresource": "status", "time": ago(DAY)}]
     hanging = make(
         "infra.contrib.fluxcd.io/Terraform",
@@ -357,7 +357,7 @@ def test_what_hangs_says_since_when_and_names_its_controller():
     assert found.remediation == "Check that its controller runs: `kubectl get pods --all-namespaces`"
 
 
-def test_a_cluster_of_fleet_only_repeats_its_bundles():
+def test_a_fleet_cluster_failure_is_attributed_to_its_bundle():
     bundle = make("fleet.cattle.io/Bundle", "Ready False - Modified(1) [Cluster shop/local]", name="charts")
     cluster = make("fleet.cattle.io/Cluster", "Ready False - Modified(1) [Bundle charts]", name="local")
     assert [str(cause.finding.object) for cause in health.find_root_causes(snapshot_of(bundle, cluster))] == [
@@ -366,7 +366,7 @@ def test_a_cluster_of_fleet_only_repeats_its_bundles():
 
 
 @pytest.mark.parametrize(("optional", "count"), [((), 2), (("laptop*",), 0)])
-def test_a_node_that_may_be_away_is_no_finding_nor_what_operators_keep_for_it(optional, count):
+def test_an_offline_optional_node_and_its_longhorn_node_are_not_reported(optional, count):
     node = make("Node", "Ready Unknown NodeStatusUnknown", name="laptop")
     del node["metadata"]["namespace"]
     twin = make("longhorn.io/Node", "Ready False KubernetesNodeNotReady", name="laptop")
@@ -410,13 +410,13 @@ def test_an_absent_target_is_a_problem_if_a_policy_protects_nothing(kind, names,
         ),
     ],
 )
-def test_an_owner_adds_entries(tmp_path, entry, status, found):
+def test_entries_in_a_custom_operator_file_are_applied(tmp_path, entry, status, found):
     path = tmp_path / "mine.toml"
     path.write_text(f'[[operator]]\nname = "Mine"\ngroup = "a.example"\n{entry}')
     assert verdicts(make("a.example/Widget", spec=NIGHTLY, **status), operator_files=(path,)) == found
 
 
-def test_runs_that_were_read_from_their_store_again_are_ordered_by_their_start():
+def test_backups_reimported_from_their_store_are_ordered_by_start_time():
     def run(day, phase):
         name = f"daily-2030030{day}030000"
         return make("velero.io/Backup", name=name, phase=phase, startTimestamp=ago((9 - day) * DAY))
@@ -429,7 +429,7 @@ def test_runs_that_were_read_from_their_store_again_are_ordered_by_their_start()
     assert verdicts(*made_together(run(1, "Completed"), run(2, "Failed"))) == ["problem Failed"]
 
 
-def test_a_failed_validation_has_its_cause_without_a_secret():
+def test_validation_errors_are_quoted_with_secrets_redacted():
     errors = [
         "invalid schedule: expected exactly 5 fields, found 4",
         "no location with token=x7Kq9ZpL2mVb8RtY",
@@ -439,14 +439,14 @@ def test_a_failed_validation_has_its_cause_without_a_secret():
     assert found.message == f"its phase is FailedValidation: {errors[0]}; no location with token=[redacted]"
 
 
-def test_a_state_has_the_time_of_its_transition():
+def test_a_finding_starts_at_the_last_transition_time_of_the_state():
     since = ago(HOUR)
     item = make("argoproj.io/Application", health={"status": "Degraded", "lastTransitionTime": since})
     assert [found.since for found in health.list_confirmed_findings(snapshot_of(item))] == [since]
 
 
 @pytest.mark.parametrize("options", [20, 200])
-def test_a_long_message_keeps_what_follows_its_last_error(options):
+def test_a_shortened_message_keeps_the_text_after_its_last_error(options):
     reason = "Error: execution error at (wiki/templates/ingress.yaml:3:10): host is required"
     message = (
         f"Failed to load: `helm template{' --set a=b' * options}` failed: {reason}{' Use --debug.' * options}"

@@ -48,7 +48,7 @@ def test_a_bad_file_gets_one_error_that_names_the_cause(tmp_path, written, error
     assert error in str(raised.value)
 
 
-def test_an_absent_file_is_named(tmp_path):
+def test_a_missing_operator_file_is_named_in_the_error(tmp_path):
     with pytest.raises(descriptions.BadOperatorFile, match=r"gone\.toml cannot be read: No such file"):
         descriptions.load([tmp_path / "gone.toml"])
 

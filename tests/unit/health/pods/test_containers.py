@@ -43,7 +43,7 @@ def web(*pods, **more):
         ),
     ],
 )
-def test_a_restart_gives_no_new_grace(run, reasons):
+def test_a_restart_does_not_reset_the_grace_period(run, reasons):
     status = restarted(**run)
     site = web(status)
     assert [cause.reason for cause in causes(site)] == reasons
@@ -52,7 +52,7 @@ def test_a_restart_gives_no_new_grace(run, reasons):
 
 
 @pytest.mark.parametrize(("pause", "level"), [(0, "warning"), (40, "problem")])
-def test_one_end_in_a_long_life_is_no_loop(pause, level):
+def test_a_long_lived_container_that_exits_is_a_warning_unless_it_is_backing_off(pause, level):
     site = web(restarted(4, since=60, lived=400, pause=pause))
     site.item("Pod")["metadata"]["creationTimestamp"] = ago(90 * 86400)
     assert only_cause(site).level == level
@@ -62,7 +62,7 @@ def test_one_end_in_a_long_life_is_no_loop(pause, level):
     ("code", "lived", "survivors", "crashing"),
     [(255, 2400, 0, 0), (143, 2400, 1, 0), (255, 2400, 2, 2), (1, 2400, 0, 2), (255, 20, 0, 2)],
 )
-def test_containers_that_end_together_ended_with_their_node(code, lived, survivors, crashing):
+def test_containers_that_exited_together_in_a_node_reboot_are_not_crashing(code, lived, survivors, crashing):
     site = Site("shop")
     for name in ("web", "wiki"):
         site.workload(name, restarted(4, since=5, lived=lived, pause=20, code=code), nodeName="east")
@@ -80,7 +80,9 @@ def test_containers_that_end_together_ended_with_their_node(code, lived, survivo
         (2, 30, 900, 1, False),
     ],
 )
-def test_a_liveness_probe_that_has_killed_and_still_fails(restarts, lived, since, failed, killed):
+def test_a_liveness_probe_that_killed_the_container_and_still_fails_is_reported(
+    restarts, lived, since, failed, killed
+):
     site = web(restarted(restarts, since=since, lived=lived, code=143), app={"livenessProbe": PROBE})
     site.warn("Unhealthy", "Liveness probe failed: connect: connection refused")
     site.item("Event")["lastTimestamp"] = ago(failed)
@@ -88,7 +90,7 @@ def test_a_liveness_probe_that_has_killed_and_still_fails(restarts, lived, since
 
 
 @pytest.mark.parametrize(("count", "fails"), [(2, False), (4, True)])
-def test_a_probe_on_an_undeclared_port_may_be_refused_at_the_start(count, fails):
+def test_a_few_refused_probes_on_an_undeclared_port_count_as_still_starting(count, fails):
     site = web(running(35), app={"readinessProbe": {"httpGet": {"port": 8181}}})
     site.warn("Unhealthy", "Readiness probe failed: connect: connection refused", count=count)
     assert (bool(causes(site)), bool(starting(site))) == (fails, not fails)
@@ -102,7 +104,7 @@ def test_a_probe_on_an_undeclared_port_may_be_refused_at_the_start(count, fails)
         (100, "waiting for db", True),
     ],
 )
-def test_an_init_container_that_works_has_more_time_than_one_that_waits(seconds, log, hangs):
+def test_an_init_container_that_makes_progress_gets_more_time_than_one_that_waits(seconds, log, hangs):
     site = web(as_init(running(seconds)), initContainers=failures.INIT)
     site.log(log, "init")
     assert names(site) == ["Deployment shop/web: InitContainerHangs"] * hangs
@@ -116,7 +118,7 @@ def test_an_init_container_that_works_has_more_time_than_one_that_waits(seconds,
         ({}, {}, "when its node ran out of memory"),
     ],
 )
-def test_a_kill_for_memory_names_the_limit(app, pod, words):
+def test_an_oom_kill_is_reported_with_the_limit_that_applied(app, pod, words):
     assert words in only_cause(web(ended(137, "OOMKilled"), app=app, **pod)).message
 
 
@@ -128,7 +130,7 @@ def test_a_kill_for_memory_names_the_limit(app, pod, words):
         ended(128, "StartError", message=OOM_AT_START),
     ],
 )
-def test_a_limit_too_low_to_start_gets_no_grace(status):
+def test_a_memory_limit_too_low_to_start_gets_no_grace_period(status):
     site = web(status, app={"resources": {"limits": {"memory": "2Mi"}}})
     site.warn("FailedCreatePodSandBox", OOM_AT_START, count=3)
     cause = only_cause(site)
@@ -166,7 +168,7 @@ def test_a_failed_pull_names_its_image_once_and_has_one_remedy(error, words, adv
     assert advice in cause.remediation
 
 
-def test_a_crash_is_told_by_its_error_and_not_by_a_frame():
+def test_a_crash_message_quotes_the_error_and_not_a_stack_frame():
     site = web(ended())
     site.log(TOO_MANY_CONNECTIONS)
     assert only_cause(site).message.endswith(
@@ -200,7 +202,7 @@ OWN_SERVERS = {"dnsPolicy": "None", "dnsConfig": {"nameservers": ["192.0.2.53"]}
         ({"hostNetwork": True, "dnsPolicy": "ClusterFirstWithHostNet"}, "wget: bad address 'db'", None),
     ],
 )
-def test_the_name_servers_of_a_pod_are_named_when_it_cannot_connect(pod, log, words):
+def test_custom_pod_dns_settings_are_mentioned_only_for_a_connection_error(pod, log, words):
     site = web(ended(), **pod)
     site.log(log)
     site.workload("db", READY)
@@ -209,31 +211,31 @@ def test_the_name_servers_of_a_pod_are_named_when_it_cannot_connect(pod, log, wo
     assert words in message if words else "dnsPolicy" not in message
 
 
-def test_a_pod_has_its_grace_again_when_its_node_comes_back():
+def test_the_grace_period_of_a_pod_restarts_when_its_node_recovers():
     site = web(creating(86400), nodeName="east")
     failures.node(site, "east")
     site.item("Node")["status"]["conditions"][0]["lastTransitionTime"] = ago(20)
     assert (causes(site), starting(site)) == ([], ["Deployment shop/web"])
 
 
-def test_a_probe_that_has_killed_twice_and_was_not_asked_again_is_not_judged():
+def test_a_container_just_restarted_by_its_liveness_probe_counts_as_starting():
     site = web(restarted(2, since=2, lived=30, code=137), app={"livenessProbe": PROBE})
     site.warn("Unhealthy", "Liveness probe failed: connect: connection refused")
     assert (causes(site), starting(site)) == ([], ["Deployment shop/web"])
 
 
-def test_one_failure_of_a_probe_has_killed_nothing():
+def test_a_single_liveness_failure_is_not_blamed_for_a_restart():
     site = web(restarted(1, since=5, lived=900, ready=False, code=0), app={"livenessProbe": PROBE})
     site.warn("Unhealthy", "Liveness probe failed: context deadline exceeded", count=1)
     assert (causes(site), starting(site)) == ([], ["Deployment shop/web"])
 
 
-def test_a_back_off_just_after_a_reboot_is_not_judged():
+def test_a_backoff_just_after_a_reboot_counts_as_starting():
     site = web(ended(255, "Unknown", lived=9000))
     assert (causes(site), starting(site)) == ([], ["Deployment shop/web"])
 
 
-def test_a_key_that_the_snapshot_cannot_see_leads_to_its_secret():
+def test_the_advice_for_a_missing_key_is_to_describe_the_unread_secret():
     status = waiting("CreateContainerConfigError", "couldn't find key password in Secret shop/login")
     site = web(status, app=failures.variable("secret", "login", "password"))
     assert only_cause(site).remediation == "See what the Secret has: `kubectl -n shop describe secret/login`"
@@ -263,7 +265,7 @@ def test_a_failing_command_probe_names_its_program_and_quotes_the_log(command, n
     assert "hunter2" not in str(snapshot.objects)
 
 
-def test_a_log_without_a_complaint_is_not_quoted_in_the_message():
+def test_a_log_without_errors_is_not_quoted_in_the_message():
     site = web(running(300), app={"readinessProbe": {"exec": {"command": ["check"]}}})
     site.log("started\nlistening")
     assert only_cause(site).message.endswith("(the command check)")
@@ -278,7 +280,7 @@ def test_a_log_without_a_complaint_is_not_quoted_in_the_message():
         ("panic: no such table", "panic: no such table"),
     ],
 )
-def test_the_termination_message_stands_in_for_a_log_that_does_not_tell(log, quoted):
+def test_the_termination_message_is_quoted_if_the_log_has_no_error(log, quoted):
     site = web(ended(message="starting\nfatal: the setting MODE is unknown\nbye"))
     if log:
         site.log(log)
@@ -299,7 +301,7 @@ def test_the_termination_message_stands_in_for_a_log_that_does_not_tell(log, quo
         (0, 50, {"readinessProbe": PROBE}, "", ""),
     ],
 )
-def test_without_events_a_probe_that_fits_the_run_is_the_suspect(code, lived, probes, log, suspect):
+def test_without_events_a_probe_whose_timing_matches_the_exit_is_suspected(code, lived, probes, log, suspect):
     site = web(ended(code, lived=lived), app=probes)
     site.log(log)
     cause = only_cause(site)
@@ -307,7 +309,7 @@ def test_without_events_a_probe_that_fits_the_run_is_the_suspect(code, lived, pr
     assert ("foreground" in cause.remediation) == (code == 0 and (lived == 2 or "readinessProbe" in probes))
 
 
-def test_events_without_a_failed_probe_clear_it():
+def test_a_probe_is_not_suspected_if_events_show_no_probe_failure():
     site = web(ended(0, lived=50), app={"livenessProbe": PROBE})
     site.warn("BackOff", "Back-off restarting failed container")
     assert "foreground" in only_cause(site).remediation

@@ -49,7 +49,7 @@ def pulling(error, seconds=600, **spec):
         '{"errors":[{"code":"DENIED","message":"see the policy"}]}',
     ],
 )
-def test_a_refused_pull_has_the_absent_secret_as_its_one_cause(error):
+def test_a_denied_pull_is_attributed_to_the_missing_pull_secret(error):
     assert names(pulling(error, **LOGIN)) == ["Secret shop/login: NotFound"]
     assert "imagePullSecret" in only_cause(pulling(error)).remediation
 
@@ -74,11 +74,11 @@ def test_a_refused_pull_has_the_absent_secret_as_its_one_cause(error):
         ('exec: "docker-credential-pass": executable file not found in $PATH', "Read its Events"),
     ],
 )
-def test_another_failure_is_no_refusal(error, advice):
+def test_pull_errors_other_than_denial_get_their_own_advice(error, advice):
     assert only_cause(pulling(error)).remediation.startswith(advice)
 
 
-def test_the_kubelet_tells_of_an_absent_secret_where_secrets_were_not_read():
+def test_a_kubelet_event_reveals_a_missing_pull_secret_if_secrets_were_not_read():
     site = pulling(f"{MANIFEST}authentication required", **LOGIN)
     site.warn(
         "FailedToRetrieveImagePullSecret", "Unable to retrieve some image pull secrets (login); attempting"
@@ -90,7 +90,7 @@ def test_the_kubelet_tells_of_an_absent_secret_where_secrets_were_not_read():
 
 @pytest.mark.parametrize("error", ["pull QPS exceeded", "dial tcp: lookup example.org: no such host"])
 @pytest.mark.parametrize(("seconds", "level"), [(30, "warning"), (60, "problem")])
-def test_a_grace_lowers_the_level_and_shows_the_error(error, seconds, level):
+def test_a_pull_error_is_a_warning_during_the_grace_period(error, seconds, level):
     site = pulling(error, seconds)
     site.service()
     site.ingress(ingressClassName=None)
@@ -99,7 +99,7 @@ def test_a_grace_lowers_the_level_and_shows_the_error(error, seconds, level):
     assert error.rpartition(" ")[2] in cause.message
 
 
-def test_a_pull_that_cannot_pass_gets_no_grace():
+def test_a_permanent_pull_error_gets_no_grace_period():
     assert only_cause(pulling("manifest unknown", 5)).level == "problem"
 
 

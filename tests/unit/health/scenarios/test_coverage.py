@@ -11,7 +11,7 @@ from tests.apiserver.site import Site, ago
 from tests.unit.health.examples.workloads.availability import creating
 
 
-def test_a_namespace_that_is_being_deleted_is_not_said_to_start():
+def test_a_terminating_namespace_is_described_as_being_deleted_and_not_as_starting():
     site = Site("shop")
     site.items[0]["metadata"] |= {"creationTimestamp": ago(1), "deletionTimestamp": ago(1)}
     seen = coverage.measure_coverage(health.snapshot_from_objects(site.items), "terminating")
@@ -19,7 +19,7 @@ def test_a_namespace_that_is_being_deleted_is_not_said_to_start():
     assert [gap.why.partition(",")[0] for gap in seen.gaps] == ["being deleted"]
 
 
-def test_a_file_with_pods_is_not_said_to_lack_them():
+def test_a_coverage_gap_distinguishes_an_incomplete_pod_list_from_no_pods():
     shop, blog = Site("shop"), Site("blog")
     shop.workload("web", READY)
     blog.service()
@@ -32,7 +32,7 @@ def test_a_file_with_pods_is_not_said_to_lack_them():
 @pytest.mark.parametrize(
     ("pods", "extent"), [((), "unknown"), (({"phase": "Succeeded"},), "unknown"), ((READY,), "all")]
 )
-def test_while_one_workload_starts_only_another_that_runs_lets_the_scenario_pass(pods, extent):
+def test_coverage_is_unknown_while_a_workload_starts_unless_another_is_running(pods, extent):
     site = Site("shop")
     site.workload("web", creating(5), nodeName="nuc")
     site.workload("other", *pods, replicas=pods.count(READY))

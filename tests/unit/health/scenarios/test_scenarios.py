@@ -35,7 +35,7 @@ def problems(site, check, **expectations):
     return [f"{finding.object}: {finding.reason}" for finding in found]
 
 
-def test_the_subjects_are_the_scenarios_with_the_tag_health():
+def test_health_scenario_ids_and_titles_match_the_features():
     titles, tagged = {}, set()
     for path in features():
         feature = FeatureParser(str(path.parent), path.name).parse()
@@ -49,7 +49,7 @@ def test_the_subjects_are_the_scenarios_with_the_tag_health():
     assert [subject.id for subject in every if titles[subject.id] != subject.title] == []
 
 
-def test_a_node_under_pressure_is_ready(site):
+def test_disk_pressure_fails_the_conditions_scenario_but_not_the_readiness_scenario(site):
     objects.node(site, "a", condition("DiskPressure", "True", "KubeletHasDiskPressure"))
     objects.node(site, "b", ready="Unknown")
     assert problems(site, "nodes") == ["Node b: NotReady"]
@@ -57,14 +57,14 @@ def test_a_node_under_pressure_is_ready(site):
 
 
 @pytest.mark.parametrize("check", ["nodes", "node-conditions", "scheduling", "addresses"])
-def test_an_optional_node_may_be_away(site, check):
+def test_an_offline_optional_node_is_not_reported(site, check):
     objects.node(site)
     objects.node(site, "laptop", condition("DiskPressure", "Unknown"), ready="Unknown")
     found = judged(snapshot_of(site, optional_nodes=("lap*",)), check)
     assert (found.open, found.warnings) == ((), ())
 
 
-def test_only_an_optional_node_may_differ_from_the_plan(site):
+def test_only_optional_nodes_may_differ_from_the_inventory(site):
     for name in ("a", "stray", "laptop-1"):
         objects.node(site, name)
     found = compare_nodes_with_inventory(
@@ -90,13 +90,13 @@ def test_flux_reports_only_its_own_controllers(site):
     ]
 
 
-def test_a_store_is_reported_by_its_own_reason(site):
+def test_the_stores_scenario_reports_only_secret_stores(site):
     site.add("SecretStore", "vault", said("Ready", "False", "InvalidProviderConfig", "403"), spec={})
     site.add("Widget", "other", said("Ready", "False", "Broken"), spec={})
     assert problems(site, "stores") == ["SecretStore shop/vault: InvalidProviderConfig"]
 
 
-def test_a_deleted_claim_in_use_is_a_finding_and_a_fact(site):
+def test_a_terminating_pvc_in_use_is_a_finding_and_a_fact(site):
     deleted = {"deletionTimestamp": ago(5), "finalizers": ["kubernetes.io/pvc-protection"]}
     site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted, spec={})
     site.workload("web", READY, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}])
@@ -106,7 +106,7 @@ def test_a_deleted_claim_in_use_is_a_finding_and_a_fact(site):
     ]
 
 
-def test_a_dead_api_leads_to_its_absent_service(site):
+def test_an_unavailable_api_service_is_traced_to_its_missing_service(site):
     site.service("other")
     objects.of_cluster(
         site,
@@ -120,17 +120,17 @@ def test_a_dead_api_leads_to_its_absent_service(site):
 
 
 @pytest.mark.parametrize(("hours", "expected"), [(0.01, 1), (10, 1), (25, 0)])
-def test_a_kill_for_memory_counts_for_a_day(site, hours, expected):
+def test_an_oom_kill_is_reported_for_one_day(site, hours, expected):
     memory_kills.killed_today(site, hours)
     assert problems(site, "memory") == ["Deployment shop/web: OOMKilled"] * expected
 
 
-def test_an_infeasible_resize_takes_no_room_from_other_pods(site):
+def test_an_infeasible_resize_does_not_make_other_pods_unschedulable(site):
     rescheduling.resized(site)
     assert problems(site, "scheduling") == ["Deployment shop/web: ResizeInfeasible"]
 
 
-def test_a_runtime_class_also_narrows_the_nodes(site):
+def test_the_node_selector_of_a_runtime_class_is_applied(site):
     objects.node(site)
     objects.of_cluster(
         site, "node.k8s.io/v1", "RuntimeClass", "gpu", scheduling={"nodeSelector": {"gpu": "yes"}}
@@ -139,14 +139,14 @@ def test_a_runtime_class_also_narrows_the_nodes(site):
     assert problems(site, "scheduling") == ["Deployment shop/web: NextPodUnschedulable"]
 
 
-def test_a_cluster_that_grows_may_get_the_node(site):
+def test_an_unschedulable_next_pod_is_only_a_warning_with_a_node_autoscaler(site):
     rescheduling.label_gone(site)
     objects.of_cluster(site, "karpenter.sh/v1", "NodePool", "spot", spec={})
     found = judged(snapshot_of(site), "scheduling")
     assert (found.open, [finding.reason for finding in found.warnings]) == ((), ["NextPodUnschedulable"])
 
 
-def test_a_risk_is_no_suspect_of_a_failed_website(site):
+def test_a_rescheduling_risk_is_not_a_root_cause_of_a_failed_website(site):
     rescheduling.label_gone(site)
     site.service()
     site.ingress()
@@ -154,7 +154,7 @@ def test_a_risk_is_no_suspect_of_a_failed_website(site):
     assert health.trace_root_cause(snapshot_of(site), site.host, "http").finding is None
 
 
-def test_the_next_pod_needs_its_objects_and_its_secrets_apart(site):
+def test_missing_secrets_and_other_missing_references_belong_to_separate_scenarios(site):
     site.add("ConfigMap", "other", data={})
     site.add("Secret", "other", data={})
     site.service("other")
@@ -169,7 +169,7 @@ def test_the_next_pod_needs_its_objects_and_its_secrets_apart(site):
     assert problems(site, "next-secrets") == ["Secret shop/login: NotFound"]
 
 
-def test_budgets_and_paused_deployments_are_problems_only_of_their_scenarios(site):
+def test_blocking_pdbs_and_paused_deployments_are_problems_only_in_their_scenarios(site):
     site.workload("web", READY)
     site.item("Deployment")["spec"]["paused"] = True
     status = {"expectedPods": 1, "desiredHealthy": 1, "currentHealthy": 1, "disruptionsAllowed": 0}
@@ -179,7 +179,7 @@ def test_budgets_and_paused_deployments_are_problems_only_of_their_scenarios(sit
     assert health.list_confirmed_findings(snapshot_of(site)) == ()
 
 
-def test_what_is_unavailable_is_recorded_from_the_findings(site):
+def test_the_availability_summary_lists_unavailable_workloads_and_their_causes(site):
     site.workload("web", READY, crashing())
     site.workload("wiki", READY)
     (workload,) = facts.summarize_availability(snapshot_of(site)).unavailable
@@ -190,7 +190,7 @@ def test_what_is_unavailable_is_recorded_from_the_findings(site):
 
 
 @pytest.mark.parametrize("check", [*list(SCENARIOS)[6:], *EXTRA_SCENARIOS])
-def test_a_file_without_its_kinds_neither_fails_nor_passes_a_scenario(site, check):
+def test_a_scenario_neither_fails_nor_passes_if_the_snapshot_lacks_its_kinds(site, check):
     snapshot = health.snapshot_from_objects(site.items)
     assert judged(snapshot, check).open == ()
     assert coverage.measure_coverage(snapshot, check).extent in {"none", "refused"}

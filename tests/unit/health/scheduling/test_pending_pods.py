@@ -45,7 +45,7 @@ def waits(site, reason, **more):
         ("1 node(s) exceed max volume count", (), "describe pod/web-0"),
     ],
 )
-def test_a_control_plane_that_is_closed_for_good_is_not_blamed(reason, taints, advice):
+def test_a_permanently_cordoned_control_plane_node_is_not_blamed(reason, taints, advice):
     site = Site("shop")
     node(site, "control", cordoned=MONTH)
     node(site, "worker", *taints)
@@ -60,7 +60,7 @@ def test_a_control_plane_that_is_closed_for_good_is_not_blamed(reason, taints, a
     ("cordoned", "taints", "blamed"),
     [(MONTH, (), False), (630, (), True), (60, (), False), (MONTH, (GPU,), True)],
 )
-def test_a_cordoned_worker_is_blamed_if_it_came_just_before_or_no_other_could_serve(cordoned, taints, blamed):
+def test_a_cordon_is_blamed_only_if_it_just_preceded_the_pod_or_no_other_node_fits(cordoned, taints, blamed):
     site = Site("shop")
     node(site, "east", cordoned=cordoned)
     node(site, "west", *taints)
@@ -69,7 +69,7 @@ def test_a_cordoned_worker_is_blamed_if_it_came_just_before_or_no_other_could_se
     assert ("`kubectl uncordon east`" in cause.remediation) == blamed
 
 
-def test_the_only_node_is_blamed_but_a_control_plane_is_never_to_be_opened():
+def test_a_sole_cordoned_control_plane_node_is_blamed_without_advice_to_uncordon():
     site = Site("shop")
     node(site, "control", cordoned=MONTH)
     cause = only_cause(waits(site, ""))
@@ -77,7 +77,7 @@ def test_the_only_node_is_blamed_but_a_control_plane_is_never_to_be_opened():
     assert "uncordon" not in cause.remediation
 
 
-def test_the_taint_of_a_control_plane_is_not_to_be_tolerated():
+def test_tolerating_the_control_plane_taint_is_not_advised():
     site = Site("shop")
     site.workload(
         "web", pending("1 node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }.")
@@ -126,9 +126,7 @@ ROLES = [
         ({"disk": "nvme"}, "east has the untolerated taint dedicated=gpu:NoSchedule", "tolerate"),
     ],
 )
-def test_a_taint_is_blamed_only_on_a_selected_node_whatever_the_scheduler_says(
-    wording, labels, words, advice
-):
+def test_a_taint_is_blamed_only_on_a_node_that_matches_the_node_selector(wording, labels, words, advice):
     site = Site("shop")
     labelled(site, "east", labels, GPU)
     labelled(site, "west", {})
@@ -138,7 +136,7 @@ def test_a_taint_is_blamed_only_on_a_selected_node_whatever_the_scheduler_says(
     assert advice in cause.remediation
 
 
-def test_a_taint_is_blamed_on_the_only_node_that_has_what_the_pod_requests():
+def test_a_taint_is_blamed_if_only_that_node_has_the_requested_resource():
     site = Site("shop")
     node(site, "west")
     node(site, "east", GPU)
@@ -167,7 +165,9 @@ def test_a_taint_is_not_blamed_on_a_node_that_is_too_small():
         ((), {"affinity": affinity("In", "boss")}, "its node affinity is kubernetes.io/hostname In (boss)"),
     ],
 )
-def test_a_closed_control_plane_comes_after_what_rules_out_the_workers(role, closed_by, taints, pod, words):
+def test_worker_obstacles_are_reported_instead_of_an_unschedulable_control_plane(
+    role, closed_by, taints, pod, words
+):
     site = Site("shop")
     labelled(
         site, "boss", role, *[taint("own")] * (closed_by == "taint"), unschedulable=closed_by == "cordon"
@@ -191,7 +191,7 @@ def test_a_closed_control_plane_comes_after_what_rules_out_the_workers(role, clo
     ids=lambda closing: closing["key"],
 )
 @pytest.mark.parametrize("has_nodes", [True, False])
-def test_no_advice_tolerates_the_taint_of_a_role_or_a_state(closing, has_nodes):
+def test_tolerating_a_role_or_node_state_taint_is_never_advised(closing, has_nodes):
     site = Site("shop")
     if has_nodes:
         labelled(site, "only", {}, closing)
@@ -201,7 +201,7 @@ def test_no_advice_tolerates_the_taint_of_a_role_or_a_state(closing, has_nodes):
     assert "tolerate" not in only_cause(site).remediation
 
 
-def test_a_node_with_an_api_server_is_of_the_control_plane():
+def test_a_node_that_runs_an_api_server_is_treated_as_control_plane():
     site, system = Site("shop"), Site("kube-system")
     labelled(site, "only", {}, unschedulable=True)
     spec = {"nodeName": "only", "containers": [{"name": "app"}]}
@@ -210,7 +210,7 @@ def test_a_node_with_an_api_server_is_of_the_control_plane():
 
 
 @pytest.mark.parametrize("closing", [{"unschedulable": True}, {"taints": [taint("own")]}])
-def test_no_advice_opens_a_control_plane_for_the_next_pod(closing):
+def test_next_pod_advice_notes_that_a_control_plane_may_be_unschedulable_on_purpose(closing):
     site = Site("shop")
     failures.node(site, "boss", **closing)
     site.item("Node")["metadata"]["labels"]["kubernetes.io/role"] = "master"
@@ -228,7 +228,7 @@ def test_no_advice_opens_a_control_plane_for_the_next_pod(closing):
         ((), {"affinity": affinity("NotIn", "west")}, "its node affinity"),
     ],
 )
-def test_a_cordon_of_unknown_age_is_mentioned_after_what_rules_out_the_open_nodes(taints, pod, first):
+def test_a_cordon_of_unknown_age_is_mentioned_after_obstacles_on_schedulable_nodes(taints, pod, first):
     site = Site("shop")
     labelled(site, "east", {}, unschedulable=True)
     labelled(site, "west", {}, *taints)
@@ -241,7 +241,7 @@ def test_a_cordon_of_unknown_age_is_mentioned_after_what_rules_out_the_open_node
     ("labels", "taints", "pod"),
     [({}, (), {"affinity": affinity("In", "east")}), (ROLES[0], (taint(*ROLES[0]),), {})],
 )
-def test_a_cordon_of_unknown_age_is_the_cause_if_the_pod_is_meant_for_that_node(labels, taints, pod):
+def test_a_cordon_of_unknown_age_is_the_cause_if_only_that_node_suits_the_pod(labels, taints, pod):
     site = Site("shop")
     labelled(site, "east", {}, unschedulable=True)
     labelled(site, "west", labels, *taints)
@@ -257,13 +257,13 @@ def test_a_cordon_of_unknown_age_is_the_cause_if_the_pod_is_meant_for_that_node(
         ("1 node(s) had untolerated taint(s)", {}, "Read its Events"),
     ],
 )
-def test_without_the_nodes_only_a_named_taint_that_must_be_the_obstacle_is_blamed(wording, pod, advice):
+def test_without_node_objects_a_taint_is_blamed_only_if_it_is_the_certain_obstacle(wording, pod, advice):
     site = Site("shop")
     site.workload("web", pending(wording), **pod)
     assert only_cause(site).remediation.startswith(advice)
 
 
-def test_a_full_node_of_a_volume_is_no_reason_to_move_the_data():
+def test_a_full_node_that_holds_the_volume_is_reported_as_a_capacity_problem():
     site = Site("shop")
     node(site, "east")
     node(site, "west")
@@ -286,7 +286,7 @@ def test_a_scheduler_that_is_down_is_one_cause():
     assert names(site) == ["Lease kube-system/kube-scheduler: SchedulerDown"]
 
 
-def test_a_scheduler_that_crashes_is_the_cause_itself():
+def test_a_crashing_scheduler_pod_is_the_root_cause():
     site, system = Site("shop"), Site("kube-system")
     no_pod_is_looked_at(site)
     labels = {"labels": {"component": "kube-scheduler"}}
@@ -306,7 +306,7 @@ def test_a_scheduler_that_has_placed_a_later_pod_is_not_down():
 
 
 @pytest.mark.parametrize(("memory", "queues"), [("6Gi", True), ("64Gi", False)])
-def test_a_task_may_queue_for_room_that_can_come_free(memory, queues):
+def test_a_one_off_pod_waiting_for_capacity_is_reported_only_if_it_can_never_fit(memory, queues):
     site = Site("shop")
     node(site, "east")
     spec = {

@@ -52,11 +52,11 @@ def dumped(text):
     [(LOG, str), ("shop-logs/web-0/app.log", str), ("logs/web-0.log", str), ("shop/web-0/logs.txt", dumped)],
 )
 @pytest.mark.parametrize("form", ["%Y-%m-%dT%H:%M:%S.%f000Z", "%Y/%m/%d %H:%M:%S", "E%m%d %H:%M:%S.%f"])
-def test_the_log_of_a_ready_container_is_judged(tmp_path, name, wrap, form):
+def test_errors_in_the_bundled_log_of_a_ready_container_are_reported(tmp_path, name, wrap, form):
     assert verdict(bundle(tmp_path, {name: wrap(lines(form).rstrip())})) == (["ErrorLogged"], [])
 
 
-def test_an_error_of_yesterday_has_passed(tmp_path):
+def test_a_day_old_log_error_is_not_reported(tmp_path):
     assert verdict(bundle(tmp_path, {LOG: lines("%F %T", hours=-24)})) == ([], [])
 
 
@@ -70,12 +70,12 @@ def test_an_error_of_yesterday_has_passed(tmp_path):
         ({LOG: lines("%F %T", hours=-5)}, {"TZ": "America/Lima"}, Why.NO_TIMES),
     ],
 )
-def test_what_cannot_be_judged_is_named(tmp_path, files, variables, why):
+def test_a_log_that_cannot_be_checked_is_listed_with_the_reason(tmp_path, files, variables, why):
     assert verdict(bundle(tmp_path, files, **variables)) == ([], [why])
 
 
 @pytest.mark.parametrize(("later", "reasons"), [(0, ["NotFound"]), (200, [])])
-def test_without_times_the_last_lines_can_confirm_an_absent_service(tmp_path, later, reasons):
+def test_the_last_lines_of_a_log_without_timestamps_can_confirm_a_missing_service(tmp_path, later, reasons):
     text = f"{NO_NAME}\n" * 9 + "served\n" * later
     assert verdict(bundle(tmp_path, {LOG: text}, CACHE_ADDR="cache:6379")) == (reasons, [])
 
@@ -96,18 +96,18 @@ def test_without_times_the_last_lines_can_confirm_an_absent_service(tmp_path, la
         "1893452645: x",
     ],
 )
-def test_a_line_has_its_own_time(text):
+def test_common_log_timestamp_formats_are_parsed(text):
     assert parse_timestamp(text, datetime(2030, 1, 1, tzinfo=UTC))[0] == datetime(
         2029, 12, 31, 23, 4, 5, tzinfo=UTC
     )
 
 
 @pytest.mark.parametrize("text", ["23:04:05 x", "2029-13-45 23:04:05 x", '{"until":"2029-12-31T23:04:05Z"}'])
-def test_no_time_is_invented(text):
+def test_a_partial_invalid_or_unrelated_time_is_not_a_timestamp(text):
     assert parse_timestamp(text, datetime(2030, 1, 1, tzinfo=UTC)) is None
 
 
-def test_custom_resources_in_yaml_are_read_unless_they_have_a_twin(tmp_path):
+def test_custom_resources_in_yaml_are_read_unless_a_json_copy_exists(tmp_path):
     def widget(name):
         return [Site("shop").add("Widget", name, said("Ready", "False", "Failed"))]
 
@@ -123,7 +123,7 @@ def test_custom_resources_in_yaml_are_read_unless_they_have_a_twin(tmp_path):
     assert [*snapshot.unread] == ["gadgets.unknown.example"]
 
 
-def test_the_clock_of_a_file_stays_inferred_when_it_is_saved(tmp_path):
+def test_the_inferred_clock_flag_survives_saving(tmp_path):
     assert health.from_json(health.to_json(bundle(tmp_path, {}))).clock_inferred
 
 

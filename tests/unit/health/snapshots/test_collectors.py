@@ -208,7 +208,7 @@ def logs_of_a_node(items):
         logs_of_a_node,
     ],
 )
-def test_the_crash_is_the_only_finding_and_the_rest_is_counted(tmp_path, collector):
+def test_each_collector_layout_yields_only_the_crash_and_counts_skipped_files(tmp_path, collector):
     content, omitted = collector(cluster())
     snapshot = loaded(tmp_path, content)
     (found,) = [cause.finding for cause in health.find_root_causes(snapshot)]
@@ -217,7 +217,7 @@ def test_the_crash_is_the_only_finding_and_the_rest_is_counted(tmp_path, collect
     assert not snapshot.incomplete
 
 
-def test_what_is_left_out_is_printed_and_saved(tmp_path, capsys):
+def test_skipped_content_is_saved_and_printed(tmp_path, capsys):
     snapshot = loaded(tmp_path, microk8s(cluster(READY))[0])
     health.save(snapshot, tmp_path / "saved")
     assert main(["check", "-v", f"--snapshot={tmp_path}/saved"]) == 0
@@ -233,7 +233,7 @@ def test_an_empty_list_says_that_a_namespace_has_no_such_object(tmp_path):
     assert not snapshot.knows("ConfigMap", "blog")
 
 
-def test_manifests_are_refused_although_a_definition_has_an_empty_status(tmp_path):
+def test_manifests_are_refused_even_if_a_crd_has_an_empty_status(tmp_path):
     definition = (
         "---\nkind: CustomResourceDefinition\nmetadata: {name: a}\nstatus: {acceptedNames: {kind: ''}}\n"
     )
@@ -241,14 +241,14 @@ def test_manifests_are_refused_although_a_definition_has_an_empty_status(tmp_pat
         loaded(tmp_path, {"cni.yaml": MANIFESTS + definition})
 
 
-def test_objects_that_are_all_written_by_hand_need_no_uid(tmp_path):
+def test_objects_without_a_uid_are_read_if_none_has_one(tmp_path):
     site = Site("shop")
     site.web(READY)
     snapshot = loaded(tmp_path, json.dumps(site.items))
     assert (len(snapshot.objects), snapshot.left_out) == (len(site.items), ())
 
 
-def test_the_objects_that_a_program_logs_are_not_the_clusters(tmp_path):
+def test_objects_printed_in_a_container_log_are_ignored(tmp_path):
     items, other = cluster(READY), Site("blog")
     other.workload("broken", replicas=3)
     files = {
@@ -258,27 +258,27 @@ def test_the_objects_that_a_program_logs_are_not_the_clusters(tmp_path):
     assert colour(loaded(tmp_path, files)) == "green"
 
 
-def test_of_an_object_that_was_saved_twice_the_later_version_counts(tmp_path):
+def test_the_higher_resource_version_of_a_duplicate_object_is_used(tmp_path):
     later = cluster(READY)
     for item in later:
         item["metadata"]["resourceVersion"] = "10"
     assert colour(loaded(tmp_path, {"a": as_json(listed(later)), "b": as_json(listed(cluster()))})) == "green"
 
 
-def test_single_objects_that_are_appended_are_all_read(tmp_path):
+def test_concatenated_yaml_objects_are_all_read(tmp_path):
     items = cluster()
     assert len(loaded(tmp_path, "".join(map(as_yaml, items))).objects) == len(items)
 
 
 @pytest.mark.parametrize(("version", "meant"), [("null", ""), ("", "null")])
-def test_null_is_an_empty_text_where_a_collector_has_left_none(tmp_path, version, meant):
+def test_null_strings_are_read_as_empty_only_if_the_collector_wrote_them(tmp_path, version, meant):
     (item,) = of_kind(cluster(), "Node")
     item["metadata"]["labels"] = {"role": "null"}
     snapshot = loaded(tmp_path, as_yaml({**listed([item]), "metadata": {"resourceVersion": version}}))
     assert snapshot.get(health.Ref("Node", "", "nuc"))["metadata"]["labels"] == {"role": meant}
 
 
-def test_an_unset_backup_target_of_harvester_is_no_finding(tmp_path):
+def test_an_unset_harvester_backup_target_is_not_reported(tmp_path):
     reason = {"type": "Unavailable", "status": "True", "reason": "Unavailable", "message": "no URL is set"}
     target = {
         "apiVersion": "longhorn.io/v1beta2",
@@ -292,7 +292,7 @@ def test_an_unset_backup_target_of_harvester_is_no_finding(tmp_path):
     assert health.list_confirmed_findings(snapshot) == ()
 
 
-def test_other_files_do_not_use_up_the_limit(tmp_path):
+def test_unrelated_files_do_not_count_against_the_size_limit(tmp_path):
     objects = as_json(listed(cluster()))
     (tmp_path / "all").write_bytes(tarred({"journal": "a line\n" * 9000, "objects": objects}))
     files = archives.unpack(tmp_path / "all", len(objects))
@@ -302,7 +302,7 @@ def test_other_files_do_not_use_up_the_limit(tmp_path):
 
 
 @pytest.mark.parametrize("pack", [bytes, gzip.compress])
-def test_of_a_long_log_the_end_is_kept(tmp_path, pack):
+def test_only_the_end_of_a_long_log_is_kept(tmp_path, pack):
     (tmp_path / "log").write_bytes(pack(b"an early line\n" * 400_000 + CRASH.encode()))
     (log,) = archives.unpack(tmp_path).texts.values()
     assert log.startswith(b"an early line\n")
@@ -310,7 +310,7 @@ def test_of_a_long_log_the_end_is_kept(tmp_path, pack):
     assert 1_900_000 < len(log) <= 2_000_000
 
 
-def test_archives_are_not_opened_without_end(tmp_path):
+def test_archive_nesting_depth_is_limited(tmp_path):
     nested = as_json(listed(cluster()))
     for _ in range(12):
         nested = zipped({"inner": nested})
@@ -318,7 +318,7 @@ def test_archives_are_not_opened_without_end(tmp_path):
     assert "nested too deeply" in snapshot.incomplete
 
 
-def test_a_link_to_a_file_of_this_machine_is_not_followed(tmp_path):
+def test_a_symlink_out_of_the_bundle_is_not_followed(tmp_path):
     (tmp_path / "outside").write_text(as_json(listed(cluster())))
     (tmp_path / "recording").mkdir()
     (tmp_path / "recording/link").symlink_to(tmp_path / "outside")

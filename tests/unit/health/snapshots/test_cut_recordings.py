@@ -54,7 +54,7 @@ FORMS = {
 
 
 @pytest.mark.parametrize("form", FORMS)
-def test_a_healthy_cluster_that_is_cut_anywhere_is_unknown(tmp_path, form):
+def test_a_truncated_dump_of_a_healthy_cluster_is_unknown(tmp_path, form):
     content, colours = FORMS[form](cluster(READY)), []
     # The last bytes of a compressed tar hold only its padding.
     for end in random.Random(form).sample(range(len(content) - 40), 30):
@@ -66,14 +66,14 @@ def test_a_healthy_cluster_that_is_cut_anywhere_is_unknown(tmp_path, form):
 
 
 @pytest.mark.parametrize("form", FORMS)
-def test_a_problem_before_the_cut_is_found(tmp_path, form):
+def test_a_problem_before_the_truncation_is_found(tmp_path, form):
     content = FORMS[form](cluster())
     snapshot = loaded(tmp_path, content[: len(content) * 9 // 10])
     assert "CrashLoopBackOff" in [finding.reason for finding in health.list_confirmed_findings(snapshot)]
     assert "ends early" in health.from_json(health.to_json(snapshot)).incomplete
 
 
-def test_a_typed_list_of_yaml_loses_its_kind_with_its_end(tmp_path):
+def test_a_truncated_typed_yaml_list_still_yields_its_complete_items(tmp_path):
     items = cluster()
     text = as_yaml(typed(items[::-1], "Pod"))
     snapshot = loaded(tmp_path, text[: text.rindex("phase")])
@@ -82,7 +82,7 @@ def test_a_typed_list_of_yaml_loses_its_kind_with_its_end(tmp_path):
 
 @pytest.mark.parametrize("write", [as_json, as_yaml])
 @pytest.mark.parametrize("end", ["", "password=can", "==== END lo", "error: unexpected EOF\n"])
-def test_the_last_log_ends_with_the_file(tmp_path, write, end):
+def test_a_dump_truncated_in_a_log_keeps_the_complete_lines(tmp_path, write, end):
     snapshot = loaded(tmp_path, write(listed(cluster())) + dumped(CRASH).partition("==== END")[0] + end)
     assert CAUSE in snapshot.logs[0].text
     assert "can" not in snapshot.logs[0].text
@@ -111,7 +111,7 @@ def test_text_around_the_objects_is_counted(tmp_path, write, before, after, verd
 @pytest.mark.parametrize(
     ("write", "whole", "broken"), [(as_json, '"9090"', '"90'), (as_yaml, "'9090'", "a: b: [")]
 )
-def test_one_damaged_object_does_not_take_the_others_along(tmp_path, write, whole, broken):
+def test_one_damaged_object_does_not_prevent_reading_the_others(tmp_path, write, whole, broken):
     items = cluster(READY)
     snapshot = loaded(tmp_path, write(listed(items)).replace(whole, broken))
     assert (len(snapshot.objects), colour(snapshot)) == (len(items) - 1, "unknown")
@@ -124,18 +124,18 @@ def test_a_file_that_lacks_its_beginning_makes_a_recording_incomplete(tmp_path):
     assert colour(loaded(tmp_path, files)) == "unknown"
 
 
-def test_bytes_in_a_log_that_are_no_text_do_not_spoil_a_dump(tmp_path):
+def test_invalid_utf8_in_a_log_does_not_prevent_reading_the_dump(tmp_path):
     content = (as_json(listed(cluster())) + dumped(f"?\n{CRASH}")).encode().replace(b"?", b"\xff")
     assert health.list_confirmed_findings(loaded(tmp_path, content))[0].message.endswith(CAUSE)
 
 
-def test_the_loss_of_a_node_is_not_foretold_from_a_part_of_the_objects(tmp_path, capsys):
+def test_the_without_command_is_unknown_on_an_incomplete_snapshot(tmp_path, capsys):
     (tmp_path / "dump").write_text(as_json(listed(cluster(READY))) + dumped(CRASH)[:-70])
     assert main(["without", "nuc", f"--snapshot={tmp_path}/dump"]) == 2
     assert "the snapshot is incomplete: it ends within a log" in capsys.readouterr().err
 
 
-def test_nor_is_the_table_of_backups_whole(tmp_path, capsys):
+def test_the_backups_command_is_unknown_on_an_incomplete_snapshot(tmp_path, capsys):
     (tmp_path / "dump").write_text(as_json(listed(cluster(READY))) + dumped(CRASH)[:-70])
     assert main(["backups", f"--snapshot={tmp_path}/dump"]) == 2
     assert "the snapshot is incomplete: it ends within a log" in "".join(capsys.readouterr())

@@ -20,7 +20,7 @@ def replicas(count):
     return json.loads(json.dumps(site.items))
 
 
-def test_siblings_share_what_is_equal_and_keep_what_is_not(tmp_path):
+def test_replica_pods_share_equal_fields_and_keep_their_differences(tmp_path):
     items = replicas(3)
     items[-1]["spec"]["containers"][0]["env"].append({"name": "WORKERS", "value": "4"})
     items[-1]["status"]["phase"] = "Pending"

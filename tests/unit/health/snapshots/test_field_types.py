@@ -81,14 +81,16 @@ def test_a_saved_snapshot_is_converted_too(write_dump):
         ('"2025-01-01T00:00:00Z"', "5", "metadata.creationTimestamp is an integer; expected a timestamp"),
     ],
 )
-def test_any_other_value_is_one_error(write_dump, capsys, original, replacement, message):
+def test_an_unconvertible_value_is_one_error_that_names_the_field(
+    write_dump, capsys, original, replacement, message
+):
     assert main(["check", f"--snapshot={write_dump(original, replacement)}"]) == 4
     error = capsys.readouterr().err
     assert f"Pod shop/web: {message}" in error
     assert "hunter2" not in error
 
 
-def test_a_redacted_value_is_no_error(write_dump):
+def test_a_redacted_value_is_not_a_type_error(write_dump):
     dump = write_dump('"containers"', '"automountServiceAccountToken": "***HIDDEN***", "containers"')
     assert list(health.load(dump).objects) == ["Pod shop/web"]
 

@@ -70,7 +70,7 @@ def test_a_support_bundle_is_read_with_its_logs_and_without_their_secrets(site, 
     ids=["a list in UTF-16", "a stream", "YAML", "our own"],
 )
 @pytest.mark.parametrize("name", ["objects", "objects.gz"])
-def test_each_form_gives_the_same_cause(site, tmp_path, write, name):
+def test_each_file_format_gives_the_same_cause(site, tmp_path, write, name):
     (tmp_path / name).write_bytes((gzip.compress if name.endswith(".gz") else bytes)(write(site.items)))
     assert [one.finding.reason for one in health.find_root_causes(health.load(tmp_path / name))] == [
         "CrashLoopBackOff"
@@ -104,14 +104,14 @@ def own(items):
         ("pasted", lambda items: f"```yaml\n$ kubectl get all -o yaml\n{as_list(items)}```\n".encode()),
     ],
 )
-def test_a_file_is_read_whole_however_it_was_saved(site, tmp_path, name, write):
+def test_all_objects_are_read_from_compressed_concatenated_or_pasted_files(site, tmp_path, name, write):
     (tmp_path / name).write_bytes(write(site.items))
     assert (
         health.load(tmp_path / name).objects.keys() == health.snapshot_from_objects(site.items).objects.keys()
     )
 
 
-def test_a_dump_of_kubectl_is_read_from_the_input_with_its_logs(site, monkeypatch, capsys):
+def test_a_kubectl_dump_is_read_from_stdin_with_its_logs(site, monkeypatch, capsys):
     place = "logs for container app of pod shop/web-0 ===="
     log = f"==== START {place}\nfatal: no table users, password=canary-1\n==== END {place}\n"
     dump = f"{json.dumps(site.items, indent=1)}\n{log}"
@@ -122,13 +122,13 @@ def test_a_dump_of_kubectl_is_read_from_the_input_with_its_logs(site, monkeypatc
     assert "canary" not in said
 
 
-def test_of_two_snapshots_none_is_chosen(site, tmp_path):
+def test_an_archive_with_two_snapshots_is_rejected(site, tmp_path):
     (tmp_path / "both.zip").write_bytes(zipped(own(site.items), own(site.items[:1])))
     with pytest.raises(health.Unreadable, match="2 snapshots"):
         health.load(tmp_path / "both.zip")
 
 
-def test_a_snapshot_is_not_saved_under_the_name_of_the_output(capsys):
+def test_saving_a_snapshot_to_a_dash_is_rejected(capsys):
     assert main(["snapshot", "-"]) == 4
     assert "name a file" in capsys.readouterr().err
 
@@ -163,7 +163,7 @@ def test_a_bad_file_is_one_error(tmp_path, capsys, content, said):
         ('"soon"', 4, "a date"),
     ],
 )
-def test_a_finding_is_accepted_by_the_inventory_of_the_folder(
+def test_accepted_findings_are_read_from_the_inventory_in_the_working_directory(
     site, tmp_path, monkeypatch, capsys, expires, status, said
 ):
     monkeypatch.chdir(tmp_path)
@@ -174,7 +174,7 @@ def test_a_finding_is_accepted_by_the_inventory_of_the_folder(
     assert said in "".join(capsys.readouterr())
 
 
-def test_the_change_just_before_is_not_laid_on_the_newest_revision():
+def test_a_recent_change_is_not_attributed_to_the_latest_flux_revision():
     site = Site("shop")
     site.web(READY)
     site.add("Kustomization", "apps", {"lastAppliedRevision": "main@sha1:abc"})
@@ -195,7 +195,7 @@ def test_the_change_just_before_is_not_laid_on_the_newest_revision():
     )
 
 
-def test_the_name_of_an_external_secrets_key_is_not_taken_for_a_secret():
+def test_the_key_name_in_an_external_secret_is_not_redacted():
     def custom(kind, spec, message):
         status = {"conditions": [{"type": "Ready", "status": "False", "message": message}]}
         metadata = {"name": "login", "namespace": "shop"}
@@ -217,7 +217,7 @@ def test_the_name_of_an_external_secrets_key_is_not_taken_for_a_secret():
     assert "canary-2" not in saved
 
 
-def test_the_evidence_of_a_run_is_read_although_the_data_of_its_secrets_are_redacted(site, tmp_path):
+def test_saved_run_evidence_with_redacted_secret_data_can_be_loaded(site, tmp_path):
     site.add("Secret", "login", data={"key": "YQ=="})
     site.add("ConfigMap", "settings", data={"port": "80"})
     site.add("ExternalSecret", "login", spec={"target": {"template": {"data": "[redacted: a Secret]"}}})
@@ -229,7 +229,7 @@ def test_the_evidence_of_a_run_is_read_although_the_data_of_its_secrets_are_reda
     assert [one.finding.reason for one in found] == ["CrashLoopBackOff"]
 
 
-def test_the_evidence_of_a_run_still_shows_a_missing_key():
+def test_redacted_run_evidence_still_reveals_a_missing_secret_key():
     site = Site("shop")
     site.add("Secret", "login", data={"password": "Y2FuYXJ5LTE=", "unused": ""})
     site.workload(

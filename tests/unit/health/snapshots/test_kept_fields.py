@@ -25,7 +25,7 @@ def scrubbed(version, kind, name="one", **body):
         ("git@git.example.org:ops/cluster.git", "git@git.example.org:ops/cluster.git"),
     ],
 )
-def test_a_repository_keeps_its_address_without_a_login(written, kept):
+def test_a_repository_url_is_kept_without_credentials(written, kept):
     source = {"repoURL": written, "targetRevision": "release/1"}
     item = scrubbed(
         "argoproj.io/v1alpha1",
@@ -42,7 +42,7 @@ def test_a_repository_keeps_its_address_without_a_login(written, kept):
     )
 
 
-def test_values_are_dropped_and_it_still_shows_which_sources_were_equal():
+def test_helm_values_are_dropped_but_equal_sources_remain_recognizable():
     def source(value):
         return {"source": {"repoURL": "https://a.example", "helm": {"valuesObject": {"include": value}}}}
 
@@ -66,5 +66,5 @@ def test_values_are_dropped_and_it_still_shows_which_sources_were_equal():
         ("another", "always-allow", "[redacted]"),
     ],
 )
-def test_of_the_settings_of_longhorn_only_one_keeps_its_word(name, value, kept):
+def test_only_the_longhorn_drain_policy_setting_keeps_its_value(name, value, kept):
     assert scrubbed("longhorn.io/v1beta2", "Setting", name, value=value)["value"] == kept

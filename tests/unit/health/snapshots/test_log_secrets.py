@@ -39,7 +39,7 @@ def variable(name, value):
         ("CANARYmap10", {}, {"app.yaml": "level: info\nlicence: CANARYmap10\n"}),
     ],
 )
-def test_a_token_of_a_setting_is_not_repeated(secret, app, settings):
+def test_a_secret_from_container_settings_is_redacted_from_logs_and_events(secret, app, settings):
     document = saved(f"cannot use {secret} here", app, **settings)
     assert secret not in document
     assert document.count("cannot use [redacted") == 3
@@ -57,7 +57,7 @@ def test_a_token_of_a_setting_is_not_repeated(secret, app, settings):
         ("0a1b2c3d4e5f", {}),
     ],
 )
-def test_other_words_stay(value, app):
+def test_ordinary_setting_values_are_not_redacted(value, app):
     assert saved(f"cannot use {value} here", app).count(f"cannot use {value} here") == 3
 
 
@@ -76,14 +76,14 @@ def test_other_words_stay(value, app):
         "discord://CANARY09@123",
     ],
 )
-def test_the_path_of_a_webhook_is_a_secret(url):
+def test_the_token_in_a_webhook_url_path_is_redacted(url):
     assert "CANARY09" not in saved(f"POST {url} failed", {})
 
 
 @pytest.mark.parametrize(
     "text", ["/etc/app/hooks/pre-receive", "https://shop/webhook/validate-v1-pod", "https://discord.com/api"]
 )
-def test_other_paths_stay(text):
+def test_ordinary_paths_are_not_redacted(text):
     assert shapes.redact_patterns(text) == text
 
 
@@ -106,7 +106,7 @@ def test_other_paths_stay(text):
         ("password", "with password=password", "with password=[redacted]"),
     ],
 )
-def test_the_place_of_a_mark_does_not_tell_a_password(password, text, shown):
+def test_the_position_of_a_redaction_does_not_reveal_the_password(password, text, shown):
     site = Site("plum-shop")
     app = {
         **variable("DB_PASSWORD", password),
@@ -118,7 +118,7 @@ def test_the_place_of_a_mark_does_not_tell_a_password(password, text, shown):
     assert document.count(shown) == 2
 
 
-def test_a_short_credential_of_the_run_takes_the_whole_host_with_it():
+def test_a_hostname_that_contains_a_short_credential_is_redacted_entirely():
     redactor = Redactor([("wiki", "plum")])
     assert redactor.text("plum at db.plum-shop.svc:80.") == "[redacted: wiki] at [redacted]:80."
 
@@ -127,7 +127,7 @@ def test_a_short_credential_of_the_run_takes_the_whole_host_with_it():
     "path", ["/up?token=CANARY", "/up?a=1&k=CANARY", "/up?CANARY", "/up;id=CANARY", "/up/CANARY0123456789ab"]
 )
 @pytest.mark.parametrize("where", ["livenessProbe", "startupProbe", "preStop"])
-def test_a_request_of_the_kubelet_loses_its_query(where, path):
+def test_secrets_in_probe_and_hook_urls_are_redacted(where, path):
     request = {where: {"httpGet": {"port": 80, "path": path}}}
     app = {"lifecycle": request} if where == "preStop" else request
     document = saved(f'Get "http://10.0.0.1:80{path}": EOF', app)
@@ -159,7 +159,7 @@ def scrubbed(version, spec):
         ("v1", {"gitRepo": {"repository": "https://CANARY0123456789ab@example.org/a.git"}}),
     ],
 )
-def test_a_field_that_is_kept_loses_its_secret(version, spec):
+def test_secrets_in_retained_spec_fields_are_redacted(version, spec):
     assert "CANARY" not in json.dumps(scrubbed(version, spec))
 
 
@@ -177,7 +177,7 @@ def test_a_field_that_is_kept_loses_its_secret(version, spec):
         {"duration": "2160h0m0s", "renewBefore": "2159h", "renewBeforePercentage": 99},
     ],
 )
-def test_what_the_rules_read_stays(spec):
+def test_spec_fields_that_the_rules_need_are_not_redacted(spec):
     assert scrubbed("example.org/v1", spec) == spec
 
 
@@ -195,7 +195,7 @@ def test_what_the_rules_read_stays(spec):
         "Use sk_live_CANARY0123456789ab",
     ],
 )
-def test_the_subject_of_a_commit_loses_its_secret(subject):
+def test_secrets_in_a_commit_subject_are_redacted(subject):
     assert "CANARY" not in free_text.redact_git_text(subject)
 
 
@@ -209,5 +209,5 @@ def test_the_subject_of_a_commit_loses_its_secret(subject):
         "Rotate the token of the runner",
     ],
 )
-def test_other_subjects_stay(subject):
+def test_ordinary_commit_subjects_are_not_redacted(subject):
     assert free_text.redact_git_text(subject) == subject

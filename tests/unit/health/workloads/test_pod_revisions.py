@@ -41,7 +41,7 @@ def rolling(kind, old, *, rewritten):
 
 @pytest.mark.parametrize("rewritten", [True, False])
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "DaemonSet"])
-def test_the_present_template_comes_first(kind, rewritten):
+def test_pods_of_the_current_template_are_reported_first(kind, rewritten):
     alike = only_cause(rolling(kind, waiting("ImagePullBackOff", "denied"), rewritten=rewritten))
     assert "cannot pull app:2" in alike.message
     assert "denied" not in str(alike.evidence)
@@ -57,7 +57,7 @@ def test_the_present_template_comes_first(kind, rewritten):
         ('failed calling webhook "policy"', False),
     ],
 )
-def test_a_pod_is_to_be_deleted_only_if_its_successor_would_be_admitted(refusal, deletes):
+def test_deleting_a_pod_is_advised_only_if_its_replacement_would_be_admitted(refusal, deletes):
     site = Site("shop")
     site.add("StatefulSet", "db", {"replicas": 1, "readyReplicas": 1, "updatedReplicas": 0}, spec={})
     site.warn("FailedUpdate", refusal, "StatefulSet", "db")

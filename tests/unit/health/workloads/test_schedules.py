@@ -32,17 +32,17 @@ def at(time):
         ("0 3 * * 1-5", "", "09T03:00", "11T23:00", None),
     ],
 )
-def test_the_first_missed_start(schedule, zone, last, now, first):
+def test_the_first_missed_start_of_a_schedule_is_found(schedule, zone, last, now, first):
     found = find_missed_start(at(now), schedule, f"2026-01-{last}:00Z", zone, last_was_due=True)
     assert found == (first and at(first).taken)
 
 
-def test_a_last_success_tells_nothing_of_the_zone():
+def test_without_a_time_zone_a_daily_run_is_overdue_only_after_a_full_day():
     assert not is_overdue(at("06T02:50"), "0 12 * * *", "2026-01-05T03:20:00Z")
     assert is_overdue(at("06T03:20"), "0 12 * * *", "2026-01-05T03:20:00Z")
 
 
-def test_starts_and_lateness_are_allowed_for():
+def test_the_overdue_check_allows_for_missed_starts_and_lateness():
     last = "2026-01-05T00:00:00Z"
     assert not is_overdue(at("05T02:20"), "@hourly", last, "UTC", starts=2, late_seconds=1800)
     assert is_overdue(at("05T02:40"), "@hourly", last, "UTC", starts=2, late_seconds=1800)
@@ -59,5 +59,5 @@ def test_starts_and_lateness_are_allowed_for():
         ("@daily", "Europe"),
     ],
 )
-def test_what_cannot_be_read_is_never_overdue(schedule, zone):
+def test_an_invalid_schedule_or_time_zone_is_never_overdue(schedule, zone):
     assert not is_overdue(at("25T00:00"), schedule, "2026-01-05T00:00:00Z", zone)

@@ -30,7 +30,7 @@ PLAIN = "Caused by: java.sql.SQLNonTransientConnectionException: Too many connec
         ("mysql driver: error: too many open files", 3, None),
     ],
 )
-def test_clients_with_one_refusal_are_folded(log, count, named):
+def test_clients_that_fail_with_the_same_refusal_are_grouped_into_one_cause(log, count, named):
     site = Site("shop")
     clients_of_a_database(site, ended(), log, count)
     assert names(site) == (named or [f"Deployment shop/client{n}: CrashLoopBackOff" for n in range(count)])
@@ -46,13 +46,13 @@ def clients_of_the_registry(status):
     return site
 
 
-def test_a_neighbour_that_is_refused_too_is_not_the_server():
+def test_another_refused_client_is_not_blamed_as_the_server():
     cause = only_cause(clients_of_the_registry(ended(message=PLAIN)))
     assert "registry" not in f"{cause} {cause.remediation}"
 
 
 @pytest.mark.parametrize("logs_it", [True, False])
-def test_a_fitting_server_that_no_setting_names_is_a_suspect_unless_it_logs_the_refusal(logs_it):
+def test_an_unreferenced_server_is_only_a_suspect_unless_it_logs_the_refusal(logs_it):
     site = clients_of_the_registry(ended(message=PLAIN))
     site.workload("store", READY, app={"image": "example.org/mariadb:11"})
     site.service("store")
@@ -62,7 +62,7 @@ def test_a_fitting_server_that_no_setting_names_is_a_suspect_unless_it_logs_the_
     assert ("(suspect: Deployment shop/store)" in cause.message) != logs_it
 
 
-def test_different_refusals_are_not_folded():
+def test_different_refusals_are_not_grouped():
     site = Site("shop")
     for name, error in enumerate((PLAIN, "FATAL: too many clients already", "Error: 401 Unauthorized")):
         site.workload(f"client{name}", ended(message=error))
@@ -76,7 +76,7 @@ def on_a_node(**options):
     return site
 
 
-def test_a_starved_node_does_not_explain_a_container_with_a_reason_of_its_own():
+def test_a_starved_node_is_not_blamed_for_a_container_with_its_own_error():
     site = on_a_node()
     site.workload("wiki", ended(message="fatal: no such table"), nodeName="east")
     site.workload("far", ended(137), nodeName="west")
@@ -91,7 +91,7 @@ def test_a_starved_node_does_not_explain_a_container_with_a_reason_of_its_own():
     ("sign", "named"),
     [("", ""), ("event", "NodeStarved"), ("True", "MemoryPressure"), ("False", "NodeStarved")],
 )
-def test_ends_are_folded_only_on_a_sign_that_the_node_lacked_memory(sign, named):
+def test_killed_containers_are_grouped_only_on_evidence_of_node_memory_shortage(sign, named):
     site = on_a_node(limit={"memory": "1Gi"})
     site.workload("third", ended(137), nodeName="east")
     if sign == "event":
@@ -105,7 +105,7 @@ def test_ends_are_folded_only_on_a_sign_that_the_node_lacked_memory(sign, named)
         assert len(names(site)) == 4
 
 
-def test_a_lost_node_is_told_with_its_last_warnings_however_old():
+def test_a_lost_node_is_reported_with_its_last_warnings_regardless_of_age():
     site = Site("shop")
     failures.node(site, "east", "Unknown")
     site.item("Node")["status"]["conditions"][0]["lastTransitionTime"] = ago(86400)
@@ -127,7 +127,7 @@ def test_a_lost_node_is_told_with_its_last_warnings_however_old():
         ("Error: GET https://pay.example.net/v1: connection refused", False),
     ],
 )
-def test_a_broken_service_of_the_settings_is_not_blamed_for_a_host_outside(error, blamed):
+def test_a_broken_dependency_is_not_blamed_for_an_error_about_an_external_host(error, blamed):
     site = Site("shop")
     site.workload("cache", ended(137))
     site.service("cache")
