@@ -36,18 +36,18 @@ def runs(*verdicts: Verdict, **more: object) -> list[Run]:
         ((PASS, NOT_RUN, PASS, NOT_RUN, FAIL), (2, 4)),
     ],
 )
-def test_where_a_scenario_turned_red_and_was_last_green(
+def test_regression_boundaries_are_the_last_green_and_the_first_red_run(
     verdicts: tuple[Verdict, ...], kept: tuple[int, ...]
 ) -> None:
     assert archive.find_regression_boundaries(map(earlier, runs(*verdicts))) == set(map(named, kept))
 
 
-def test_a_run_with_a_fault_or_an_interrupted_one_is_no_turning_point() -> None:
+def test_a_run_with_a_fault_or_an_interruption_is_not_a_regression_boundary() -> None:
     assert archive.find_regression_boundaries(map(earlier, runs(PASS, FAIL, faults=("api_down",)))) == set()
     assert archive.find_regression_boundaries(map(earlier, runs(PASS, FAIL, interrupted="Ctrl-C"))) == set()
 
 
-def test_older_runs_keep_their_verdicts_and_then_go(tmp_path: Path) -> None:
+def test_pruning_removes_evidence_first_and_verdicts_later(tmp_path: Path) -> None:
     for each in runs(*(PASS,) * 6):
         (save(tmp_path, each) / "evidence").mkdir()
     archive.prune_runs(tmp_path, verdicts=4, evidence=2)
@@ -57,7 +57,7 @@ def test_older_runs_keep_their_verdicts_and_then_go(tmp_path: Path) -> None:
     assert [each.green for each in indexed(tmp_path)] == [True] * 4
 
 
-def test_frequent_runs_leave_one_for_each_day_and_an_index_that_does_not_grow(tmp_path: Path) -> None:
+def test_pruning_frequent_runs_keeps_one_per_day_and_bounds_the_index(tmp_path: Path) -> None:
     for day in (1, 2, 3, 4):
         for minute in (1, 2, 3):
             name = f"2025120{day}T000{minute}00Z-0000"
@@ -70,7 +70,7 @@ def test_frequent_runs_leave_one_for_each_day_and_an_index_that_does_not_grow(tm
         assert index.execute("select count(*) from texts where content like '%\"of-%'").fetchone() == (5,)
 
 
-def test_a_flapping_scenario_keeps_only_the_latest_regressions_if_they_are_limited(tmp_path: Path) -> None:
+def test_only_the_latest_regressions_are_kept_when_their_number_is_limited(tmp_path: Path) -> None:
     for each in runs(*(PASS, FAIL) * 3, PASS, PASS):
         save(tmp_path, each)
     archive.prune_runs(tmp_path, evidence=1, regressions=2)
@@ -85,9 +85,7 @@ def test_each_target_keeps_its_own_runs(tmp_path: Path) -> None:
     assert [each.name for each in store.list_run_folders(tmp_path)] == [named(2), named(0)]
 
 
-def test_a_run_of_which_only_the_verdicts_are_left_is_one_clear_error(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_opening_a_pruned_run_gives_a_clear_error(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     save(tmp_path, runs(PASS)[0])
     archive.prune_runs(tmp_path, evidence=0)
     assert main([str(tmp_path / "runs" / named(0))]) == 2
@@ -115,7 +113,7 @@ def test_runs_from_elsewhere_are_imported_once(tmp_path: Path, capsys: pytest.Ca
 
 
 @pytest.mark.parametrize("content", [None, "{", '{"run_id": "../../etc"}', "[]"])
-def test_what_is_no_run_is_not_imported(
+def test_importing_an_invalid_run_gives_one_error(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], content: str | None
 ) -> None:
     place = tmp_path / "place"

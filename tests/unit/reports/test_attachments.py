@@ -23,12 +23,12 @@ def evidence(tmp_path: Path) -> AttachmentWriter:
     return AttachmentWriter(tmp_path, Redactor([("vault password", SECRET)]))
 
 
-def test_a_short_text_stands_in_the_record(evidence: AttachmentWriter) -> None:
+def test_a_short_text_is_stored_inline(evidence: AttachmentWriter) -> None:
     kept = evidence.attach("s", "log", "two\nlines")
     assert (kept.text, kept.path, kept.note, kept.size) == ("two\nlines", "", "", 9)
 
 
-def test_a_long_text_is_a_file_of_the_run(evidence: AttachmentWriter, tmp_path: Path) -> None:
+def test_a_long_text_is_stored_as_a_file(evidence: AttachmentWriter, tmp_path: Path) -> None:
     kept = evidence.attach("s", "kubelet.log", "line\n" * 1000)
     assert kept.text == ""
     assert kept.path.startswith("evidence/s-")
@@ -36,7 +36,7 @@ def test_a_long_text_is_a_file_of_the_run(evidence: AttachmentWriter, tmp_path: 
     assert read_content(tmp_path, kept) == b"line\n" * 1000
 
 
-def test_a_text_beyond_the_limit_keeps_both_ends_and_says_what_is_missing(
+def test_a_text_over_the_limit_keeps_both_ends_and_notes_the_omission(
     evidence: AttachmentWriter, tmp_path: Path
 ) -> None:
     kept = evidence.attach("s", "log", f"first {'x' * TEXT_LIMIT} last")
@@ -48,7 +48,7 @@ def test_a_text_beyond_the_limit_keeps_both_ends_and_says_what_is_missing(
     assert kept.size == TEXT_LIMIT + 11
 
 
-def test_a_secret_across_the_cut_is_redacted_before_it_is_cut(
+def test_a_secret_at_the_truncation_point_is_redacted_before_truncating(
     evidence: AttachmentWriter, tmp_path: Path
 ) -> None:
     at = TEXT_LIMIT * 2 // 3 - 5
@@ -63,7 +63,7 @@ def test_text_is_redacted_whatever_its_type(evidence: AttachmentWriter) -> None:
     assert SECRET not in kept.name
 
 
-def test_bytes_that_are_no_utf8_are_spelled_and_said(evidence: AttachmentWriter) -> None:
+def test_invalid_utf8_is_escaped_and_noted(evidence: AttachmentWriter) -> None:
     kept = evidence.attach("s", "log", b"caf\xe9 \x00\x1b[31mred\x1b[0m", "text/plain")
     assert kept.text == "caf\\xe9 \\x00red"
     assert "not valid UTF-8" in kept.note
@@ -75,7 +75,7 @@ def test_a_picture_is_kept_whole(evidence: AttachmentWriter, tmp_path: Path) -> 
     assert read_content(tmp_path, kept) == picture()
 
 
-def test_too_big_a_picture_is_not_kept_and_says_so(evidence: AttachmentWriter) -> None:
+def test_an_oversized_image_is_dropped_with_a_note(evidence: AttachmentWriter) -> None:
     kept = evidence.attach("s", "screen.png", b"\x89PNG" + b"\0" * BINARY_LIMIT, "image/png")
     assert (kept.path, kept.text) == ("", "")
     assert kept.note == "Not kept: 4.0 MiB exceeds the limit of 4.0 MiB."
@@ -100,7 +100,9 @@ def test_an_archive_is_kept_without_its_secrets(evidence: AttachmentWriter, tmp_
     }
 
 
-def test_a_scenario_has_a_budget(evidence: AttachmentWriter, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_attachment_size_limit_applies_per_scenario(
+    evidence: AttachmentWriter, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(attachments, "SCENARIO_LIMIT", 10_000)
     kept = [evidence.attach("greedy", f"{i}.bin", b"x" * 4000, "application/octet-stream") for i in range(3)]
     assert [bool(each.path) for each in kept] == [True, True, False]
@@ -111,7 +113,9 @@ def test_a_scenario_has_a_budget(evidence: AttachmentWriter, monkeypatch: pytest
 @pytest.mark.parametrize(
     "name", ["../../../etc/passwd", "/etc/passwd", "a\0b.txt", "x" * 5000, "", "..", "ünï.PNG"]
 )
-def test_no_name_leads_out_of_the_folder(evidence: AttachmentWriter, tmp_path: Path, name: str) -> None:
+def test_an_attachment_name_cannot_escape_the_run_folder(
+    evidence: AttachmentWriter, tmp_path: Path, name: str
+) -> None:
     kept = evidence.attach(name, name, "x" * 5000)
     assert (tmp_path / kept.path).resolve().is_relative_to(tmp_path.resolve())
     assert read_content(tmp_path, kept) == b"x" * 5000
@@ -126,7 +130,7 @@ def test_a_manipulated_record_cannot_read_other_files(tmp_path: Path) -> None:
         assert read_content(folder, Attachment("x", path=path)) is None
 
 
-def test_json_is_shown_indented_and_anything_else_as_it_is() -> None:
+def test_only_valid_json_is_pretty_printed() -> None:
     assert attachments.pretty_print("application/json", '{"a":[1]}') == '{\n  "a": [\n    1\n  ]\n}'
     assert attachments.pretty_print("application/json", "{broken") == "{broken"
     assert attachments.pretty_print("text/plain", '{"a":1}') == '{"a":1}'

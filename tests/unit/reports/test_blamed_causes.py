@@ -18,9 +18,9 @@ def compared(before, after):
     return [[finding.reason for finding in side] for side in (found.new, found.mended, found.unknown)]
 
 
-def test_a_failure_that_is_traced_less_far_or_further_is_neither_mended_nor_new():
+def test_a_failure_traced_to_a_different_depth_is_neither_fixed_nor_new():
     assert compared(TRACED, BLAMED) == compared(BLAMED, TRACED) == [[], [], ["KeyNotFound"]]
 
 
-def test_another_confirmed_cause_is_new_and_the_first_is_mended():
+def test_a_different_confirmed_cause_is_new_and_the_earlier_one_is_fixed():
     assert compared(TRACED, OTHER) == [["OOMKilled"], ["KeyNotFound"], []]

@@ -46,11 +46,11 @@ def test_each_application_has_its_state():
     }
 
 
-def test_a_saved_check_opens_whole(page):
+def test_a_saved_check_loads_with_its_applications(page):
     assert store.load(store.find(page.parent)).applications == record().applications
 
 
-def test_a_folder_that_cannot_be_written_costs_only_the_report(tmp_path):
+def test_an_unwritable_output_folder_loses_the_report_but_not_the_verdict(tmp_path):
     (tmp_path / "file").touch()
     judged, saved = Recorder(tmp_path / "file" / "out").whole_run(record())
     assert (saved, judged.red, judged.failures[0].verdict.value) == (False, True, "fail")

@@ -82,7 +82,7 @@ def test_any_two_runs_are_compared_by_id_or_date(said: Callable[..., str]) -> No
     assert "Nothing differs." in said("compare", "20251204", "20251204")
 
 
-def test_why_tells_history_cause_and_command(said: Callable[..., str]) -> None:
+def test_why_prints_the_history_cause_and_reproduction_command(said: Callable[..., str]) -> None:
     shown = said("why", "RESOLVES")
     for each in (
         "resolves  it resolves\nDNS, test-cluster, lab\n",
@@ -96,7 +96,7 @@ def test_why_tells_history_cause_and_command(said: Callable[..., str]) -> None:
         assert each in shown
 
 
-def test_a_known_cause_has_its_cure(said: Callable[..., str], out: Path) -> None:
+def test_why_prints_the_fix_for_a_known_cause(said: Callable[..., str], out: Path) -> None:
     red = scenario("it resolves", FAIL, id="resolves", causes=("worker-dual-ip",))
     save(out, run(red, id="20251205T030000Z-0000", started=at(86400 * 5), incidents=(CAUSE,)))
     shown = said("why", "resolves")
@@ -104,7 +104,7 @@ def test_a_known_cause_has_its_cure(said: Callable[..., str], out: Path) -> None
     assert "has more than one IPv4 address" in said("compare")
 
 
-def test_why_a_scenario_was_never_red(said: Callable[..., str]) -> None:
+def test_why_reports_that_a_scenario_was_never_red(said: Callable[..., str]) -> None:
     shown = said("why", "answers")
     assert "pass. Never red in 4 runs." in shown
     assert "Cause" not in shown
@@ -120,13 +120,13 @@ def test_why_a_scenario_was_never_red(said: Callable[..., str]) -> None:
         (("compare", "--cluster=x"), "has no run of the cluster x."),
     ],
 )
-def test_a_question_without_an_answer_is_one_sentence(
+def test_an_unknown_or_ambiguous_argument_gives_a_helpful_error(
     said: Callable[..., str], arguments: tuple[str, ...], message: str
 ) -> None:
     assert message in said(*arguments, status=2)
 
 
-def test_a_green_run_of_another_selection_is_offered(
+def test_compare_suggests_a_green_run_of_another_selection(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     save(tmp_path, night(1, PASS, selection="health"))
@@ -137,9 +137,7 @@ def test_a_green_run_of_another_selection_is_offered(
     assert said in capsys.readouterr().err
 
 
-def test_a_single_run_has_nothing_to_be_compared_with(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_compare_fails_if_there_is_only_one_run(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     save(tmp_path, night(1, FAIL))
     assert main(["compare", "--out", str(tmp_path)]) == 2
     assert "There is no run before 20251201T030000Z-0000" in capsys.readouterr().err

@@ -36,7 +36,7 @@ def rendered(renderer: ModuleType, made: Run, folder: Path = Path("nowhere")) ->
     return renderer.render(made, evaluate_run(made), folder, Redactor())
 
 
-def test_the_schema_is_a_schema() -> None:
+def test_the_results_schema_is_valid_json_schema() -> None:
     jsonschema.Draft202012Validator.check_schema(SCHEMA)
 
 
@@ -51,7 +51,7 @@ RUNS = {
 
 
 @pytest.mark.parametrize("made", RUNS.values(), ids=RUNS.keys())
-def test_results_are_valid(made: Run) -> None:
+def test_results_conform_to_the_schema(made: Run) -> None:
     VALID.validate(json.loads(rendered(results, made)))
 
 
@@ -59,7 +59,7 @@ def test_results_of_the_demonstration_are_valid(tmp_path: Path) -> None:
     VALID.validate(json.loads(rendered(results, demonstration(tmp_path, Redactor()), tmp_path)))
 
 
-def test_the_schema_refuses_what_would_be_a_lie() -> None:
+def test_the_schema_rejects_inconsistent_or_malformed_results() -> None:
     green = json.loads(rendered(results, RUNS["green"]))
     for lie in (
         {"red": True},
@@ -129,7 +129,7 @@ def test_junit_has_an_outcome_for_each_verdict() -> None:
     }
 
 
-def test_junit_is_read_by_others() -> None:
+def test_junit_output_is_readable_by_junitparser() -> None:
     read = junitparser.JUnitXml.fromstring(rendered(junit, EVERYTHING).encode())
     (suite,) = read
     assert (suite.tests, suite.failures, suite.errors, suite.skipped) == (7, 1, 2, 3)
@@ -140,7 +140,7 @@ def test_junit_is_read_by_others() -> None:
     assert kinds["holds"] == []
 
 
-def test_a_run_that_is_red_as_a_whole_is_red_for_every_reader() -> None:
+def test_run_level_problems_appear_as_junit_errors() -> None:
     made = run(scenario("a"), finished="", problems=("features/x.feature is bound to no test",))
     document = rendered(junit, made)
     read = junitparser.JUnitXml.fromstring(document.encode())
@@ -148,7 +148,7 @@ def test_a_run_that_is_red_as_a_whole_is_red_for_every_reader() -> None:
     assert "features/x.feature is bound to no test." in document
 
 
-def test_a_green_run_has_no_test_case_of_its_own() -> None:
+def test_a_green_run_adds_no_run_level_junit_suite() -> None:
     read = junitparser.JUnitXml.fromstring(rendered(junit, RUNS["green"]).encode())
     assert [each.name for each in read] == ["A made feature"]
 

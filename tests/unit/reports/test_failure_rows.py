@@ -63,7 +63,7 @@ def test_a_row_has_the_feature_step_values_and_screenshot_before_the_cause(tmp_p
     assert '<details><summary><h2 id="warnings-title">1 unrelated warning' in source
 
 
-def test_a_cause_of_a_hundred_failures_hides_neither_itself_nor_another_failure(tmp_path: Path) -> None:
+def test_a_hundred_failures_with_one_cause_are_folded_without_hiding_other_failures(tmp_path: Path) -> None:
     journey = make_journey(tmp_path)
     many = (replace(journey, id=f"mail-{number}") for number in range(100))
     twice = replace(journey, id="twice", diagnosis=(CRASH, replace(CRASH, object="Pod mail/smtp-0")))

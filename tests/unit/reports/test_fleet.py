@@ -35,7 +35,7 @@ def shown(out: Path) -> str:
     return " ".join(page.text.split())
 
 
-def test_red_and_silent_clusters_are_first_with_their_cause(tmp_path: Path) -> None:
+def test_red_and_stale_clusters_are_listed_first_with_their_cause(tmp_path: Path) -> None:
     for day in (3, 4):
         for cluster in ("berlin", "oslo"):
             save(tmp_path, night(cluster, day, FAIL if (cluster, day) == ("oslo", 4) else PASS))
@@ -52,14 +52,14 @@ def test_red_and_silent_clusters_are_first_with_their_cause(tmp_path: Path) -> N
     )
 
 
-def test_a_run_that_goes_on_or_has_a_fault_does_not_count(tmp_path: Path) -> None:
+def test_unfinished_runs_and_runs_with_faults_are_ignored(tmp_path: Path) -> None:
     save(tmp_path, night("berlin", 3))
     save(tmp_path, night("berlin", 4, FAIL, finished=""))
     save(tmp_path, night("berlin", 5, FAIL, faults=("api_down",)))
     assert "No cluster is red 1 green cluster" in shown(tmp_path)
 
 
-def test_a_cluster_leads_to_its_page(tmp_path: Path) -> None:
+def test_a_cluster_links_to_its_report(tmp_path: Path) -> None:
     saved = save(tmp_path, night("berlin", 3))
     assert main([str(tmp_path)]) == 0
     shown(tmp_path)
@@ -71,7 +71,7 @@ def test_without_a_finished_run_the_page_says_so(tmp_path: Path) -> None:
     assert "No run has finished yet" in shown(tmp_path)
 
 
-def test_a_folder_that_cannot_be_written_is_one_sentence(
+def test_an_unwritable_fleet_page_gives_a_one_line_error(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "fleet.html").mkdir()

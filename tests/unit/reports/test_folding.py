@@ -28,7 +28,7 @@ CROWD = digest(
 )
 
 
-def test_it_begins_with_a_count_for_each_reason_and_folds_equal_findings():
+def test_output_starts_with_a_count_per_reason_and_folds_equal_findings():
     lines = printed(CROWD)
     assert lines[:2] == ["home: 79 problems", "✖ 76 Unschedulable, 3 NotFound"]
     assert sum(line.startswith("✖") for line in lines[2:]) == 3
@@ -50,7 +50,7 @@ def test_a_rare_reason_is_not_cut_off_by_a_frequent_one():
     assert folding.sample_by_reason(found.problems, 200) == [*unlike[:199], found.problems[-1]]
 
 
-def test_the_short_form_has_the_counts_and_every_problem():
+def test_the_brief_json_has_the_counts_and_every_problem():
     document = brief.build_document(CROWD)
     jsonschema.validate(document, json.loads(brief.SCHEMA_FILE.read_text()))
     assert (document["reasons"], len(document["problems"])) == ({"Unschedulable": 76, "NotFound": 3}, 79)

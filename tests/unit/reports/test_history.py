@@ -33,7 +33,7 @@ def indexed(out: Path) -> list[PastRun]:
     return query_index(out, lambda index: index.runs("test-cluster", "lab"))
 
 
-def test_the_index_has_what_the_results_say(tmp_path: Path) -> None:
+def test_the_index_matches_the_saved_results(tmp_path: Path) -> None:
     waited = Observation("the record", "10.0.3.2", waited=12.5, within=60.0)
     login = Observation("the login to Gitea", "signed in", waited=2.1)
     whole = run(
@@ -55,7 +55,7 @@ def test_the_index_has_what_the_results_say(tmp_path: Path) -> None:
     assert found.measured["first build"] == 37.6
 
 
-def test_the_index_follows_the_files(tmp_path: Path) -> None:
+def test_the_index_tracks_changed_and_deleted_runs(tmp_path: Path) -> None:
     first, second = (published(tmp_path, a_run(day)) for day in (1, 2))
     assert [each.green for each in indexed(tmp_path)] == [True, True]
     published(tmp_path, a_run(2, Verdict.FAIL))
@@ -64,7 +64,7 @@ def test_the_index_follows_the_files(tmp_path: Path) -> None:
     assert [(each.id, each.green) for each in indexed(tmp_path)] == [(second.name, False)]
 
 
-def test_a_run_that_was_killed_is_judged_from_its_newer_record(tmp_path: Path) -> None:
+def test_a_killed_run_is_evaluated_from_its_newer_record(tmp_path: Path) -> None:
     published(tmp_path, a_run(1, finished=""))
     save(tmp_path, a_run(1, Verdict.FAIL, finished=""))
     (found,) = indexed(tmp_path)
@@ -73,7 +73,7 @@ def test_a_run_that_was_killed_is_judged_from_its_newer_record(tmp_path: Path) -
 
 
 @pytest.mark.parametrize("content", [b"", b"no database", b"SQLite format 3\0" + b"\1" * 5000])
-def test_a_broken_index_is_made_anew(tmp_path: Path, content: bytes) -> None:
+def test_a_corrupt_index_is_rebuilt(tmp_path: Path, content: bytes) -> None:
     published(tmp_path, a_run(1))
     (tmp_path / history.FILE).write_bytes(content)
     assert len(indexed(tmp_path)) == 1
@@ -83,7 +83,7 @@ def test_a_broken_index_is_made_anew(tmp_path: Path, content: bytes) -> None:
     rows.close()
 
 
-def test_an_index_without_its_texts_is_made_anew(tmp_path: Path) -> None:
+def test_an_index_with_missing_text_rows_is_rebuilt(tmp_path: Path) -> None:
     published(tmp_path, a_run(1))
     indexed(tmp_path)
     with contextlib.closing(sqlite3.connect(tmp_path / history.FILE)) as rows, rows:
@@ -91,7 +91,7 @@ def test_an_index_without_its_texts_is_made_anew(tmp_path: Path) -> None:
     assert len(indexed(tmp_path)) == 1
 
 
-def test_an_index_of_another_version_is_made_anew(tmp_path: Path) -> None:
+def test_an_index_of_another_version_is_rebuilt(tmp_path: Path) -> None:
     published(tmp_path, a_run(1))
     indexed(tmp_path)
     rows = sqlite3.connect(tmp_path / history.FILE)
@@ -102,9 +102,7 @@ def test_an_index_of_another_version_is_made_anew(tmp_path: Path) -> None:
     assert len(indexed(tmp_path)) == 1
 
 
-def test_while_another_process_writes_the_index_it_is_made_in_memory(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_locked_index_is_built_in_memory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(history, "_BUSY_TIMEOUT_SECONDS", 0.05)
     published(tmp_path, a_run(1))
     other = sqlite3.connect(tmp_path / history.FILE)
@@ -113,7 +111,7 @@ def test_while_another_process_writes_the_index_it_is_made_in_memory(
     other.close()
 
 
-def test_results_that_are_none_are_left_out(tmp_path: Path) -> None:
+def test_invalid_results_files_are_skipped(tmp_path: Path) -> None:
     good, *bad = (published(tmp_path, a_run(day)) for day in range(1, 6))
     for folder, content in zip(bad, ("{", "[]", '{"run_id": 1}', '{"schema": 1}'), strict=True):
         (folder / store.RESULTS_FILE).write_text(content)
@@ -151,7 +149,7 @@ def test_hostile_text_is_indexed(tmp_path: Path) -> None:
     assert len(query_index(tmp_path, lambda index: index.places())) == 1
 
 
-def test_a_year_of_runs_is_read_in_a_moment(tmp_path: Path) -> None:
+def test_the_index_returns_400_runs_of_300_scenarios(tmp_path: Path) -> None:
     many = earlier(run(*(scenario(f"scenario {number}") for number in range(300))))
     index = History(tmp_path, ":memory:")
     for number in range(400):

@@ -145,7 +145,7 @@ RED_RUNS = {
 
 
 @pytest.mark.parametrize(("made", "verdict", "reason"), RED_RUNS.values(), ids=RED_RUNS.keys())
-def test_a_run_is_red(made: Run, verdict: Verdict, reason: str) -> None:
+def test_a_red_run_has_its_verdict_reason_and_exit_code(made: Run, verdict: Verdict, reason: str) -> None:
     result = evaluate_run(made)
     assert result.red
     assert result.exit_code == 1
@@ -186,7 +186,7 @@ GREEN_RUNS = {
 
 
 @pytest.mark.parametrize("made", GREEN_RUNS.values(), ids=GREEN_RUNS.keys())
-def test_a_run_is_green(made: Run) -> None:
+def test_a_green_run_has_no_reasons_and_exits_with_zero(made: Run) -> None:
     result = evaluate_run(made)
     assert not result.red
     assert result.why_red == ()
@@ -202,7 +202,7 @@ def test_every_reason_is_a_sentence(made: Run) -> None:
     assert [each for each in sentences if not each.endswith(".") or len(each) < 8] == []
 
 
-def test_the_sentence_counts_what_was_promised() -> None:
+def test_the_summary_sentence_counts_scenarios_by_verdict() -> None:
     assert evaluate_run(run(*every_verdict())).sentence == (
         "1 of 4 scenarios passes; 1 fails; 1 could not be observed; 1 was not run; 1 did not apply; 2 are planned."
     )
@@ -211,7 +211,7 @@ def test_the_sentence_counts_what_was_promised() -> None:
     assert evaluate_run(run(HOLDS)).sentence == "The only scenario passes."
 
 
-def test_the_sentence_of_a_red_run_without_red_scenarios_says_red() -> None:
+def test_the_summary_says_red_if_the_run_is_red_although_all_scenarios_pass() -> None:
     result = evaluate_run(run(HOLDS, OTHER, pins=pins(HOLDS)))
     assert result.sentence == "All 2 scenarios pass, but the run is red."
 
@@ -221,7 +221,7 @@ def test_counts_have_every_verdict() -> None:
     assert counts == {UNKNOWN: 1, PASS: 1, FAIL: 1, NOT_RUN: 1, PLANNED: 2, UNSUPPORTED: 1}
 
 
-def test_a_planned_scenario_that_passes_is_the_first_thing_said() -> None:
+def test_a_planned_scenario_that_passes_is_the_first_note() -> None:
     result = evaluate_run(run(HOLDS, scenario("it is built", PASS, tags=("planned",))))
     assert not result.red
     assert "“it is built”" in result.attention[0]
@@ -259,13 +259,13 @@ def test_a_verdict_that_the_record_does_not_support_is_unknown(made: Scenario, s
     assert said in result.reason
 
 
-def test_zero_value_is_unknown() -> None:
+def test_the_default_and_any_invalid_verdict_is_unknown() -> None:
     assert next(iter(Verdict)) is UNKNOWN
     assert Verdict("passed") is UNKNOWN
     assert Verdict(None) is UNKNOWN
 
 
-def test_a_red_scenario_says_expected_observed_and_from_where() -> None:
+def test_a_failed_scenario_has_its_expected_value_observed_value_and_vantage_point() -> None:
     red = step(
         "Then it answers", FAIL, expected="200", observed="503", vantage=POD, error="assert 503 == 200"
     )
@@ -274,20 +274,20 @@ def test_a_red_scenario_says_expected_observed_and_from_where() -> None:
     assert result.reason == "assert 503 == 200."
 
 
-def test_without_expected_and_observed_the_step_and_its_error_say_it() -> None:
+def test_expected_and_observed_default_to_the_step_text_and_its_error() -> None:
     red = step("Then it answers", FAIL, error="\n  connection refused\nmore")
     result = evaluate_scenario(scenario("x", FAIL, steps=(red,)))
     assert (result.expected, result.observed) == ("it answers", "connection refused")
 
 
-def test_what_is_red_for_one_reason_is_said_once_but_failures_one_by_one() -> None:
+def test_scenarios_not_run_for_one_reason_are_grouped_but_failures_are_not() -> None:
     ground = [scenario(f"n{i}", NOT_RUN, reason="etcd is not ready") for i in range(12)]
     failures = [scenario(f"f{i}", FAIL) for i in range(2)]
     wrong = evaluate_run(run(HOLDS, *ground, *failures)).failures
     assert [(each.verdict, len(each.results)) for each in wrong] == [(FAIL, 1), (FAIL, 1), (NOT_RUN, 12)]
 
 
-def test_causes_that_were_seen_come_before_candidates() -> None:
+def test_observed_causes_are_listed_before_candidates() -> None:
     seen = scenario("a", FAIL, causes=("mtu",), incidents=("mtu", "acl"))
     maybe = scenario("b", FAIL, incidents=("acl",))
     also = scenario("c", FAIL, incidents=("mtu",))
@@ -301,12 +301,12 @@ def test_causes_that_were_seen_come_before_candidates() -> None:
     assert causes[0].incident.cause == "ICMP is swallowed"
 
 
-def test_a_cause_that_is_only_ever_the_second_does_not_lead() -> None:
+def test_a_cause_that_is_never_the_primary_one_is_listed_last() -> None:
     made = run(scenario("a", FAIL, causes=("mtu", "wide")), scenario("b", FAIL, causes=("acl", "wide")))
     assert [each.incident.slug for each in evaluate_run(made).causes] == ["mtu", "acl", "wide"]
 
 
-def test_unsupported_is_listed_by_capability() -> None:
+def test_unsupported_scenarios_are_grouped_by_capability() -> None:
     made = run(
         HOLDS,
         scenario("x", UNSUPPORTED, tags=("disruptive", "requires:power")),
@@ -316,14 +316,14 @@ def test_unsupported_is_listed_by_capability() -> None:
     assert evaluate_run(made).unsupported == {"no browser here.": ("z",), "power": ("x", "y")}
 
 
-def test_profiles() -> None:
+def test_profiles_are_derived_from_tags() -> None:
     assert profiles_for_tags(("@conformance", "dns")) == ("conformance",)
     assert profiles_for_tags(("conformance", "planned")) == ("planned",)
     assert profiles_for_tags(("disruptive", "bootstrap")) == ("bootstrap", "disruptive")
     assert profiles_for_tags(("dns",)) == ()
 
 
-def test_without_pins_it_is_said_once_how_to_make_them() -> None:
+def test_a_run_without_pins_has_one_note_on_how_to_create_them() -> None:
     notes = evaluate_run(run(HOLDS, OTHER)).attention
     assert [note for note in notes if "report pin" in note] == [
         "No scenario is pinned for this target, so a missing one goes unnoticed: run `clusterspec report pin`."
@@ -365,7 +365,7 @@ def test_headline_counts_the_scenarios_that_were_not_checked(problems: tuple[str
     assert result.sentence == f"{start}; 1 did not apply; 1 is planned."
 
 
-def test_a_known_failure_is_counted_apart() -> None:
+def test_a_known_failure_is_counted_separately() -> None:
     made = run(HOLDS, scenario("x", FAIL, causes=("mtu",)), pins=pins(HOLDS, x=pin("known-failure", "mtu")))
     result = evaluate_run(made)
     assert result.sentence == "1 scenario passes; 1 is known to fail."
@@ -374,7 +374,7 @@ def test_a_known_failure_is_counted_apart() -> None:
     assert result.failures == ()
 
 
-def test_how_many_are_pinned_is_counted_by_profile_as_far_as_the_run_owes_them() -> None:
+def test_pinned_scenarios_are_counted_per_selected_profile() -> None:
     some = pins(HOLDS, OTHER, x=pin("run", profile="bootstrap"))
     assert count_pinned(run(HOLDS, pins=some)) == {"conformance": 2, "bootstrap": 1}
     assert count_pinned(run(HOLDS, pins=some, selection="-m bootstrap")) == {"bootstrap": 1}
@@ -386,7 +386,7 @@ GREEN_PAST = replace(
 RED_PAST = replace(run(HOLDS, scenario("holds too", FAIL)), id="20251210T030000Z-0001", started=at(-3600))
 
 
-def test_changes_since_the_last_green_run() -> None:
+def test_changes_since_the_last_green_run_are_listed() -> None:
     now = run(scenario("holds", FAIL), OTHER, scenario("new"), versions={"etcd": "3.5.17"})
     result = evaluate_run(now, [earlier(RED_PAST), earlier(GREEN_PAST)])
     changes = result.changes
@@ -400,17 +400,17 @@ def test_changes_since_the_last_green_run() -> None:
     assert [each.id for each in changes.runs] == [GREEN_PAST.id, RED_PAST.id]
 
 
-def test_a_scenario_that_is_gone_is_said_unless_the_run_was_narrowed() -> None:
+def test_a_removed_scenario_is_reported_unless_the_run_was_filtered() -> None:
     history = [earlier(GREEN_PAST)]
     assert evaluate_run(run(HOLDS), history).changes.vanished == ("holds too",)
     assert evaluate_run(run(HOLDS, selection="-k x"), history).changes.vanished == ()
 
 
-def test_a_narrowed_green_run_is_nothing_to_compare_with() -> None:
+def test_a_filtered_green_run_is_not_a_baseline() -> None:
     assert evaluate_run(run(HOLDS), [earlier(replace(GREEN_PAST, selection="-k x"))]).changes.since is None
 
 
-def test_how_long_a_scenario_has_been_red() -> None:
+def test_a_failure_states_how_long_the_scenario_has_been_red() -> None:
     now = run(HOLDS, scenario("holds too", FAIL))
     assert evaluate_run(now, []).failures[0].since == ""
     assert (

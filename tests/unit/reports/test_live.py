@@ -46,7 +46,7 @@ def words(source: str) -> str:
     return " ".join(Page(source).text.split())
 
 
-def test_what_is_undecided_waits_or_runs_and_is_not_red() -> None:
+def test_pending_and_running_scenarios_are_not_shown_as_red() -> None:
     source = unfinished.render(going(scenario("a"), running("b"), waiting("c"), waiting("d")), NOW)
     assert "<title>Unfinished: 1 of 4 scenarios decided on test-cluster</title>" in source
     assert "1 pass1 running2 waiting" in words(source)
@@ -56,13 +56,13 @@ def test_what_is_undecided_waits_or_runs_and_is_not_red() -> None:
     assert "wrong" not in Page(source).ids
 
 
-def test_it_is_not_green_when_all_have_passed() -> None:
+def test_an_unfinished_run_is_not_green_even_if_all_scenarios_passed() -> None:
     source = unfinished.render(going(scenario("a")), NOW)
     assert "<title>Unfinished: 1 of 1 scenario decided" in source
     assert 'class="hero running"' in source
 
 
-def test_a_failure_has_its_cause_and_its_steps_and_every_link_leads_somewhere() -> None:
+def test_failures_are_shown_with_causes_and_all_links_resolve() -> None:
     source = unfinished.render(going(*every_verdict(), waiting("later"), phases=phases("build", 0)), NOW)
     page = Page(source)
     assert "<title>Unfinished: 7 of 8 scenarios decided, 3 red" in source
@@ -73,7 +73,7 @@ def test_a_failure_has_its_cause_and_its_steps_and_every_link_leads_somewhere() 
     assert [each for each in page.links if each[1:] not in page.ids] == []
 
 
-def test_texts_of_a_run_stay_text() -> None:
+def test_markup_in_run_text_is_escaped() -> None:
     markup = HOSTILE["markup"]
     made = going(hostile(markup), running(markup), cluster=markup, problems=(markup,))
     page = Page(unfinished.render(made, NOW, Bootstrap(1, is_over=True, failure=markup)))
@@ -88,7 +88,7 @@ def test_texts_of_a_run_stay_text() -> None:
         (Bootstrap(81, is_over=True, failure="no quorum"), "Bootstrap failed: no quorum"),
     ],
 )
-def test_the_bootstrap_is_seen_at_a_glance_and_its_timeline_comes_first(
+def test_bootstrap_progress_is_summarized_and_its_timeline_comes_first(
     bootstrap: Bootstrap, said: str
 ) -> None:
     source = unfinished.render(going(waiting("a"), phases=phases("bootstrap 1", 0)), NOW, bootstrap)
@@ -111,7 +111,7 @@ def test_the_bootstrap_is_seen_at_a_glance_and_its_timeline_comes_first(
         ((scenario("a"), scenario("b", Verdict.NOT_RUN, reason="no lab")), "not-run", 2),
     ],
 )
-def test_smoke_passes_only_when_all_of_it_is_decided(
+def test_smoke_passes_only_when_all_its_scenarios_are_decided(
     smoke: tuple[Scenario, ...], state: str, decided: int
 ) -> None:
     source = unfinished.render(going(*(replace(each, tags=SMOKE) for each in smoke), waiting("other")), NOW)
@@ -141,7 +141,9 @@ def page(recorder: Recorder) -> Iterator[LivePage]:
     made.stop()
 
 
-def test_it_replaces_every_document_of_the_last_run_and_links_to_its_page(tmp_path: Path) -> None:
+def test_the_live_page_replaces_the_previous_reports_and_links_to_the_last_finished_run(
+    tmp_path: Path,
+) -> None:
     finished(tmp_path, EARLIER)
     recording(tmp_path, EARLIER.replace("0001", "0002")).run_finished("Ctrl-C")
     recorder = recording(tmp_path)
@@ -158,14 +160,18 @@ def test_it_replaces_every_document_of_the_last_run_and_links_to_its_page(tmp_pa
         assert "<title>Green" in (place / link).read_text()
 
 
-def test_it_leaves_the_page_of_a_newer_run_alone(page: LivePage, recorder: Recorder, tmp_path: Path) -> None:
+def test_the_live_page_does_not_overwrite_the_page_of_a_newer_run(
+    page: LivePage, recorder: Recorder, tmp_path: Path
+) -> None:
     finished(tmp_path, LATER)
     assert page.write()
     assert "<title>Green" in (tmp_path / "index.html").read_text()
     assert "<title>Unfinished" in (recorder.folder / "index.html").read_text()
 
 
-def test_nothing_is_written_after_the_end(page: LivePage, recorder: Recorder, tmp_path: Path) -> None:
+def test_the_live_page_is_not_written_after_the_run_finishes(
+    page: LivePage, recorder: Recorder, tmp_path: Path
+) -> None:
     page.start()
     page.stop()
     recorder.run_finished()
@@ -173,7 +179,7 @@ def test_nothing_is_written_after_the_end(page: LivePage, recorder: Recorder, tm
     assert "<title>Red" in (tmp_path / "index.html").read_text()
 
 
-def test_it_is_written_again_without_an_event_and_the_others_after_one(
+def test_the_page_refreshes_periodically_and_the_results_after_an_event(
     page: LivePage, recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(unfinished, "REFRESH_SECONDS", 0.01)
@@ -197,7 +203,7 @@ def test_it_is_written_again_without_an_event_and_the_others_after_one(
     )
 
 
-def test_results_that_an_event_has_overtaken_do_not_stand_for_the_record(
+def test_results_rendered_before_the_latest_event_are_not_used_for_the_history(
     recorder: Recorder, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     render = publish.DOCUMENTS[store.RESULTS_FILE]
@@ -212,7 +218,7 @@ def test_results_that_an_event_has_overtaken_do_not_stand_for_the_record(
 
 
 @pytest.mark.parametrize("secret", ["abcdefgh12345678", "s3cr3t"], ids=["long", "too short for the scan"])
-def test_a_secret_that_is_learnt_after_the_last_event_leaves_the_page(
+def test_a_secret_registered_after_the_last_event_is_redacted_from_the_page(
     page: LivePage, recorder: Recorder, tmp_path: Path, secret: str
 ) -> None:
     recorder.phase(Phase("01", "etcd", at(0), 1.0, "ready", f"joined with {secret}"))

@@ -24,7 +24,7 @@ def out(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_the_folder_of_runs_means_the_newest(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_output_folder_selects_its_newest_run(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main([str(out)]) == 1
     said = capsys.readouterr().out
     assert f"test-cluster, {NEWER.id}: 1 of 2 scenarios passes; 1 fails." in said
@@ -32,7 +32,7 @@ def test_the_folder_of_runs_means_the_newest(out: Path, capsys: pytest.CaptureFi
     assert json.loads((out / "results.json").read_text())["run_id"] == NEWER.id
 
 
-def test_a_recipe_ends_red_if_the_newest_run_did_not_finish(out: Path) -> None:
+def test_require_finished_fails_if_the_newest_run_did_not_finish(out: Path) -> None:
     assert main([str(out), "--require-finished"]) == 1
     save(out, replace(OLDER, id="20251210T210411Z-0003"))
     assert main([str(out), "--require-finished"]) == 0
@@ -45,26 +45,26 @@ def test_a_recipe_ends_red_if_the_newest_run_did_not_finish(out: Path) -> None:
 
 
 @pytest.mark.parametrize("named", ["runs/{}", "runs/{}/run.json", "{}"])
-def test_a_run_is_found_by_any_of_its_names(out: Path, named: str) -> None:
+def test_a_run_is_found_by_folder_file_or_id(out: Path, named: str) -> None:
     assert main([str(out / named.format(OLDER.id))]) == 0
     assert (out / "runs" / OLDER.id / "index.html").exists()
     assert not (out / "index.html").exists(), "the page of the folder belongs to the newest run"
 
 
-def test_a_run_that_was_moved_elsewhere_renders_in_its_place(out: Path, tmp_path: Path) -> None:
+def test_a_moved_run_is_rendered_in_its_new_folder(out: Path, tmp_path: Path) -> None:
     moved = tmp_path / "mail"
     (out / "runs" / OLDER.id).rename(moved)
     assert main([str(moved)]) == 0
     assert (moved / "index.html").exists()
 
 
-def test_the_pins_can_be_left_aside(out: Path) -> None:
+def test_forget_pins_ignores_the_expected_results(out: Path) -> None:
     save(out, replace(OLDER, pins=pins(scenario("a"), scenario("b"))))
     assert main([str(out / OLDER.id)]) == 1
     assert main([str(out / OLDER.id), "--forget-pins"]) == 0
 
 
-def test_what_is_no_run_is_one_clear_error(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_path_without_a_run_gives_a_clear_error(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main([str(out / "nothing")]) == 2
     assert (
         f"is neither a run's folder nor a folder with runs (saved runs: {NEWER.id}, {OLDER.id})"
@@ -86,7 +86,7 @@ def test_a_broken_record_of_an_earlier_run_does_not_hinder_a_later_one(out: Path
     assert main([str(out / NEWER.id)]) == 1
 
 
-def test_only_runs_of_the_same_target_are_history(out: Path) -> None:
+def test_the_history_has_only_runs_of_the_same_target(out: Path) -> None:
     save(out, replace(OLDER, id="20251208T210411Z-0003", target="live"))
     assert [each.id for each in publish.load_past_runs(out, NEWER)] == [OLDER.id]
 
@@ -100,7 +100,7 @@ def test_partial_runs_and_other_files_are_ignored(out: Path) -> None:
     assert (out / "runs" / "notes").exists()
 
 
-def test_causes_are_named_again_from_a_saved_run(out: Path) -> None:
+def test_causes_are_reanalyzed_from_a_saved_run(out: Path) -> None:
     def storage_class(name: str) -> dict[str, object]:
         fields = {"name": name, "provisioner": "x", "default": True}
         return {"type": "probes.storage.StorageClass", "fields": fields}

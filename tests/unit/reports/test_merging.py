@@ -22,7 +22,7 @@ def part(folder: Path, name: str, made: Run) -> Path:
     return save(folder / name, made)
 
 
-def test_parts_are_one_run(tmp_path: Path) -> None:
+def test_shards_are_merged_into_one_run(tmp_path: Path) -> None:
     one = run(HOLDS, id=FIRST, pins=PINS, left_out=1, selection="--splits 2 --group 1", versions={"a": "1"})
     two = run(OTHER, id=SECOND, pins=PINS, left_out=1, selection="--splits 2 --group 2", versions={"b": "2"})
     two = replace(two, finished=at(90), updated=at(90))
@@ -37,14 +37,14 @@ def test_parts_are_one_run(tmp_path: Path) -> None:
     assert [each.name for each in store.list_run_folders(tmp_path)] == [FIRST]
 
 
-def test_a_scenario_that_is_in_no_part_is_missing(tmp_path: Path) -> None:
+def test_a_pinned_scenario_in_no_shard_is_reported_as_missing(tmp_path: Path) -> None:
     one = run(HOLDS, id=FIRST, pins=PINS, left_out=1, selection="-m conformance --splits 2 --group 1")
     found = merging.merge(tmp_path, {part(tmp_path, "1", one): one.selection}, "-m conformance")
     assert (found.selection, found.left_out) == ("-m conformance", 1)
     assert "1 pinned scenario was not recorded" in evaluate_run(found).run_reasons[0]
 
 
-def test_a_part_that_was_narrowed_by_more_is_named(tmp_path: Path) -> None:
+def test_a_shard_with_an_extra_filter_keeps_its_selection_in_the_merged_run(tmp_path: Path) -> None:
     one = run(HOLDS, id=FIRST, pins=PINS, left_out=1, selection="-m smoke -k a --splits 1 --group 1")
     found = merging.merge(tmp_path, {part(tmp_path, "1", one): "-m smoke --splits 1 --group 1"}, "-m smoke")
     assert found.selection == one.selection
@@ -54,7 +54,7 @@ def test_a_part_that_was_narrowed_by_more_is_named(tmp_path: Path) -> None:
     ("seen", "counts"),
     [(Verdict.FAIL, Verdict.FAIL), (Verdict.NOT_RUN, Verdict.PASS), (Verdict.UNKNOWN, Verdict.PASS)],
 )
-def test_a_failure_stays_although_the_part_was_run_again(
+def test_a_failure_is_kept_although_its_shard_was_rerun(
     tmp_path: Path, seen: Verdict, counts: Verdict
 ) -> None:
     evidence = attachments.AttachmentWriter(store.run_folder(tmp_path / "1", FIRST), Redactor())

@@ -53,7 +53,7 @@ def test_ninety_nights_of_three_hundred_scenarios_add_less_than_a_megabyte(
     assert len(rendered(runs[-1], flapping)) - len(rendered(runs[-1], [])) < 1_000_000
 
 
-def test_the_page_begins_with_health_and_ends_with_how_it_was_built(page: str) -> None:
+def test_the_sections_are_in_order_from_verdict_to_run_details(page: str) -> None:
     read = Page(page)
     order = ["verdict", "changes", "specification", "durations", "builds", "limits", "about"]
     assert [each for each in read.ids if each in order] == order
@@ -75,7 +75,7 @@ def test_changes_since_the_last_green_run_are_on_the_page(page: str) -> None:
         assert said in changes
 
 
-def test_what_became_slower_is_marked(page: str) -> None:
+def test_a_duration_that_became_slower_is_marked(page: str) -> None:
     (slower,) = page.split('<li class="slower">')[1:]
     assert slower[: slower.index("</li>")].count("images") == 1
 
@@ -86,7 +86,7 @@ def test_without_history_there_is_no_strip_and_no_chart(runs: list[Run]) -> None
     assert alone.tags["path"] < 20
 
 
-def test_strips_say_in_words_how_often_it_was_red() -> None:
+def test_a_history_strip_has_a_text_with_the_number_of_red_runs() -> None:
     once = [earlier(run(scenario("a", FAIL), id="20251209T210411Z-0001"))]
     assert "red in 1 of 2 runs" in Page(rendered(run(scenario("a")), once)).text
 
@@ -105,7 +105,7 @@ def test_a_strip_has_a_bar_for_each_run_and_ends_on_the_right(
     assert strip(verdicts).bars == bars
 
 
-def test_a_chart_has_gaps_and_a_limit_that_is_near() -> None:
+def test_a_chart_has_gaps_for_missing_values_and_shows_only_a_nearby_limit() -> None:
     drawn = draw_line_chart("a", [1.0, None, 2.0, 10.0], limit=20.0)
     assert drawn.path.count("M") == 2
     assert (drawn.slower, drawn.usually, drawn.width) == (True, 2.0, 30)

@@ -36,7 +36,7 @@ def summarize(*scenarios, settings=SETTINGS, by_fault=True):
     return build_digest(run, evaluate_run(run), by_fault=by_fault)
 
 
-def test_a_broken_login_under_four_names_is_one_problem_with_its_effects():
+def test_four_findings_about_one_broken_login_are_one_problem():
     scenarios = [fail(*each) for each in enumerate((NOT_COMPLETED, AT_PROVIDER, REFUSED, REJECTED))]
     (entry,) = summarize(*scenarios).problems
     assert (entry.cause.object, len(entry.scenarios)) == ("Client forge", 4)
@@ -67,7 +67,7 @@ def test_logins_are_merged_only_if_one_failure_explains_the_other(first, second,
 
 
 @pytest.mark.parametrize(("error", "count"), [("the page says 'the account is locked'", 1), ("timed out", 2)])
-def test_own_accounts_are_merged_only_if_they_get_the_same_error(error, count):
+def test_custom_login_scenarios_are_merged_only_if_they_get_the_same_error(error, count):
     steps = (made.step("Then she is signed in", Verdict.FAIL, error=error),)
     scenarios = fail(1, REFUSED, is_custom=True), fail(2, NOT_COMPLETED, is_custom=True, steps=steps)
     assert len(summarize(*scenarios).problems) == count
@@ -88,7 +88,7 @@ def test_a_host_that_two_applications_share_identifies_neither():
         ("A user signs in", 10, LOGGED, True),
     ],
 )
-def test_an_error_that_a_negative_test_provoked_is_no_suspect(name, started, suspect, is_kept):
+def test_an_error_that_a_negative_test_provoked_is_not_a_suspect(name, started, suspect, is_kept):
     digest = summarize(made.scenario(name, started=made.at(started), seconds=2), fail(1, suspect))
     assert (digest.colour, [entry.cause.object for entry in digest.problems]) == (
         "red",
@@ -97,7 +97,7 @@ def test_an_error_that_a_negative_test_provoked_is_no_suspect(name, started, sus
     assert is_kept or digest.problems[0].rule_name == "StepFailed"
 
 
-def test_the_verdict_lines_have_at_most_100_characters_and_lose_no_count():
+def test_the_headline_is_limited_to_100_characters_and_no_count_is_lost():
     unproved = "10 partly checked, 100 unsupported, 100 planned, 10 known to fail"
     digest = replace(
         summarize(made.scenario("holds")),
@@ -124,5 +124,5 @@ def test_the_verdict_lines_have_at_most_100_characters_and_lose_no_count():
         ("https://wiki.example.org/ (HTTP 200): the page reads 'Help'", False),
     ],
 )
-def test_only_a_mere_value_follows_the_word_observed(observed, is_value):
+def test_the_word_observed_precedes_a_value_but_not_a_sentence(observed, is_value):
     assert introduce_value(observed) == f"{'observed ' * is_value}{observed}"

@@ -88,7 +88,7 @@ def demo(tmp_path_factory: pytest.TempPathFactory) -> tuple[str, Page]:
     return source, Page(source)
 
 
-def test_the_page_needs_nothing_but_itself(demo: tuple[str, Page]) -> None:
+def test_the_page_loads_no_external_resources(demo: tuple[str, Page]) -> None:
     source, page = demo
     assert page.tags["link"] == 0
     assert all(each.startswith("#") for each in page.links)
@@ -108,13 +108,13 @@ def test_only_our_own_script_may_run(demo: tuple[str, Page]) -> None:
     assert re.search(r"script-src 'sha256-[A-Za-z0-9+/]{43}='", policy[1])
 
 
-def test_every_link_leads_somewhere_and_no_id_is_twice(demo: tuple[str, Page]) -> None:
+def test_every_link_resolves_and_all_ids_are_unique(demo: tuple[str, Page]) -> None:
     _, page = demo
     assert [each for each, times in Counter(page.ids).items() if times > 1] == []
     assert [each for each in page.links if each[1:] not in page.ids] == []
 
 
-def test_headings_are_an_outline_without_gaps(demo: tuple[str, Page]) -> None:
+def test_heading_levels_are_not_skipped(demo: tuple[str, Page]) -> None:
     _, page = demo
     levels = [int(tag[1]) for tag, _ in page.headings]
     assert levels[0] == 1
@@ -122,7 +122,7 @@ def test_headings_are_an_outline_without_gaps(demo: tuple[str, Page]) -> None:
     assert all(after - before <= 1 for before, after in itertools.pairwise(levels))
 
 
-def test_the_first_words_are_the_verdict_in_one_sentence(demo: tuple[str, Page]) -> None:
+def test_the_main_heading_states_the_verdict(demo: tuple[str, Page]) -> None:
     _, page = demo
     assert page.headings[0] == (
         "h1",
@@ -130,7 +130,7 @@ def test_the_first_words_are_the_verdict_in_one_sentence(demo: tuple[str, Page])
     )
 
 
-def test_chapters_stand_in_the_order_of_the_roadmap() -> None:
+def test_categories_are_in_roadmap_order() -> None:
     keys = list(CHAPTERS)
     made = run(*(scenario(f"s{key}", chapter=key) for key in [*reversed(keys), "zebra"]))
     titles = [text for tag, text in Page(rendered(made)).headings if tag == "h2"]
@@ -142,7 +142,7 @@ def test_chapters_stand_in_the_order_of_the_roadmap() -> None:
     ]
 
 
-def test_a_chapter_about_which_nothing_was_recorded_is_named() -> None:
+def test_categories_without_recorded_scenarios_are_listed() -> None:
     said = Page(rendered(run(scenario("a")))).text
     assert (
         "No scenario was recorded for Bootstrap, Nodes, Networking, Storage, Certificates, Secrets, Identity"
@@ -150,14 +150,14 @@ def test_a_chapter_about_which_nothing_was_recorded_is_named() -> None:
     )
 
 
-def test_what_is_red_is_unfolded_and_what_holds_is_not(demo: tuple[str, Page]) -> None:
+def test_red_scenarios_are_expanded_and_passing_ones_are_collapsed(demo: tuple[str, Page]) -> None:
     source, page = demo
     opened = [each for each in page.opened if each.startswith("s-")]
     assert len(opened) == 5  # three failures, one unknown, one planned that passes
     assert source.count('class="scenario pass"') == 16
 
 
-def test_each_red_scenario_says_expected_observed_and_from_where(demo: tuple[str, Page]) -> None:
+def test_red_scenarios_show_expected_value_observed_value_and_vantage_point(demo: tuple[str, Page]) -> None:
     _, page = demo
     wrong = page.text[page.text.index("red scenarios") : page.text.rindex("Build timeline")]
     for said in (
@@ -171,7 +171,7 @@ def test_each_red_scenario_says_expected_observed_and_from_where(demo: tuple[str
     assert "cert-manager (layer 02) is not ready: its webhook refuses connections." in wrong
 
 
-def test_every_verdict_has_its_word_beside_its_colour() -> None:
+def test_every_verdict_has_a_text_label_beside_its_colour() -> None:
     source = rendered(run(*every_verdict()))
     for verdict in Verdict:
         assert re.search(
@@ -180,13 +180,13 @@ def test_every_verdict_has_its_word_beside_its_colour() -> None:
         )
 
 
-def test_a_planned_scenario_that_passes_is_loud_and_on_top() -> None:
+def test_a_planned_scenario_that_passes_is_highlighted_at_the_top() -> None:
     source = rendered(run(scenario("a"), scenario("it is built", tags=("planned",))))
     assert source.index("A planned scenario passes") < source.index('id="specification"')
     assert 'class="hero attention"' in source
 
 
-def test_red_for_the_run_as_a_whole_is_said_at_the_top() -> None:
+def test_run_level_failures_are_shown_at_the_top() -> None:
     said = Page(rendered(run(scenario("a"), finished="", pins=pins(scenario("a"), scenario("b"))))).text
     top = said[: said.index("The specification")]
     assert "The only scenario passes, but the run is red." in top
@@ -194,7 +194,7 @@ def test_red_for_the_run_as_a_whole_is_said_at_the_top() -> None:
     assert "The run did not finish" in top
 
 
-def test_an_empty_run_is_a_page_too() -> None:
+def test_an_empty_run_is_rendered_with_a_notice() -> None:
     assert "The run is empty: no scenario was recorded." in Page(rendered(run())).text
 
 
@@ -230,7 +230,7 @@ def test_the_page_shows_evidence(tmp_path: Path) -> None:
         assert said in re.sub(r"\s+", " ", page.text)
 
 
-def test_evidence_beyond_the_budget_of_the_page_stays_in_the_folder(
+def test_evidence_over_the_page_size_limit_is_referenced_and_not_embedded(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("clusterspec.reports.view._PAGE_BUDGET", 6000)
@@ -241,7 +241,7 @@ def test_evidence_beyond_the_budget_of_the_page_stays_in_the_folder(
 
 
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE.keys())
-def test_hostile_text_is_only_text(text: str) -> None:
+def test_hostile_text_is_escaped(text: str) -> None:
     made = run(
         hostile(text),
         phases=phases(text, 0),
@@ -259,14 +259,14 @@ def test_hostile_text_is_only_text(text: str) -> None:
     source.encode()
 
 
-def test_a_link_cannot_be_made_of_text() -> None:
+def test_scenario_text_cannot_inject_a_link() -> None:
     made = run(
         scenario("javascript:alert(1)", id='"><a href="javascript:alert(1)">', chapter="javascript:alert(1)")
     )
     assert all(each.startswith("#") for each in Page(rendered(made)).links)
 
 
-def test_two_thousand_scenarios_are_a_page_in_seconds_and_stay_navigable() -> None:
+def test_two_thousand_scenarios_render_in_seconds_and_stay_navigable() -> None:
     chapters = list(CHAPTERS)
     many = [
         scenario(

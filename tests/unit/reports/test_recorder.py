@@ -59,7 +59,7 @@ def test_a_run_is_on_disk_after_each_event(recorder: Recorder, tmp_path: Path) -
     assert saved(tmp_path).problems == ("features/x.feature is bound to no test.",)
 
 
-def test_a_finished_run_is_judged_and_published(recorder: Recorder, tmp_path: Path) -> None:
+def test_a_finished_run_is_evaluated_and_published(recorder: Recorder, tmp_path: Path) -> None:
     recorder.scenario_finished(scenario("a"))
     judged = recorder.run_finished()
     assert not judged.red
@@ -68,7 +68,7 @@ def test_a_finished_run_is_judged_and_published(recorder: Recorder, tmp_path: Pa
     assert saved(tmp_path).finished.endswith("Z")
 
 
-def test_a_full_disk_is_one_reason_and_leaves_no_older_page(
+def test_a_full_disk_makes_the_run_red_and_removes_the_stale_page(
     recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(_path: Path, _data: bytes) -> None:
@@ -83,7 +83,7 @@ def test_a_full_disk_is_one_reason_and_leaves_no_older_page(
     assert not (tmp_path / "index.html").exists()
 
 
-def test_an_interrupted_run_says_so_everywhere(recorder: Recorder, tmp_path: Path) -> None:
+def test_an_interruption_is_stated_in_the_verdict_and_on_the_page(recorder: Recorder, tmp_path: Path) -> None:
     recorder.collected([scenario("a"), scenario("b")])
     recorder.scenario_finished(scenario("a"))
     judged = recorder.run_finished("Ctrl-C")
@@ -92,7 +92,7 @@ def test_an_interrupted_run_says_so_everywhere(recorder: Recorder, tmp_path: Pat
     assert "interrupted: Ctrl-C" in (tmp_path / "index.html").read_text()
 
 
-def test_the_page_belongs_to_the_newest_run_from_its_first_moment(tmp_path: Path) -> None:
+def test_a_new_run_replaces_the_published_reports_when_it_starts(tmp_path: Path) -> None:
     first = Recorder(tmp_path)
     first.run_started(replace(RUN, id="20251210T030000Z-0001"))
     first.scenario_finished(scenario("a"))
@@ -104,7 +104,7 @@ def test_the_page_belongs_to_the_newest_run_from_its_first_moment(tmp_path: Path
     assert "did not finish" in (tmp_path / "index.html").read_text()
 
 
-def test_an_older_run_that_ends_later_does_not_take_the_page(tmp_path: Path) -> None:
+def test_an_older_run_that_finishes_later_does_not_replace_the_results(tmp_path: Path) -> None:
     older, newer = Recorder(tmp_path), Recorder(tmp_path)
     older.run_started(replace(RUN, id="20251210T030000Z-0001"))
     newer.run_started(RUN)
@@ -158,7 +158,7 @@ def test_every_text_is_redacted(recorder: Recorder) -> None:
     }
 
 
-def test_a_secret_learnt_late_is_taken_out_of_what_was_written_before(
+def test_a_secret_registered_late_is_redacted_from_earlier_records(
     recorder: Recorder, tmp_path: Path
 ) -> None:
     recorder.scenario_finished(scenario("a", Verdict.FAIL, reason="token abcdefgh12345678 was refused"))
@@ -167,7 +167,7 @@ def test_a_secret_learnt_late_is_taken_out_of_what_was_written_before(
     assert saved(tmp_path).scenarios[0].reason == "token [redacted: token] was refused"
 
 
-def test_what_only_the_scan_sees_is_withheld_and_its_scenario_named(
+def test_a_scenario_with_a_secret_that_redaction_missed_is_withheld(
     recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Redactor, "text", lambda _, value: value)
@@ -179,7 +179,7 @@ def test_what_only_the_scan_sees_is_withheld_and_its_scenario_named(
     assert other == scenario("other")
 
 
-def test_when_redaction_breaks_the_text_is_gone(
+def test_text_is_withheld_if_redaction_fails(
     recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def broken(*_: object) -> str:
@@ -191,7 +191,7 @@ def test_when_redaction_breaks_the_text_is_gone(
     assert SECRET not in (recorder.folder / "run.json").read_text()
 
 
-def test_a_document_with_a_secret_is_not_written_and_the_scenario_is_named(
+def test_an_attachment_with_a_secret_is_deleted_and_its_scenario_is_named(
     recorder: Recorder, tmp_path: Path
 ) -> None:
     evidence = AttachmentWriter(recorder.folder, Redactor())  # a process that does not know the secret
@@ -223,7 +223,7 @@ def test_evidence_with_the_secret_of_another_process_is_redacted_and_kept(
     assert b"session [redacted: vault password] began" in b"".join([kept, *packed.unpack_contents(kept)])
 
 
-def test_a_leak_in_a_document_leaves_an_explanation_in_its_place(
+def test_a_page_that_leaks_a_secret_is_replaced_by_an_explanation(
     recorder: Recorder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     recorder.scenario_finished(scenario("a"))
@@ -253,7 +253,7 @@ def test_a_broken_document_does_not_prevent_the_others(
     assert "results.json could not be written" in (tmp_path / "index.html").read_text()
 
 
-def test_the_last_twenty_runs_stay_and_where_it_turned_red(tmp_path: Path) -> None:
+def test_the_last_twenty_runs_and_the_regression_boundaries_are_kept(tmp_path: Path) -> None:
     for index in range(25):
         verdict = Verdict.PASS if index == 1 else Verdict.FAIL
         save(tmp_path, run(scenario("a", verdict), scenario("b"), id=f"20251201T0000{index:02d}Z-0000"))
@@ -268,7 +268,7 @@ def test_the_last_twenty_runs_stay_and_where_it_turned_red(tmp_path: Path) -> No
     assert len(store.list_saved_runs(tmp_path)) == 26
 
 
-def test_an_event_costs_no_more_in_a_long_run(tmp_path: Path) -> None:
+def test_the_cost_of_an_event_does_not_grow_with_the_run(tmp_path: Path) -> None:
     def cost(scenarios: int) -> float:
         recorder = Recorder(tmp_path, Redactor((f"s{i}", f"secret-value-{i:04d}") for i in range(20)))
         recorder.run_started(replace(RUN, id=f"20251201T0000{scenarios // 50:02d}Z-0000"))
@@ -285,7 +285,7 @@ def test_an_event_costs_no_more_in_a_long_run(tmp_path: Path) -> None:
     assert long < 5 * short
 
 
-def test_events_before_the_start_are_a_mistake(tmp_path: Path) -> None:
+def test_use_before_the_start_and_an_invalid_run_id_raise(tmp_path: Path) -> None:
     with pytest.raises(RuntimeError, match="run_started"):
         _ = Recorder(tmp_path).folder
     with pytest.raises(ValueError, match="is no run id"):
@@ -315,7 +315,7 @@ def test_a_fact_is_redacted_in_keys_and_values_and_capped(recorder: Recorder, tm
     assert kept.observations[1].fact == {"left out": left_out}
 
 
-def test_a_secret_that_is_learnt_later_is_taken_out_of_facts_too(recorder: Recorder, tmp_path: Path) -> None:
+def test_a_secret_registered_late_is_redacted_from_facts(recorder: Recorder, tmp_path: Path) -> None:
     fact = {"fields": ["a-later-secret"]}
     recorder.scenario_finished(scenario("a", steps=(step("Then a", fact=fact),)))
     recorder.redactor.know("later", "a-later-secret")

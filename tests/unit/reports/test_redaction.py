@@ -49,7 +49,9 @@ ENCODINGS = {
 
 @pytest.mark.parametrize("encode", ENCODINGS.values(), ids=ENCODINGS.keys())
 @pytest.mark.parametrize("secret", [NASTY, "correct-horse-battery-staple", "hunter2hunter2"])
-def test_a_known_secret_is_taken_out_and_would_be_found(encode: Callable[[str], str], secret: str) -> None:
+def test_a_known_secret_is_detected_and_redacted_in_each_encoding(
+    encode: Callable[[str], str], secret: str
+) -> None:
     redactor = Redactor([("vault password", secret)])
     said = f"before {encode(secret)} after"
     assert redactor.leaks(said.encode()) == ("vault password",)
@@ -69,14 +71,14 @@ def test_no_secret_survives_any_encoding(secret: str, encoding: str) -> None:
     assert redactor.leaks(said.encode("utf-8", "backslashreplace")) == ()
 
 
-def test_the_lines_of_a_key_are_secrets_too() -> None:
+def test_each_line_of_a_private_key_is_redacted() -> None:
     redactor = Redactor([("sealing key", KEY)])
     indented = "".join(f"    {line}\n" for line in KEY.splitlines()[1:-1])
     assert "MIIEvQ" not in redactor.text(indented)
     assert "BKcwgg" not in redactor.text(indented)
 
 
-def test_both_ends_of_a_long_secret_are_known() -> None:
+def test_the_start_and_end_of_a_long_secret_are_redacted() -> None:
     token = "a1b2c3d4e5f6g7h8i9j0" * 4
     said = Redactor([("token", token)]).text(f"{token[:30]}...{token[-30:]}")
     assert token[:24] not in said
@@ -106,7 +108,7 @@ SHAPES = {
 
 
 @pytest.mark.parametrize(("said", "secret"), SHAPES.values(), ids=SHAPES.keys())
-def test_the_shape_of_a_secret_is_enough(said: str, secret: str) -> None:
+def test_an_unregistered_secret_is_redacted_by_its_pattern(said: str, secret: str) -> None:
     cleaned = Redactor().text(said)
     assert secret not in cleaned
     assert "[redacted: " in cleaned
@@ -126,7 +128,7 @@ ORDINARY = [
 
 
 @pytest.mark.parametrize("said", ORDINARY)
-def test_ordinary_text_stays(said: str) -> None:
+def test_ordinary_text_is_unchanged(said: str) -> None:
     assert Redactor([("s", "correct-horse")]).text(said) == said
 
 
@@ -142,7 +144,7 @@ def test_redaction_fails_closed(monkeypatch: pytest.MonkeyPatch) -> None:
         assert redactor.text("correct-horse") == WITHHELD
 
 
-def test_a_text_that_was_cleaned_before_is_asked_for_a_secret_that_becomes_known() -> None:
+def test_previously_redacted_text_is_rescanned_for_new_secrets() -> None:
     redactor = Redactor([("s", "correct-horse")])
     said = "correct-horse battery-staple pin 1234"
     assert redactor.text(said) == "[redacted: s] battery-staple pin 1234"
@@ -152,7 +154,7 @@ def test_a_text_that_was_cleaned_before_is_asked_for_a_secret_that_becomes_known
     assert redactor.text(said) == "[redacted: s] [redacted: t] pin [redacted: w]"
 
 
-def test_only_the_secrets_since_are_looked_for() -> None:
+def test_an_incremental_scan_looks_only_for_newer_secrets() -> None:
     redactor = Redactor([("s", "correct-horse")])
     since = redactor.generation
     redactor.know("t", "battery-staple")
@@ -161,20 +163,20 @@ def test_only_the_secrets_since_are_looked_for() -> None:
     assert redactor.needs_rescan(b"battery-staple", since)
 
 
-def test_a_short_secret_is_taken_out_as_a_word_and_named_as_weak() -> None:
+def test_a_short_secret_is_redacted_only_as_a_whole_word_and_flagged_as_weak() -> None:
     redactor = Redactor([("router", "1234")])
     assert redactor.text("pin 1234, serial 99123400") == "pin [redacted: router], serial 99123400"
     assert redactor.weak == ("router",)
     assert redactor.leaks(b"1234") == ()
 
 
-def test_an_empty_secret_is_none() -> None:
+def test_an_empty_secret_is_ignored() -> None:
     redactor = Redactor([("a", ""), ("b", " \n")])
     assert redactor.text("a b c") == "a b c"
     assert redactor.weak == ()
 
 
-def test_the_redactor_does_not_show_what_it_knows() -> None:
+def test_the_repr_of_the_redactor_hides_its_secrets() -> None:
     assert repr(Redactor([("s", "correct-horse")])) == "Redactor(knows 1 secrets)"
 
 
@@ -183,7 +185,7 @@ def test_a_secret_hidden_by_control_characters_or_colours_is_found() -> None:
     assert "horse" not in redactor.text("\x1b[31mcorrect-\x1b[0mhorse")
 
 
-def test_archives_are_looked_into() -> None:
+def test_secrets_in_nested_archives_are_found() -> None:
     redactor = Redactor([("s", "correct-horse")])
     inner = io.BytesIO()
     with zipfile.ZipFile(inner, "w", zipfile.ZIP_DEFLATED) as archive:
@@ -206,11 +208,11 @@ def test_archives_are_looked_into() -> None:
     ],
     ids=["broken", "cut short", "a bomb", "two in one"],
 )
-def test_an_archive_that_cannot_be_checked_is_no_evidence(content: Callable[[], bytes]) -> None:
+def test_an_archive_that_cannot_be_scanned_counts_as_a_leak(content: Callable[[], bytes]) -> None:
     assert Redactor().leaks_packed(content()) == ("an archive that could not be checked",)
 
 
-def test_a_private_key_in_a_file_is_found_but_its_name_is_not_a_key() -> None:
+def test_a_private_key_is_a_leak_but_its_header_alone_is_not() -> None:
     assert Redactor().leaks(KEY.encode()) == ("private key",)
     assert Redactor().leaks(json.dumps(KEY).encode()) == ("private key",)
     assert Redactor().leaks(b"found -----BEGIN PRIVATE KEY----- in the file") == ()
@@ -224,7 +226,7 @@ CUT = {
 
 
 @pytest.mark.parametrize("text", CUT.values(), ids=CUT)
-def test_a_piece_of_a_secret_in_a_text_that_was_cut_is_taken_out(text: str) -> None:
+def test_part_of_a_secret_in_truncated_text_is_redacted(text: str) -> None:
     cleaned = Redactor([("token", f"tok3n-{'q7Rz' * 12}-end")]).text(text)
     assert "q7Rz" not in cleaned
     assert "[redacted: token]" in cleaned
@@ -240,12 +242,12 @@ COOKIES = {
 
 
 @pytest.mark.parametrize("cookie", COOKIES.values(), ids=COOKIES)
-def test_the_session_that_a_cookie_encodes_is_secret_too(cookie: str) -> None:
+def test_the_session_id_encoded_in_a_cookie_is_redacted(cookie: str) -> None:
     redactor = Redactor([("cookie", cookie)])
     assert redactor.text(f"session {SESSION} expired") == "session [redacted: cookie] expired"
 
 
-def test_a_certificate_is_no_secret() -> None:
+def test_a_certificate_is_not_redacted() -> None:
     assert Redactor([("ca", CERTIFICATE)]).text(CERTIFICATE) == CERTIFICATE
 
 
@@ -258,7 +260,7 @@ def test_a_certificate_is_no_secret() -> None:
         "{}\n# git.example:22 SSH-2.0-OpenSSH_9.2p1\n",
     ],
 )
-def test_host_keys_are_no_secret_but_what_stands_beside_them_is(form: str) -> None:
+def test_known_hosts_entries_are_not_redacted_but_a_token_beside_them_is(form: str) -> None:
     known = form.format(f"git.example,203.0.113.20 ssh-ed25519 AAAA{'C3Nz' * 16}")
     said = "git.example,203.0.113.20 does not answer"
     assert Redactor([("git-known-hosts", known)]).text(said) == said
@@ -266,7 +268,7 @@ def test_host_keys_are_no_secret_but_what_stands_beside_them_is(form: str) -> No
     assert token not in Redactor([("both", f"{known}{token}\n")]).text(f"it sent {token}")
 
 
-def test_a_password_may_begin_like_a_comment() -> None:
+def test_a_password_that_starts_with_a_hash_sign_is_redacted() -> None:
     assert (
         Redactor([("password", "#1-of-all-passwords")]).text("#1-of-all-passwords") == "[redacted: password]"
     )

@@ -66,7 +66,7 @@ def roles(made: Run, profile: str) -> dict[str, set[str]]:
     }
 
 
-def test_the_profiles_have_the_least_roles() -> None:
+def test_each_profile_gets_least_privilege_roles() -> None:
     reading = {"get /metrics", "get namespaces", "get nodes", "get pods", "list nodes", "list pods"}
     assert roles(RUN, "readonly") == {
         "clusterspec-read": reading,
@@ -100,7 +100,7 @@ def test_a_secret_is_granted_by_name_and_optional_roles_are_not_bound() -> None:
     assert bound == {"clusterspec-read", "clusterspec-change", "clusterspec-secrets"}
 
 
-def test_the_text_of_recorded_rights_is_read_again() -> None:
+def test_recorded_permissions_round_trip_through_text() -> None:
     recorded = rights.collect_run_permissions(run(LOOKS, *RUNS, scenario("none", id="none"), BREAKS))
     assert rights.parse_permissions(rights.format_permissions(recorded)) == recorded
     assert "\nlooks = get /metrics, get pods in *, list nodes, list pods\n" in rights.format_permissions(
@@ -108,14 +108,14 @@ def test_the_text_of_recorded_rights_is_read_again() -> None:
     )
 
 
-def test_a_scenario_that_looks_for_all_kinds_reads_every_object() -> None:
+def test_a_scenario_that_discovers_all_kinds_needs_a_wildcard_list_permission() -> None:
     needed = ("get /apis", "get /apis/apps/v1", "list deployments.apps", "list secrets")
     recorded = rights.collect_run_permissions(run(scenario("searches", id="searches", rights=needed)))
     assert recorded == {"conformance": {"searches": ("list *.*",)}}
     assert not rights.get_profile_permissions(recorded, "readonly")
 
 
-def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
+def test_the_readonly_role_gets_no_admin_credentials() -> None:
     needed = {
         each: (f"get secrets in credentials.{each}",)
         for each in ("identity-admin", "gitea-admin", "gitea-client")
@@ -123,13 +123,13 @@ def test_the_readonly_role_gets_no_credential_of_an_administrator() -> None:
     assert rights.get_profile_permissions({"conformance": needed}, "readonly") == {*needed["gitea-client"]}
 
 
-def test_only_a_scenario_of_health_does_without_the_kinds_that_it_may_not_list() -> None:
+def test_the_wildcard_list_permission_counts_as_readonly_only_for_health_scenarios() -> None:
     needed = ("list *.*", "list pods", "create pods in *")
     assert rights.list_beyond_readonly(needed, {"readonly"}) == ["list *.*", "create pods in *"]
     assert rights.list_beyond_readonly(needed, {"readonly", "health"}) == ["create pods in *"]
 
 
-def test_a_scenario_that_is_tagged_readonly_and_is_not_makes_the_run_red() -> None:
+def test_a_readonly_scenario_that_needs_write_permission_makes_the_run_red() -> None:
     tags = ("conformance", "readonly")
     honest, other = (scenario(one, tags=tags, rights=(one,)) for one in ("list pods", "create pods in *"))
     assert not evaluate_run(run(honest)).red

@@ -62,7 +62,7 @@ def with_line(*names):
         ((), "not covered"),
     ],
 )
-def test_the_state_of_a_line(names, state):
+def test_the_state_of_a_roadmap_line_follows_from_its_scenario_verdicts(names, state):
     made = with_line(*names)
     assert results.build_document(made, evaluate_run(made))["roadmap"]["lines"][0]["state"] == state
 
@@ -90,7 +90,9 @@ def state_of(roles, *, conventions=False, pins=()):
         (FAILS, "fails", "fails"),
     ],
 )
-def test_a_convention_is_needed_only_where_the_inventory_has_them(convention, without, with_them):
+def test_platform_specific_checks_are_required_only_if_the_inventory_enables_them(
+    convention, without, with_them
+):
     roles = Roles((PASSES,), conventions=(convention,))
     assert (state_of(roles), state_of(roles, conventions=True)) == (without, with_them)
 
@@ -115,7 +117,7 @@ def test_a_convention_is_needed_only_where_the_inventory_has_them(convention, wi
         (Roles((UNSUPPORTED,), where_supported=(PASSES, UNSUPPORTED)), "not covered"),
     ],
 )
-def test_alternatives_and_what_a_cluster_may_lack(roles, state):
+def test_alternative_and_optional_scenarios_decide_the_state_of_a_line(roles, state):
     assert state_of(roles) == state
 
 
@@ -128,15 +130,15 @@ def test_alternatives_and_what_a_cluster_may_lack(roles, state):
         Roles(either=((UNSUPPORTED,), (LEFT_OUT,)), conventions=(PASSES,)),
     ],
 )
-def test_no_line_holds_on_silence(roles):
+def test_a_line_without_a_passing_requirement_is_not_covered(roles):
     assert state_of(roles) == state_of(roles, conventions=True) == "not covered"
 
 
-def test_no_line_does_without_what_is_pinned_to_run():
+def test_an_unsupported_optional_scenario_that_is_pinned_leaves_its_line_not_covered():
     assert state_of(Roles(where_supported=(PASSES, UNSUPPORTED)), pins=[UNSUPPORTED]) == "not covered"
 
 
-def test_a_run_saved_before_there_were_roles_needs_every_scenario():
+def test_a_run_saved_without_roles_requires_every_scenario():
     saved = codec.to_json(with_line(PASSES, UNSUPPORTED))
     del (
         saved["roadmap"]["conventions"],
@@ -147,7 +149,7 @@ def test_a_run_saved_before_there_were_roles_needs_every_scenario():
     assert results.build_document(made, evaluate_run(made))["roadmap"]["counts"]["not covered"] == 1
 
 
-def test_record_results_and_page_have_it(tmp_path):
+def test_the_roadmap_appears_in_the_record_the_results_and_the_page(tmp_path):
     made = codec.from_json(Run, codec.to_json(with_line("does not hold", "was left out")))
     jsonschema.validate(
         results.build_document(made, evaluate_run(made)), json.loads(results.SCHEMA_FILE.read_text())
@@ -159,7 +161,7 @@ def test_record_results_and_page_have_it(tmp_path):
 
 
 @pytest.mark.parametrize(("ways", "shown"), [(("slow", "quick"), 2), (("slow", "left out"), 0)])
-def test_alternatives_that_hold_have_their_times_side_by_side(tmp_path, ways, shown):
+def test_times_of_alternatives_are_compared_only_if_both_pass(tmp_path, ways, shown):
     def way(name, seconds):
         seen = Observation("the name", "is public", waited=seconds, within=400.0)
         return scenario(name, id=name, steps=(step("Then it is public", observations=(seen,)),))
@@ -188,7 +190,7 @@ def holding(named, verdict_of, *, conventions):
     return {each.written.text for each in lines_of(made, evaluate_run(made)) if each.state is State.HOLDS}
 
 
-def test_on_another_platform_lines_hold_by_their_promises(named, tmp_path):
+def test_lines_hold_on_another_platform_if_their_requirements_pass(named, tmp_path):
     """It has what the variant `gateway` has, and all passes that its inventory supports."""
     (tmp_path / "other.toml").write_text(OTHER_PLATFORM)
     other = load(tmp_path / "other.toml")
@@ -228,7 +230,7 @@ def test_a_login_without_its_application_makes_no_line_hold(named):
     assert holding(named, verdict_of, conventions=True) == set()
 
 
-def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
+def test_the_builtin_roadmap_lists_the_parts_that_substitutes_replace():
     """A line that forgot one would not show its substitute."""
     # A smaller lab records no roadmap.
     labs = [[], *([name] for name in variants.list_names() if not variants.find_subset([name]))]
@@ -241,7 +243,7 @@ def test_the_shipped_one_names_the_parts_that_stand_ins_replace():
     assert replaced - parts - products == OF_NO_LINE
 
 
-def test_the_shipped_one_names_known_scenarios_and_every_planned_one(named):
+def test_the_builtin_roadmap_references_only_existing_scenarios_and_all_planned_ones(named):
     lines = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named).lines
     used = {each for line in lines for each in line.scenarios}
     assert [line.text for line in lines if not line.scenarios and not line.note] == []
@@ -270,7 +272,7 @@ def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
         ("tailnet-route-forwards", "The VPS reaches the VIPs through the tailnet"),
     ],
 )
-def test_a_line_fails_with_a_scenario_that_proves_it(named, failing, line):
+def test_a_line_fails_if_one_of_its_scenarios_fails(named, failing, line):
     made = run(
         scenario(failing, Verdict.FAIL, id=failing),
         roadmap=resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named),
@@ -308,7 +310,7 @@ def test_items_that_the_lab_cannot_build_keep_their_lines():
 
 
 @pytest.mark.parametrize("daily", ["git-push-and-clone", "image-pushed-and-pulled", "firecrawl-scrapes"])
-def test_the_shipped_one_judges_a_service_by_its_use(daily):
+def test_the_builtin_roadmap_includes_the_everyday_use_scenarios(daily):
     assert [line for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines if daily in line.scenarios]
 
 
@@ -319,7 +321,7 @@ def inventory(folder, text, encoding="utf-8"):
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
-def test_an_owner_names_a_file(tmp_path, encoding):
+def test_a_custom_roadmap_file_is_read_in_utf8_or_utf16(tmp_path, encoding):
     found = roadmap.read(inventory(tmp_path, OWN, encoding).cluster.roadmap)
     assert found.lines == (RoadmapLine("Now", "Büro", ("node-clocks",)),)
 
@@ -353,7 +355,7 @@ def test_an_owner_names_a_file(tmp_path, encoding):
         "beyond",
     ],
 )
-def test_its_errors_are_those_of_the_inventory(tmp_path, text, said):
+def test_errors_in_a_custom_roadmap_are_reported_as_inventory_errors(tmp_path, text, said):
     with pytest.raises(InventoryErrors) as raised:
         inventory(tmp_path, text)
     assert said in str(raised.value)

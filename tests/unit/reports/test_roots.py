@@ -49,7 +49,7 @@ def test_the_page_of_three_hundred_red_scenarios_is_small(tmp_path: Path) -> Non
     assert len(page.encode()) < 5_000_000
 
 
-def test_a_failure_without_a_known_cause_stands_alone_with_its_command() -> None:
+def test_failures_without_a_known_cause_are_listed_separately_with_their_commands() -> None:
     one, other = (scenario(name, Verdict.FAIL, node=f"steps/a.py::test_{name}") for name in "ab")
     made = run(one, other)
     assert [(each.incident, each.command) for each in group_by_root_cause(made, evaluate_run(made))] == [
@@ -58,7 +58,7 @@ def test_a_failure_without_a_known_cause_stands_alone_with_its_command() -> None
     ]
 
 
-def test_what_one_vantage_point_could_not_observe_is_one_root() -> None:
+def test_scenarios_unobservable_from_one_vantage_point_share_a_root_cause() -> None:
     def unseen(what: str) -> dict[str, object]:
         fields = {"what": what, "vantage": "the VPS", "because": "no answer"}
         return {"type": "probes.outcomes.CannotObserve", "fields": fields}
@@ -75,7 +75,7 @@ def test_what_one_vantage_point_could_not_observe_is_one_root() -> None:
     assert len(found.results) == 2
 
 
-def test_a_consequence_is_under_its_cause() -> None:
+def test_a_consequence_is_grouped_under_its_cause() -> None:
     cause = Incident("broken", cause="It is broken", cure="Mend it", reproduce="pytest --fault broken")
     shows, follows = (
         scenario("a", Verdict.FAIL, causes=("broken",)),

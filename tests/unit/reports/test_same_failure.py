@@ -65,16 +65,16 @@ def test_a_missing_intermediate_certificate_is_one_problem():
         pytest.param(red("other", seen=NOT_TRUSTED, what="the login"), id="a step without a host"),
     ],
 )
-def test_a_broken_certificate_explains_nothing_else(other):
+def test_a_broken_certificate_is_not_merged_with_unrelated_failures(other):
     assert len(problems(red("certificates", CUT), other)) == 2
 
 
 @pytest.mark.parametrize("fault", [replace(CUT, suspect=True), replace(CUT, affects=())])
-def test_a_certificate_that_was_not_seen_to_break_its_host_explains_nothing(fault):
+def test_an_unconfirmed_certificate_fault_is_not_merged_with_other_failures(fault):
     assert len(problems(red("certificates", fault), red("room", seen=NOT_TRUSTED))) == 2
 
 
-def test_why_a_certificate_is_invalid_goes_before_that_it_is():
+def test_the_cause_of_an_invalid_certificate_takes_precedence_over_the_symptom():
     lost = Cause("Issuer chat/ca", "NotFound", affects=(CHAT,), symptom="tls")
     (problem,) = problems(red("certificates", CUT), red("again", CUT), red("issuers", lost))
     assert (problem.cause.object, len(problem.scenarios)) == (lost.object, 3)
@@ -97,7 +97,7 @@ def test_only_the_same_failure_on_all_nodes_is_one_problem(known, reasons, count
 
 
 @pytest.mark.parametrize(("former", "is_the_same"), [("NoRoute", True), ("NoConnection", False)])
-def test_a_finding_of_an_earlier_release_is_still_there_under_its_new_reason(former, is_the_same):
+def test_a_finding_whose_reason_was_renamed_is_neither_new_nor_fixed(former, is_the_same):
     compared = compare_findings([Cause("Tunnel vps", former)], [Cause("Tunnel vps", "TunnelBroken")])
     assert len(compared.still_there) == is_the_same
     assert len(compared.new) == len(compared.mended) == (not is_the_same)

@@ -13,7 +13,7 @@ WAIVED = replace(FOUND, line=3, object="PVC x/z", waived="soon gone")
 UNKNOWN = replace(FOUND, rule="unread", line=1, level="unknown", found="not\nYAML", would_satisfy="")
 
 
-def test_sarif_has_every_finding_once_with_its_rule_and_place() -> None:
+def test_sarif_has_every_finding_once_with_its_rule_and_location() -> None:
     recorded = run(
         scenario("one", findings=(FOUND, WAIVED)),
         scenario("two", findings=(FOUND, UNKNOWN)),
@@ -39,7 +39,7 @@ def test_sarif_has_every_finding_once_with_its_rule_and_place() -> None:
     assert moved["partialFingerprints"] == results[2]["partialFingerprints"]
 
 
-def test_annotations_are_escaped_and_silent_about_what_is_waived() -> None:
+def test_annotations_are_escaped_and_omit_waived_findings() -> None:
     assert list(sarif.format_github_annotations((FOUND, WAIVED, UNKNOWN))) == [
         "::error file=a b/c.yaml,line=7,title=no-rwx::PVC x/y: it is shared, by 2. Expected: RWO",
         "::warning file=a b/c.yaml,line=1,title=unread::PVC x/y: not%0AYAML",

@@ -70,7 +70,7 @@ def page(made: Run) -> str:
     return specification.render(made, evaluate_run(made), Path(), Redactor())
 
 
-def test_every_phrase_that_stands_for_a_value_is_filled() -> None:
+def test_every_placeholder_phrase_is_replaced_by_a_value() -> None:
     # Else: add it to reports/phrases.toml, with the key that its step reads.
     names = [file.relative_to(FEATURES).with_suffix("").as_posix() for file in FEATURES.rglob("*.feature")]
     values, left = phrases.PhraseFiller(EVERYTHING), set()
@@ -99,13 +99,13 @@ def test_every_phrase_is_in_its_feature_and_names_a_key_that_its_steps_read() ->
     assert wrong == []
 
 
-def test_the_same_words_have_the_value_of_their_own_feature() -> None:
+def test_the_same_phrase_gets_the_value_for_its_own_feature() -> None:
     settings = {"cluster.days_left": "21", "acme.days_left": "30"}
     assert said("certificates/cluster", "valid for the planned days", settings) == "valid for 21 more days"
     assert said("certificates/issuance", "valid for the planned days", settings) == "valid for 30 more days"
 
 
-def test_a_bound_is_that_of_the_wait_also_if_it_failed() -> None:
+def test_the_phrase_in_time_is_replaced_by_the_wait_timeout_even_on_failure() -> None:
     def bound(**more: object) -> str:
         return said("dns/external_dns", step("Then it goes in time", **more))
 
@@ -118,14 +118,14 @@ def test_a_bound_is_that_of_the_wait_also_if_it_failed() -> None:
     assert bound(observations=waited(30, 60)) == bound() == "it goes in time"
 
 
-def test_a_wait_that_is_not_the_bound_of_the_words_is_not_shown() -> None:
+def test_a_configured_limit_is_shown_instead_of_an_unrelated_wait_timeout() -> None:
     silences = step("Then it ends in time", observations=waited(10))
     assert said("observability/alerts", silences) == "it ends within 7 days"
     rest = step("Then they start in time", observations=waited(412.3))
     assert said("platform/cold_start", rest) == "they start within 10 min"
 
 
-def test_words_stay_without_a_value_with_a_redacted_one_and_in_the_users_features() -> None:
+def test_a_phrase_is_kept_if_its_value_is_missing_or_redacted_or_the_feature_is_custom() -> None:
     written = "the planned issuer is at the API VIP"
     assert said("certificates/switch", written) == "the issuer letsencrypt-prod is at the API VIP 10.0.3.1"
     assert said("certificates/switch", written, {}) == written
@@ -134,14 +134,14 @@ def test_words_stay_without_a_value_with_a_redacted_one_and_in_the_users_feature
     assert said("shop", '"{extra.shop.host}" {a.b}', {"extra.shop.host": "60s"}) == '"60s" {a.b}'
 
 
-def test_a_value_is_not_read_as_a_phrase() -> None:
+def test_an_inserted_value_is_not_expanded_again() -> None:
     settings = {**LAB, "acme.issuer": r"the API VIP {vips.api} \1"}
     assert (
         said("certificates/switch", "the planned issuer", settings) == r"the issuer the API VIP {vips.api} \1"
     )
 
 
-def test_a_node_that_was_away_is_not_named() -> None:
+def test_a_skipped_offline_node_is_not_named() -> None:
     settings, written = {**LAB, "cluster.optional_nodes": '["worker0"]'}, "a pod on the first worker"
     away = (NotJudged(1, "1 node", phrases.SKIPPED_NODE_REASON, ("worker0",)),)
     assert said("dns/powerdns", written) == "a pod on worker0"
@@ -152,7 +152,7 @@ def test_a_node_that_was_away_is_not_named() -> None:
     assert said("dns/powerdns", written, settings) == written, "its record does not say who was away"
 
 
-def test_the_websites_are_those_that_the_step_listed_and_the_planned_ones() -> None:
+def test_the_websites_phrase_lists_observed_and_inventory_hosts() -> None:
     seen = Observation("the Ingresses", "", fact=facts.encode([Ingress("shop", "b", ("b.example",))]))
     given = step("Given the websites of the cluster", observations=(seen,))
     settings = {"services.wiki.host": "a.example"}
@@ -161,13 +161,13 @@ def test_the_websites_are_those_that_the_step_listed_and_the_planned_ones() -> N
 
 
 @pytest.mark.parametrize("stated", [None, True, False])
-def test_a_convention_is_a_sentence_only_where_it_is_checked(*, stated: bool | None) -> None:
+def test_a_platform_specific_step_is_shown_only_if_it_is_checked(*, stated: bool | None) -> None:
     inventory = replace(INVENTORY, cluster=replace(INVENTORY.cluster, conventions=stated))
     shown = said("nodes/nodes", "on the roadmap's platform, it holds", flatten_inventory(inventory))
     assert shown == ("it holds" if inventory.conventions else "")
 
 
-def test_the_page_has_what_applies_in_the_order_of_the_files_with_verdicts() -> None:
+def test_the_page_lists_applicable_scenarios_in_file_order_with_verdicts() -> None:
     shown = page(
         run(
             scenario("second", Verdict.FAIL, line=20),
@@ -182,14 +182,14 @@ def test_the_page_has_what_applies_in_the_order_of_the_files_with_verdicts() -> 
     assert "it did not" in shown.lower()
 
 
-def test_only_the_outcome_of_an_action_shows_how_long_it_was_waited_for() -> None:
+def test_wait_limits_are_shown_only_on_steps_after_an_action() -> None:
     sentences = {"Given a pod": 10, "When it goes": 20, "Then it returns": 30, "And it stays": 40}
     steps = tuple(step(each, observations=waited(limit)) for each, limit in sentences.items())
     shown = page(run(scenario("acts", steps=steps), scenario("looks", steps=steps[2:])))
     assert re.findall(r"\(within (\d+) s\)", shown) == ["30", "40"]
 
 
-def test_text_stays_text_and_nothing_is_loaded() -> None:
+def test_markup_is_escaped_and_no_external_resource_is_loaded() -> None:
     markup = '"><script>alert(1)</script>'
     steps = (step(f"Then the API VIP {markup}", table=((markup,),), docstring=markup),)
     hostile = scenario(markup, feature=markup, feature_file="features/nodes/nodes.feature", steps=steps)
@@ -199,7 +199,7 @@ def test_text_stays_text_and_nothing_is_loaded() -> None:
     assert re.findall(r"https?://(?!www\.w3\.org/2000/svg)", shown) == []
 
 
-def test_an_unfinished_run_replaces_the_page_of_the_run_before_and_is_not_green(tmp_path: Path) -> None:
+def test_an_unfinished_run_replaces_the_previous_page_and_is_not_green(tmp_path: Path) -> None:
     made = run(scenario("a"))
     folder = tmp_path / "runs" / made.id
     folder.mkdir(parents=True)

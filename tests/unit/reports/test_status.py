@@ -36,7 +36,7 @@ def badge(made: Run, *history: Run) -> str:
     return title.text or ""
 
 
-def test_they_hold_no_evidence_no_scenario_and_no_address(tmp_path: Path) -> None:
+def test_status_page_and_badge_contain_no_evidence_scenario_names_or_addresses(tmp_path: Path) -> None:
     made = demonstration(tmp_path, Redactor())
     judged = evaluate_run(made, [earlier(run(*made.scenarios, id=BEFORE))])
     for document in (status.render, status.render_badge):
@@ -56,12 +56,12 @@ def test_they_hold_no_evidence_no_scenario_and_no_address(tmp_path: Path) -> Non
     assert set(re.findall(r"[^\W\d]+", shown)) <= set(re.findall(r"[^\W\d]+", own)) | {"runs", "parts"}
 
 
-def test_an_address_is_no_name() -> None:
+def test_a_cluster_name_that_is_an_address_or_hostname_is_hidden() -> None:
     assert "10.0.3.1" not in words(run(scenario("a"), cluster="10.0.3.1"))
     assert badge(run(scenario("a"), cluster="k8s.example.org")) == "The cluster: 1 scenario passes"
 
 
-def test_each_tested_chapter_has_its_state_and_its_share() -> None:
+def test_each_tested_category_shows_its_state_and_pass_rate() -> None:
     now = run(
         scenario("a", Verdict.FAIL),
         scenario("b", chapter="nodes"),
@@ -74,23 +74,23 @@ def test_each_tested_chapter_has_its_state_and_its_share() -> None:
     assert "Planned" not in said
 
 
-def test_a_green_run_works() -> None:
+def test_a_green_run_is_shown_as_working() -> None:
     assert "Everything tested works DNS works" in words(run(scenario("a")))
     assert badge(run(scenario("a"), scenario("b"))) == "test-cluster: 2 scenarios pass"
 
 
 @pytest.mark.parametrize("other", [{"finished": ""}, {"faults": ("api_down",)}, {"selection": "-k a"}])
-def test_an_unfinished_or_partial_run_does_not_change_them(other: dict[str, object]) -> None:
+def test_an_unfinished_partial_or_faulted_run_does_not_change_the_status(other: dict[str, object]) -> None:
     now, before = run(scenario("a", Verdict.FAIL), **other), run(scenario("a"), id=BEFORE)
     assert "Everything tested works" in words(now, before)
     assert badge(now, before) == "test-cluster: 1 scenario passes"
 
 
-def test_before_the_first_run_has_ended_nothing_is_known() -> None:
+def test_the_status_is_not_tested_yet_until_the_first_run_finishes() -> None:
     made = run(scenario("a", Verdict.NOT_RUN), finished="")
     assert "Not tested yet" in words(made)
     assert badge(made) == "test-cluster: not tested yet"
 
 
-def test_a_run_that_is_red_as_a_whole_is_no_success() -> None:
+def test_a_run_level_problem_is_shown_as_a_failed_test() -> None:
     assert "The last test did not succeed" in words(run(scenario("a"), problems=("x",)))

@@ -65,7 +65,7 @@ def test_a_line_without_products_never_counts_as_the_named_product():
     assert evaluate_line(recorded) == ("holds", "an unidentified product")
 
 
-def test_the_weakest_product_decides():
+def test_the_least_realistic_product_decides_what_a_line_was_tested_against():
     recorded = make_run(images=["gitea", "openbao"], products=(Product("Gitea", ("gitea",)), VAULT))
     assert evaluate_line(recorded) == ("holds", "another real product")
 

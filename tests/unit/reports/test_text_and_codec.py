@@ -22,7 +22,7 @@ from tests.unit.reports.made import run, scenario, step
 
 
 @given(st.text(st.characters()))
-def test_clean_text_can_stand_anywhere(said: str) -> None:
+def test_sanitized_text_is_valid_in_utf8_and_xml(said: str) -> None:
     cleaned = text.sanitize_text(said)
     cleaned.encode()
     element = ET.Element("a")
@@ -32,7 +32,7 @@ def test_clean_text_can_stand_anywhere(said: str) -> None:
     assert text.sanitize_text(cleaned) == cleaned
 
 
-def test_clean_spells_what_it_takes_away() -> None:
+def test_sanitize_escapes_control_characters_and_strips_terminal_sequences() -> None:
     assert (
         text.sanitize_text("a\x00b\x1b[1;31mred\x1b[0m\r\nc\u202ed\udc80\ttab")
         == "a\\x00bred\nc\\u202ed\\udc80\ttab"
@@ -52,11 +52,11 @@ def test_clean_spells_what_it_takes_away() -> None:
         (3720, "1 h 02 min"),
     ],
 )
-def test_durations(seconds: float, said: str) -> None:
+def test_durations_are_formatted_with_a_suitable_unit(seconds: float, said: str) -> None:
     assert text.format_duration(seconds) == said
 
 
-def test_sizes() -> None:
+def test_sizes_are_formatted_in_binary_units() -> None:
     assert [text.format_size(each) for each in (12, 2048, 3.1 * 2**30, 5 * 2**40)] == [
         "12 bytes",
         "2.0 KiB",
@@ -65,7 +65,7 @@ def test_sizes() -> None:
     ]
 
 
-def test_times_are_utc() -> None:
+def test_timestamps_are_formatted_and_parsed_as_utc() -> None:
     noon = datetime(2025, 12, 10, 12, 0, 0, 250_000, timezone(timedelta(hours=2)))
     assert text.format_timestamp(noon) == "2025-12-10T10:00:00.250Z"
     assert text.parse_utc_time("2025-12-10T10:00:00.250Z") == noon
@@ -74,7 +74,7 @@ def test_times_are_utc() -> None:
     assert text.format_display_time("soon") == "soon"
 
 
-def test_lists_and_sentences() -> None:
+def test_text_helpers_join_lists_end_sentences_and_take_the_first_line() -> None:
     assert text.join_with_and([]) == "none"
     assert text.join_with_and(["a"]) == "a"
     assert text.join_with_and(["a", "b", "c"]) == "a, b and c"
@@ -85,18 +85,18 @@ def test_lists_and_sentences() -> None:
     assert len(text.first_line("x" * 1000)) == 240
 
 
-def test_a_record_comes_back_as_it_was(tmp_path: Path) -> None:
+def test_a_run_round_trips_through_json(tmp_path: Path) -> None:
     made = demonstration(tmp_path, Redactor())
     assert codec.from_json(Run, json.loads(json.dumps(codec.to_json(made)))) == made
 
 
-def test_what_is_missing_takes_its_default_and_unknown_fields_are_passed_over() -> None:
+def test_missing_fields_get_defaults_and_unknown_fields_are_ignored() -> None:
     read = codec.from_json(Scenario, {"id": "a", "feature": "b", "name": "c", "of the future": 1})
     assert read == Scenario("a", "b", "c")
     assert read.verdict is Verdict.UNKNOWN
 
 
-def test_an_unknown_verdict_is_unknown() -> None:
+def test_an_unrecognized_verdict_is_read_as_unknown() -> None:
     assert (
         codec.from_json(Step, {"keyword": "Then", "text": "x", "verdict": "PASSED"}).verdict
         is Verdict.UNKNOWN
@@ -128,13 +128,13 @@ def test_an_unknown_verdict_is_unknown() -> None:
         ({"id": "a", "cluster": "b", "target": "c", "started": "d", "schema": 99}, "the run has schema 99"),
     ],
 )
-def test_data_that_is_no_record_is_refused_with_its_place(data: object, where: str) -> None:
+def test_an_invalid_record_is_rejected_with_the_field_path(data: object, where: str) -> None:
     with pytest.raises(Malformed) as raised:
         codec.from_json(Run, data)
     assert where in str(raised.value)
 
 
-def test_numbers_that_json_does_not_have() -> None:
+def test_nan_is_written_as_zero_and_infinity_is_rejected() -> None:
     assert codec.to_json(run(seconds=math.nan))["seconds"] == 0.0
     with pytest.raises(ValueError, match="JSON"):
         codec.from_json(Step, {"keyword": "a", "text": "b", "seconds": math.inf})

@@ -7,7 +7,7 @@ from clusterspec.reports.timeline import lay_out_builds
 from tests.unit.reports.made import UNITS, at, phases
 
 
-def test_builds_are_told_apart_and_layers_keep_their_order() -> None:
+def test_builds_are_laid_out_separately_and_layers_keep_their_order() -> None:
     first, second = lay_out_builds((*phases("build", 0), *phases("rebuild", 100, pace=2)))
     assert (first.name, second.name) == ("build", "rebuild")
     assert [band.layer for band in first.bands] == ["00-persistent-auth", "01-infrastructure", "02-services"]
@@ -16,7 +16,7 @@ def test_builds_are_told_apart_and_layers_keep_their_order() -> None:
     assert first.slowest.unit == "metrics-server"
 
 
-def test_lanes_run_in_parallel_and_stay_inside() -> None:
+def test_parallel_units_get_parallel_lanes_within_the_chart() -> None:
     (build,) = lay_out_builds(phases("build", 500))
     bars = [bar for band in build.bands for lane in band.lanes for bar in lane.bars]
     assert all(0 <= bar.left <= bar.left + bar.width <= 100.0001 for bar in bars)
@@ -36,7 +36,7 @@ def test_a_unit_with_several_phases_has_one_lane() -> None:
     assert [phase.detail for phase in build.failed] == ["no leader"]
 
 
-def test_labels_stay_on_the_picture() -> None:
+def test_labels_stay_inside_the_chart() -> None:
     (build,) = lay_out_builds(
         (Phase("01", "early", at(0), 1), Phase("01", "all", at(0), 10), Phase("01", "late", at(9), 1))
     )
@@ -46,7 +46,7 @@ def test_labels_stay_on_the_picture() -> None:
     assert (bars["all"].label_end, bars["all"].label_at, bars["all"].inside) == (True, 100, True)
 
 
-def test_ticks_are_round_and_few() -> None:
+def test_axis_ticks_are_few_and_at_round_times() -> None:
     for total, ticks in (
         (37.6, ["0 s", "10 s", "20 s", "30 s"]),
         (0.9, ["0 s", "0.2 s", "0.4 s", "0.6 s", "0.8 s"]),
@@ -61,7 +61,7 @@ def test_ticks_are_round_and_few() -> None:
     assert len(build.ticks) <= 7
 
 
-def test_strange_phases_are_drawn_all_the_same() -> None:
+def test_phases_with_missing_or_invalid_fields_are_still_laid_out() -> None:
     (build,) = lay_out_builds((Phase("", "", "yesterday", 0), Phase("", "x", "", 5)))
     assert build.seconds == 5
     (empty,) = lay_out_builds((Phase("01", "x", at(0), 0),))

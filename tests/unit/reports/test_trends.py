@@ -28,7 +28,7 @@ R, G = True, False
         ((14, 0, 0, 0), 1.0),
     ],
 )
-def test_fishers_exact_test(table: tuple[int, int, int, int], expected: float) -> None:
+def test_fisher_p_values_match_reference_values(table: tuple[int, int, int, int], expected: float) -> None:
     assert compute_fisher_p_value(*table) == pytest.approx(expected, rel=1e-3)
 
 
@@ -49,11 +49,13 @@ def test_fishers_exact_test(table: tuple[int, int, int, int], expected: float) -
         ([G] * 10 + [R, G, R, G], FLAPPING),
     ],
 )
-def test_regressed_or_flapping(reds: list[bool], kind: str) -> None:
+def test_a_verdict_history_is_classified_as_regressed_flapping_or_neither(
+    reds: list[bool], kind: str
+) -> None:
     assert classify_trend(reds).kind == kind
 
 
-def test_a_tendency_is_a_sentence_with_its_figures() -> None:
+def test_a_trend_is_described_in_a_sentence_with_its_counts() -> None:
     assert str(classify_trend([G] * 40 + [R] * 4)) == (
         "Regressed: red in 4 of the last 14 runs and in 0 of the 30 before (p = 0.0074)."
     )
@@ -61,7 +63,7 @@ def test_a_tendency_is_a_sentence_with_its_figures() -> None:
     assert str(classify_trend([])) == ""
 
 
-def test_only_observations_count() -> None:
+def test_runs_that_did_not_evaluate_the_scenario_are_excluded_from_its_trend() -> None:
     name = scenario("a").id
     held = [earlier(run(scenario("a")))] * 13
     assert classify_scenario_trend(name, held).runs == 0

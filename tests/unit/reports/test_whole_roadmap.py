@@ -61,7 +61,7 @@ def runs(tmp_path, capsys):
 BOTH = {"reach": PASS, "survive": PASS}
 
 
-def test_a_line_says_where_it_held_on_which_commit_and_with_what(runs):
+def test_a_line_shows_the_variant_commit_and_substitutes_with_which_it_held(runs):
     runs.save(BOTH)
     runs.save(BOTH, images=["image quay.io/cilium/cilium"], **CILIUM)
     assert runs.pods() == (
@@ -94,21 +94,21 @@ def test_an_attached_run_on_canned_responses_makes_no_line_hold(runs):
     assert (line["state"], line["tested_against"]) == ("not covered", "a canned response")
 
 
-def test_without_its_parts_every_stand_in_counts(runs):
+def test_every_substitute_counts_for_a_line_that_lists_no_parts(runs):
     runs.save({"resolve": PASS}, **CILIUM)
     assert runs.lines()[1]["state"] == "holds with stand-ins"
 
 
 @pytest.mark.parametrize("verdict", [FAIL, Verdict.UNKNOWN, Verdict.NOT_RUN])
 @pytest.mark.parametrize("roadmap", [PLANS, None], ids=["with", "without"])
-def test_red_in_one_place_is_red(runs, verdict, roadmap):
+def test_a_line_that_is_red_in_any_variant_is_red(runs, verdict, roadmap):
     runs.save({"survive": verdict}, roadmap=roadmap, **CILIUM)
     runs.save(BOTH)
     assert runs.pods()[0] == "red"
     assert 'class="goal pass"' not in (runs.out / "roadmap.html").read_text()
 
 
-def test_each_scenario_has_its_newest_result(runs):
+def test_the_newest_result_of_each_scenario_is_used(runs):
     runs.save({"reach": PASS, "survive": FAIL})
     runs.save({"reach": PASS})
     assert runs.pods()[0] == "red"
@@ -118,13 +118,13 @@ def test_each_scenario_has_its_newest_result(runs):
     assert runs.pods()[0] == "not covered"
 
 
-def test_halves_of_two_places_make_no_line_hold(runs):
+def test_partial_results_from_two_variants_do_not_make_a_line_hold(runs):
     runs.save({"reach": PASS})
     runs.save({"survive": PASS}, **CILIUM)
     assert runs.pods()[0] == "not covered"
 
 
-def test_faults_and_what_a_run_has_yet_to_reach_are_left_out(runs):
+def test_fault_injection_runs_and_unreached_scenarios_are_ignored(runs):
     runs.save(BOTH)
     runs.save({"reach": FAIL}, faults=("pods_isolated",))
     runs.save({"reach": Verdict.NOT_RUN}, finished="")
@@ -132,7 +132,7 @@ def test_faults_and_what_a_run_has_yet_to_reach_are_left_out(runs):
     assert runs.pods()[1] == {"lab": ("holds with stand-ins", ["c1"])}
 
 
-def test_an_older_run_keeps_what_its_own_line_needed(runs):
+def test_an_older_run_is_evaluated_against_its_own_roadmap_line(runs):
     stricter = Roadmap("Plans", (RoadmapLine("Now", "<b>Pods", ("reach", "survive", "more")),))
     runs.save(BOTH, roadmap=stricter, **CILIUM)
     runs.save({})
@@ -147,7 +147,7 @@ def test_an_older_run_keeps_what_its_own_line_needed(runs):
         ("orchard", "", "variant gateway", "a web server of this project"),
     ],
 )
-def test_a_run_that_attached_to_a_lab_has_its_stand_ins(runs, cluster, below, place, stand_in):
+def test_a_run_attached_to_a_lab_lists_the_substitutes_of_its_variant(runs, cluster, below, place, stand_in):
     images = ["image clusterspec.lab/coredns"]
     runs.save({"resolve": PASS}, below, images, cluster=cluster, provider="existing", stand_ins=())
     (found,) = runs.lines()[1]["places"]
