@@ -78,23 +78,23 @@ def diagnosis(*given):
         pytest.param(plane(SILENT, Refused()), id="k3s with SQLite is stopped"),
     ],
 )
-def test_a_closed_port_is_no_lost_quorum(snapshot, verdict):
+def test_an_unreachable_etcd_port_alone_is_not_diagnosed_as_lost_quorum(snapshot, verdict):
     assert diagnosis(snapshot, verdict) == ()
 
 
-def test_a_lost_quorum_has_the_real_numbers_and_its_remediation():
+def test_lost_quorum_is_reported_with_member_counts_and_remediation():
     first, *_ = diagnosis(plane(NO_ETCD, *[Refused()] * 3, Connected(), Connected()))
     assert (first.message, first.suspect) == ("3 of 5 members of etcd are down.", False)
     assert first.remediation == discover()["etcd-quorum-lost"].remediation
 
 
-def test_an_outage_is_not_attached_to_an_assertion_that_saw_its_objects():
+def test_an_outage_explains_an_unknown_scenario_but_not_a_failed_assertion():
     lost = plane(NO_ETCD, Refused(), Refused(), Connected())
     assert diagnosis(lost, Verdict.UNKNOWN, "my-own")
     assert diagnosis(lost, Verdict.FAIL, "my-own") == ()
 
 
-def test_a_suspect_is_printed_as_one_everywhere_with_a_step_that_only_looks(tmp_path):
+def test_a_suspect_is_labelled_in_every_output_and_has_only_read_only_advice(tmp_path):
     scenario = assign_causes(red(plane(NO_ETCD, Refused())), RootCauseMatcher(map_causes_to_scenarios()))
     run = Run("1", "c", "t", "2026-01-01T10:00:00Z", scenarios=(scenario,), incidents=known_causes())
     judged = evaluate_run(run)
@@ -127,7 +127,7 @@ def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
     assert replace(cause, remediation=saved.remediation) == replace(saved, rule="EtcdQuorumLost")
 
 
-def test_every_issue_that_can_be_a_suspect_has_a_step_that_only_looks():
+def test_every_issue_that_can_be_a_suspect_has_a_read_only_inspection_step():
     issues = [
         issue
         for issue in link_issues_to_scenarios(map_causes_to_scenarios()).values()
@@ -156,7 +156,7 @@ def changed(recording, kind, **fields):
     return made([*(snapshots | {kind: replace(snapshots[kind], **fields)}).values()])
 
 
-def test_a_kubelet_behind_a_packet_filter_is_not_dead():
+def test_an_unreachable_kubelet_port_does_not_confirm_a_dead_kubelet():
     issue = discover()["zombie-kubelet"]
     names = evidence("kubelet_undead")[0].snapshot(nodes.Observations).kubelets
     all_closed = changed(
@@ -167,7 +167,7 @@ def test_a_kubelet_behind_a_packet_filter_is_not_dead():
     assert (issue.matches(one_closed), issue.confirms(one_closed)) == (True, False)
 
 
-def test_a_member_whose_node_does_not_say_that_it_is_stopped_is_a_suspect():
+def test_a_down_etcd_member_is_only_a_suspect_without_its_service_status():
     issue, unasked = (
         discover()["etcd-member-down"],
         changed("etcd_member_stopped", nodes.Observations, programs=UNSEEN),
@@ -182,7 +182,7 @@ def test_a_vps_that_cannot_be_reached_does_not_prove_that_its_programs_are_stopp
     assert (discover()[slug].matches(unreached), discover()[slug].confirms(unreached)) == (True, False)
 
 
-def test_a_cordoned_control_plane_node_may_be_meant():
+def test_a_cordoned_control_plane_node_is_not_a_confirmed_cause():
     found = evidence("node_cordoned")[0].snapshot(nodes.Observations).nodes
     cordoned = tuple(replace(node, schedulable="control-plane" not in node.roles) for node in found)
     assert not discover()["node-cordoned"].confirms(
@@ -193,7 +193,7 @@ def test_a_cordoned_control_plane_node_may_be_meant():
 @pytest.mark.parametrize(
     "mark", [{"roles": frozenset({"master"})}, {"taints": ("dedicated=master:NoSchedule",)}]
 )
-def test_so_may_a_master_of_another_distribution(mark):
+def test_a_cordoned_node_with_a_master_role_or_taint_is_not_a_confirmed_cause(mark):
     found = evidence("node_cordoned")[0].snapshot(nodes.Observations).nodes
     cordoned = tuple(node if node.schedulable else replace(node, **mark) for node in found)
     assert not discover()["node-cordoned"].confirms(
@@ -202,12 +202,12 @@ def test_so_may_a_master_of_another_distribution(mark):
 
 
 @pytest.mark.parametrize(("optional", "blamed"), [("worker1", False), ("worker0", True)])
-def test_a_node_that_may_be_away_is_not_blamed_for_being_off(optional, *, blamed):
+def test_an_optional_node_is_not_blamed_for_being_powered_off(optional, *, blamed):
     off = changed("worker_powered_off", nodes.Observations, optional=frozenset({optional}))
     assert discover()["node-powered-off"].matches(off) is blamed
 
 
-def test_optional_nodes_are_those_that_the_inventory_selects():
+def test_optional_nodes_are_selected_by_the_inventory():
     items = [{"metadata": {"name": "laptop", "labels": {"roaming": "yes"}}}, {"metadata": {"name": "nuc"}}]
     context = SimpleNamespace(
         inventory=SimpleNamespace(cluster=SimpleNamespace(optional_nodes=("label:roaming",))),

@@ -51,7 +51,7 @@ def problems(*scenarios):
     ("step", "message"),
     [(asserts, "3 days, expected less than 1 day"), (waits, "observed 3 days; expected: a fresh index")],
 )
-def test_it_has_an_object_what_was_observed_and_a_next_step(step, message):
+def test_a_blamed_cause_has_an_object_an_observation_and_a_remediation(step, message):
     (cause,) = failed(step=step).diagnosis
     assert (cause.object, cause.reason, cause.remediation) == (
         "CronJob wiki/index",
@@ -61,17 +61,17 @@ def test_it_has_an_object_what_was_observed_and_a_next_step(step, message):
     assert cause.message.startswith(message)
 
 
-def test_it_does_not_join_a_confirmed_cause():
+def test_a_blamed_cause_is_dropped_if_a_confirmed_cause_exists():
     assert failed(CONFIRMED).causes == ("Absent",)
 
 
-def test_a_consequence_stays_one(monkeypatch):
+def test_a_consequence_of_another_failure_gets_no_blamed_cause(monkeypatch):
     monkeypatch.setattr(RootCauseMatcher, "root", lambda *_: "provider-closed")
     scenario = failed()
     assert (scenario.root, scenario.diagnosis) == ("provider-closed", ())
 
 
-def test_it_follows_every_traced_cause_however_many_scenarios_have_it():
+def test_blamed_causes_are_listed_after_traced_causes_regardless_of_count():
     many = [replace(failed(), id=name) for name in "abc"]
     found = problems(*many, failed(SUSPECT, name="shop"), failed(CONFIRMED, name="blog"))
     assert found == [CONFIRMED.object, SUSPECT.object, "CronJob wiki/index", "CronJob shop/index"]
@@ -81,6 +81,6 @@ def test_scenarios_that_share_a_suspect_are_one_problem():
     assert problems(failed(SUSPECT), failed(SUSPECT, name="shop")) == [SUSPECT.object]
 
 
-def test_it_is_named_once_however_often_a_run_is_judged():
+def test_assigning_causes_again_does_not_duplicate_the_blamed_cause():
     scenario = failed(SUSPECT)
     assert assign_causes(replace(scenario, causes=()), RootCauseMatcher({})) == scenario

@@ -160,14 +160,14 @@ def again(value: object) -> object:
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=name)
-def test_every_value_of_a_probe_survives_the_record(kind: type) -> None:
+def test_every_probe_value_type_round_trips_through_the_record(kind: type) -> None:
     value = filled(kind)
     found = again(value)
     assert type(found) is kind
     assert shown(found) == shown(value)
 
 
-def test_what_is_left_out_exists() -> None:
+def test_every_excluded_type_exists() -> None:
     assert set(LEFT_OUT) <= set(map(name, kinds()))
 
 
@@ -185,7 +185,7 @@ def test_values_are_found_however_deeply_they_are_nested() -> None:
     assert list(facts.find_instances(document, StorageClass)) == []
 
 
-def test_what_could_not_be_observed_is_a_fact() -> None:
+def test_cannot_observe_errors_round_trip_through_the_record() -> None:
     assert again(CannotObserve("x", "here", "it is down")) == CannotObserve("x", "here", "it is down")
     assert again(NotRestored("x", "here", "no archive")) == NotRestored("x", "here", "no archive")
 
@@ -200,7 +200,7 @@ def test_a_finding_keeps_its_rule_and_its_path_in_plain_strings() -> None:
     assert read.as_json() == found.as_json()
 
 
-def test_a_field_that_was_stored_as_text_is_a_reference_again() -> None:
+def test_an_object_reference_stored_as_text_is_decoded_as_a_reference() -> None:
     read: Any = again(Reference(Ref("Secret", "shop", "web"), "its environment"))
     assert (read.target.kind, read.target.name) == ("Secret", "web")
 
@@ -230,19 +230,19 @@ def test_a_finding_of_an_earlier_release_is_read(kind: str, fields: dict[str, An
     assert read.evidence == ("log: no memory",)
 
 
-def test_what_must_not_be_shown_is_not_recorded() -> None:
+def test_tokens_are_not_recorded() -> None:
     document = json.dumps(facts.encode(Tokens("eyJ-id", "opaque-access", 60)))
     assert "eyJ-id" not in document
     assert "opaque-access" not in document
 
 
-def test_of_bytes_only_length_and_hash_are_recorded() -> None:
+def test_bytes_are_recorded_only_as_length_and_hash() -> None:
     document = facts.encode(Response(200, body=b"a body"))
     assert "a body" not in json.dumps(document)
     assert document["fields"]["body"]["fields"]["length"] == 6
 
 
-def test_a_mapping_that_looks_like_a_typed_value_is_none() -> None:
+def test_a_plain_mapping_that_resembles_a_typed_value_stays_a_mapping() -> None:
     value = {"type": "probes.outcomes.Refused", "fields": {}}
     assert again(value) == value
     assert list(facts.find_instances(facts.encode(value), Refused)) == []
@@ -260,11 +260,11 @@ def test_a_mapping_that_looks_like_a_typed_value_is_none() -> None:
         {"type": "probes.vault.State", "fields": {"value": "gone"}},
     ],
 )
-def test_an_old_record_is_never_an_error(document: Any) -> None:
+def test_an_unknown_or_outdated_type_decodes_to_none(document: Any) -> None:
     assert facts.decode(document) is None
     assert list(facts.find_instances([document], StorageClass)) == []
 
 
-def test_a_value_without_a_type_is_text() -> None:
+def test_an_unsupported_value_is_encoded_as_text_and_a_set_as_a_sorted_list() -> None:
     assert facts.encode(range(3)) == "range(0, 3)"
     assert facts.encode({2, 1}) == [1, 2]

@@ -48,7 +48,7 @@ def failed(step):
 
 
 @pytest.mark.parametrize("step", [raises, waits, records])
-def test_each_finding_is_a_cause(step):
+def test_each_finding_of_a_failed_step_becomes_a_cause(step):
     run = Run("1", "c", "t", "", scenarios=(failed(step),))
     assert run.scenarios[0].causes == ("SignUpOpen", "AlmostFull")
     assert [
@@ -74,11 +74,11 @@ def test_a_step_without_findings_passes():
         ("text", str.isupper, "text"),
     ],
 )
-def test_of_a_failed_wait_only_the_elements_that_fail_are_observed(value, until, part):
+def test_a_failed_wait_reports_only_the_failing_elements(value, until, part):
     assert find_failing_elements(value, until) == part
 
 
-def test_a_known_issue_does_not_confirm_an_optional_key_of_its_object():
+def test_a_known_issue_replaces_a_suspected_optional_key_of_its_object():
     optional = Cause("ConfigMap shop/web", "KeyNotFound", "it has no key debug", suspect=True)
     known = Cause(optional.object, "object-not-in-git", "It was installed by hand.", slug="object-not-in-git")
     assert list(
@@ -86,7 +86,7 @@ def test_a_known_issue_does_not_confirm_an_optional_key_of_its_object():
     ) == [known]
 
 
-def test_advice_about_a_cycle_stands_beside_the_cycle_and_not_beside_a_finding_of_its_object():
+def test_a_dependency_cycle_keeps_its_advice_when_merged_with_a_finding_of_its_object():
     subject, cycle = "Deployment secrets/operator", discover()["dependson-cycle"]
     finding = cause_to_finding(Cause(subject, "ScaledToZero", "it is scaled to 0", "Scale it up."))
     issue = cause_to_finding(Cause(subject, cycle.slug, cycle.cause, cycle.remediation, slug=cycle.slug))
@@ -95,7 +95,7 @@ def test_advice_about_a_cycle_stands_beside_the_cycle_and_not_beside_a_finding_o
     assert cause.evidence == (f"{subject}: ScaledToZero: it is scaled to 0",)
 
 
-def test_a_wildcard_and_the_pods_that_it_misleads_are_one_cause():
+def test_a_zone_wildcard_and_the_pod_lookups_that_it_breaks_are_one_cause():
     in_zone = Finding("Name *.home.example", "WildcardAnswers", "it answers", "Accept it.")
     in_pods = Finding(in_zone.object, "WildcardSearched", "pods are misled", "Change the list.", ("ndots:5",))
     zone, pods = (failed(lambda _log, one=one: no_findings([one])) for one in (in_zone, in_pods))

@@ -98,7 +98,7 @@ def test_a_realm_is_read_without_its_secrets() -> None:
     assert KEPT not in json.dumps(facts.encode(found))
 
 
-def test_a_step_is_taken_unless_it_or_a_flow_around_it_is_disabled() -> None:
+def test_a_login_flow_step_is_active_unless_it_or_a_parent_flow_is_disabled() -> None:
     flow = tuple(
         identity.Step(name, requirement, level)
         for name, requirement, level in (
@@ -113,13 +113,13 @@ def test_a_step_is_taken_unless_it_or_a_flow_around_it_is_disabled() -> None:
     assert replace(by_hand_identity.REALM, flow=flow).taken == {"a", "d", "f"}
 
 
-def test_the_provider_s_clock_is_held_against_this_machine_s() -> None:
+def test_the_provider_clock_offset_is_measured_against_the_local_clock() -> None:
     there = (datetime.now(UTC) + timedelta(minutes=10)).strftime("%a %b %d %H:%M:%S UTC %Y")
     clock = {"/admin/serverinfo": {"systemInfo": {"serverTime": there}}}
     assert _seen("ahead", _subject(clock)) == pytest.approx(600, abs=3)
 
 
-def test_what_waits_in_a_namespace_of_a_scenario_is_left_out() -> None:
+def test_waiting_pods_in_scenario_namespaces_are_excluded() -> None:
     assert [one.namespace for one in _seen("waiting", _subject())] == ["gitea"]
 
 
@@ -137,7 +137,9 @@ def _exchanged(monkeypatch: pytest.MonkeyPatch, endpoint: str) -> tuple[Any, lis
     return _seen("exchanges", _subject()), sent
 
 
-def test_each_application_is_asked_for_with_the_secret_that_it_has(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_each_client_secret_is_tried_at_the_token_endpoint_and_not_recorded(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     found, sent = _exchanged(monkeypatch, f"{ISSUER}/token")
     assert found == dict.fromkeys(("gitea", "vault", "matrix"), RefusedExchange(400, "invalid_grant"))
     assert sent == [KEPT] * 3
@@ -145,7 +147,7 @@ def test_each_application_is_asked_for_with_the_secret_that_it_has(monkeypatch: 
 
 
 @pytest.mark.parametrize("endpoint", ["http://identity.svc/token", ISSUER.replace("https", "http"), ""])
-def test_no_secret_is_sent_anywhere_else_than_to_the_provider(
+def test_client_secrets_are_sent_only_to_the_https_endpoint_of_the_provider(
     monkeypatch: pytest.MonkeyPatch, endpoint: str
 ) -> None:
     found, sent = _exchanged(monkeypatch, endpoint)
@@ -164,7 +166,7 @@ def test_no_secret_is_sent_anywhere_else_than_to_the_provider(
         ),
     ],
 )
-def test_a_discovery_document_is_told_by_its_issuer_and_hosts(
+def test_a_discovery_document_is_summarized_by_its_issuer_and_hosts(
     monkeypatch: pytest.MonkeyPatch, answer: Any, expected: object
 ) -> None:
     monkeypatch.setattr(identity.http, "get", lambda *_asked, **_how: answer)
@@ -181,6 +183,6 @@ def test_a_cause_is_recognised_by_what_its_scenario_observed(cause: str) -> None
     assert discover()[cause].matches(_observed("x", cause))
 
 
-def test_a_redirect_uri_that_was_altered_is_refused_as_it_should_be() -> None:
+def test_rejection_of_a_deliberately_altered_redirect_uri_is_not_a_cause() -> None:
     cause = "redirect-uri-missing"
     assert not discover()[cause].matches(_observed("redirect-uri-exact", cause))

@@ -42,7 +42,7 @@ def _broken(_subject: Context) -> int:
     raise LookupError("it is not there")
 
 
-def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
+def test_a_snapshot_records_each_value_or_why_its_collector_failed() -> None:
     never = threading.Event()
     collectors: Mapping[str, Collector] = {
         "one": lambda _: 1,
@@ -61,7 +61,7 @@ def test_a_look_has_what_was_seen_and_why_the_rest_was_not() -> None:
     assert not snapshot.ran_out_of_time(dataclasses.replace(found["a"], three=3))
 
 
-def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_snapshot_sends_each_get_request_once(monkeypatch: pytest.MonkeyPatch) -> None:
     sent: list[str] = []
     monkeypatch.setattr(Api, "__init__", lambda *_: None)
     monkeypatch.setattr(Api, "request", lambda _, method, path, **__: sent.append(f"{method} {path}"))
@@ -72,14 +72,14 @@ def test_a_look_sends_each_get_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("chapter", snapshot.load_category_modules())
-def test_every_field_of_a_look_has_its_sight(chapter: str) -> None:
+def test_every_snapshot_field_has_a_collector(chapter: str) -> None:
     module: Any = snapshot.load_category_modules()[chapter]
     assert {each.name for each in dataclasses.fields(module.Observations)} == set(module.COLLECTORS)
     unseen = module.Observations(**dict.fromkeys(module.COLLECTORS, Unavailable("no API")))
     assert facts.decode(json.loads(json.dumps(facts.encode(unseen)))) == unseen
 
 
-def test_a_value_that_was_not_seen_is_replaced() -> None:
+def test_value_or_replaces_only_unavailable_and_none() -> None:
     assert value_or(Unavailable("x"), 7) == 7
     assert value_or(None, 7) == 7
     assert value_or(0, 7) == 0
@@ -104,7 +104,7 @@ def _attached(classes: tuple[StorageClass, ...] | Unavailable) -> Attachment:
     return Attachment(f"storage{FACTS_ATTACHMENT_SUFFIX}", "application/json", text=text)
 
 
-def test_a_cause_is_named_by_a_look_or_by_an_observation() -> None:
+def test_a_cause_is_matched_from_a_snapshot_or_a_step_observation() -> None:
     assert RootCauseMatcher(map_causes_to_scenarios()).causes(_red(_attached(SECOND))) == (
         "second-default-class",
     )
@@ -125,23 +125,23 @@ def test_a_cause_is_named_by_a_look_or_by_an_observation() -> None:
     )
 
 
-def test_what_is_green_has_no_cause() -> None:
+def test_a_passing_scenario_has_no_cause() -> None:
     green = dataclasses.replace(_red(_attached(SECOND)), verdict=Verdict.PASS)
     assert RootCauseMatcher(map_causes_to_scenarios()).causes(green) == ()
 
 
-def test_a_cause_explains_only_the_scenarios_that_it_is_about() -> None:
+def test_a_cause_is_not_matched_to_unrelated_scenarios() -> None:
     another = dataclasses.replace(_red(_attached(SECOND)), id="x", feature_file="features/nodes/x.feature")
     assert RootCauseMatcher(map_causes_to_scenarios()).causes(another) == ()
 
 
-def test_without_a_look_of_its_own_the_last_one_counts() -> None:
+def test_a_scenario_without_a_snapshot_uses_the_previous_one() -> None:
     naming = RootCauseMatcher(map_causes_to_scenarios())
     naming.causes(dataclasses.replace(_red(_attached(SECOND)), verdict=Verdict.UNKNOWN))
     assert naming.causes(_red()) == ("second-default-class",)
 
 
-def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> None:
+def test_an_unavailable_snapshot_field_falls_back_to_its_previous_value() -> None:
     naming = RootCauseMatcher(map_causes_to_scenarios())
     naming.causes(_red(_attached(SECOND)))
     assert naming.causes(_red(_attached(Unavailable("no answer")))) == ("second-default-class",)
@@ -149,7 +149,7 @@ def test_what_a_look_could_not_observe_counts_as_the_last_one_observed_it() -> N
 
 
 @pytest.mark.parametrize(("underlies", "order"), [(False, ("b", "a")), (True, ("a", "b"))])
-def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter_unless_that_underlies_it(
+def test_a_scenario_specific_cause_ranks_first_unless_the_category_cause_underlies_it(
     monkeypatch: pytest.MonkeyPatch, order: tuple[str, ...], *, underlies: bool
 ) -> None:
     wide, close = (KnownIssue(slug, "", "", "", matches=lambda _: True) for slug in ("a", "b"))
@@ -160,7 +160,7 @@ def test_a_cause_of_the_very_scenario_stands_before_one_of_its_chapter_unless_th
     assert naming.causes(_red()) == order
 
 
-def test_a_saved_run_is_made_a_recording(tmp_path: Path) -> None:
+def test_a_saved_run_is_converted_to_a_recording(tmp_path: Path) -> None:
     red = _red(_attached(SECOND), fact=facts.encode(SECOND))
     found = recording(run(red), tmp_path, discover()["second_default_class"])
     assert found is not None
@@ -170,7 +170,7 @@ def test_a_saved_run_is_made_a_recording(tmp_path: Path) -> None:
     assert recording(run(red), tmp_path, discover()["rwo_rolled"]) is None
 
 
-def test_the_evidence_of_a_restarted_program_has_its_panic():
+def test_the_log_excerpt_of_a_restarted_program_includes_its_panic():
     texts = ["started", "fatal error: concurrent map writes", *["a frame"] * 500, *["runs again"] * 40]
     lines = excerpt_log("\n".join(f"2030-01-01 00:00:00.0  {one}" for one in texts))
     assert (lines[0].partition("  ")[2], len(lines)) == (texts[1], 81)
@@ -187,7 +187,7 @@ def test_the_evidence_of_a_restarted_program_has_its_panic():
         (False, SECOND, False),
     ],
 )
-def test_after_a_fault_another_look_is_taken_if_the_first_may_have_missed_the_cause(traced, classes, again):
+def test_a_new_snapshot_is_taken_if_the_first_may_have_missed_the_cause(traced, classes, again):
     cause = Cause("Pod a/b", "OOMKilled", "it ran out of memory", "")
     scenario = dataclasses.replace(_red(), diagnosis=(cause,) * traced)
     seen = storage.Observations(**{**dict.fromkeys(storage.COLLECTORS, ()), "classes": classes})

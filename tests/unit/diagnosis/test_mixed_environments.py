@@ -17,7 +17,7 @@ from tests.unit.diagnosis.test_recordings import SETTINGS, made
         ("wiki.example.org", "Issuer/trial", "Certificate of shop.example.org"),
     ],
 )
-def test_the_issuer_of_the_website_is_named(name, issuer, named):
+def test_a_chain_of_the_wrong_acme_environment_is_attributed_to_its_issuer(name, issuer, named):
     staged = replace(WEBSITE, shown={"production": UNTRUSTED, "staging": TRUSTED})
     snapshot = replace(
         CERTIFICATES,

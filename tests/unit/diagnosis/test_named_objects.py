@@ -17,14 +17,14 @@ ISSUES = {each.slug: each for each in ingress_issues.KNOWN_ISSUES}
 INGRESSES = (Ingress("git", "web", ("git.example",)), Ingress("shop", "web", ("shop.example",)))
 
 
-def test_the_limit_of_uploads_is_that_of_the_refusing_host():
+def test_the_upload_limit_issue_names_the_ingress_of_the_refusing_host():
     observed = facts.encode({"git.example": Announced(413), "shop.example": Announced(100)})
     evidence = Evidence(None, (observed,), {ingress.Observations: ingress.Observations((), INGRESSES, ())})
     assert [each.object for each in ISSUES["upload-limit"].findings(evidence, {})] == ["Ingress git/web"]
 
 
 @pytest.mark.parametrize("ready", [False, True])
-def test_a_secret_that_a_certificate_is_still_to_write_is_not_called_unknown(ready):
+def test_a_tls_secret_is_not_reported_as_missing_while_its_certificate_is_pending(ready):
     made = CertificateResource("shop", "web", "[redacted: value]", ("shop.example",), "Issuer/own", ready)
     snapshots = {
         ingress.Observations: ingress.Observations((), INGRESSES, (), {"shop.example": "shop/tls"}),

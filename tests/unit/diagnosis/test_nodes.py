@@ -75,7 +75,7 @@ def test_the_body_of_a_kubelets_answer_is_not_kept(
         ("10.0.2.1:6443", Connected(), []),
     ],
 )
-def test_an_open_kubelet_is_named_although_it_was_too_slow_for_the_snapshot(peer, later, found):
+def test_an_open_kubelet_is_reported_even_if_the_snapshot_request_timed_out(peer, later, found):
     (issue,) = (each for each in nodes_issues.KNOWN_ISSUES if each.slug == "anonymous-kubelet")
     answers = {"worker0": Response(200, peer=peer), "worker1": Response(401, peer="10.0.2.2:10250")}
     snapshot = replace(NODES, kubelets={"worker0": later})
@@ -98,6 +98,6 @@ def test_services_of_other_machines_are_left_out() -> None:
     assert nodes.COLLECTORS["programs"](_subject(given)) == {"worker0": (KUBELET,)}
 
 
-def test_without_a_supervisor_the_services_are_unseen() -> None:
+def test_collecting_node_services_raises_without_a_supervisor() -> None:
     with pytest.raises(LookupError):
         nodes.COLLECTORS["programs"](_subject())

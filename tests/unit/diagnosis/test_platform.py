@@ -52,7 +52,7 @@ def test_an_empty_or_unrestorable_backup_is_useless(observed: object) -> None:
 
 
 @pytest.mark.parametrize("cause", ["store-unauthenticated", "secret-not-synced", "vault-sealed"])
-def test_neither_role_nor_path_is_blamed_where_vault_is_silent(cause: str) -> None:
+def test_no_vault_cause_is_matched_when_all_vault_servers_time_out(cause: str) -> None:
     servers = dict.fromkeys(("instance-0", "instance-1", "instance-2"), TimedOut(3.0))
     assert not discover()[cause].matches(
         made([replace(SECRETS, servers=servers, external_secrets=(MISSED,))])
@@ -95,7 +95,7 @@ def _named(namespace: str, name: str, **more: Any) -> dict[str, Any]:
     return {"metadata": {"namespace": namespace, "name": name}, **more}
 
 
-def test_looks_at_every_server_of_vault_and_at_the_operators() -> None:
+def test_collectors_read_every_vault_server_and_the_secret_operators() -> None:
     place = "/api/v1/namespaces/vault/pods/https:instance-{}:8200/proxy/v1/sys/seal-status"
     known = {
         place.format(0): b'{"sealed": false}',
@@ -112,7 +112,7 @@ def test_looks_at_every_server_of_vault_and_at_the_operators() -> None:
     ]
 
 
-def test_a_sealing_pair_that_no_file_has_is_unseen(tmp_path: Path) -> None:
+def test_collecting_the_sealing_key_pair_raises_without_its_files(tmp_path: Path) -> None:
     one = _subject({})
     with pytest.raises(LookupError, match="no file for the credential sealing_certificate"):
         secrets.COLLECTORS["pair"](one)
@@ -134,14 +134,14 @@ def test_a_node_that_is_off_does_not_hide_the_mirrors_of_others() -> None:
     ]
 
 
-def test_looks_at_the_cron_jobs_for_snapshots() -> None:
+def test_the_jobs_collector_reads_the_snapshot_cron_jobs() -> None:
     job_of_etcd = {"spec": {"schedule": "1 3 * * *", "suspend": True}}
     known = {"/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot": job_of_etcd}
     found = platform.COLLECTORS["jobs"](_subject(known))
     assert found == {"etcd": CronJob("1 3 * * *", suspended=True), "vault": None}
 
 
-def test_looks_at_dependencies() -> None:
+def test_the_needs_collector_reads_workload_dependencies() -> None:
     pods = {"containers": [{"envFrom": [{"secretRef": {"name": "oauth"}}]}]}
     known = {
         "/apis/apps/v1/deployments": [_named("gitea", "gitea", spec={"template": {"spec": pods}})],

@@ -131,7 +131,7 @@ def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
 
 
 @pytest.mark.parametrize("recording", [each for each in EVERY if each not in RECORDINGS])
-def test_what_an_object_shows_is_taken_for_no_known_issue(recording: str) -> None:
+def test_faults_that_object_rules_diagnose_match_no_known_issue(recording: str) -> None:
     beside = {FAULTS[slug].cause for slug in RECORDED.get(recording, {}).get("beside", ())}
     issues = [
         each
@@ -154,7 +154,7 @@ def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
     assert not discover()["sni-terminated-at-vps"].matches(changed)
 
 
-def test_a_recording_is_matched_by_no_other_cause_of_its_chapter() -> None:
+def test_a_recording_is_matched_by_no_other_cause_of_its_category() -> None:
     for recording in RECORDINGS:
         cause = cause_of(recording)
         table = next(
@@ -171,17 +171,17 @@ def test_no_cause_is_recognised_on_a_healthy_cluster() -> None:
     assert [one.slug for one in KNOWN_ISSUES if any(map(one.matches, healthy))] == []
 
 
-def test_the_programs_of_a_node_that_is_off_are_no_cause() -> None:
+def test_a_powered_off_node_does_not_match_the_kube_proxy_replacement_issue() -> None:
     assert not _matched(discover()["kubeproxy-replacement-off"], f"worker_powered_off{RUN}")
 
 
 @pytest.mark.parametrize(("cause", "snapshots"), OTHER_SIGNS)
-def test_a_cause_is_recognised_by_its_other_sign(cause: str, snapshots: Sequence[object]) -> None:
+def test_a_cause_is_matched_by_its_alternative_symptom(cause: str, snapshots: Sequence[object]) -> None:
     assert discover()[cause].matches(made(snapshots))
 
 
 @pytest.mark.parametrize(("cause", "aspect"), ASPECTS.items())
-def test_a_cause_in_the_repository_is_told_by_the_requirement(cause: str, aspect: str) -> None:
+def test_a_repository_cause_matches_only_an_unwaived_violation_of_its_aspect(cause: str, aspect: str) -> None:
     one, name = discover()[cause], Name("decisions/repository/names", "y")
     finding = Violation("a-rule", "a.yaml", level="violation", aspect=aspect)
     assert one.matches(Evidence(name, findings=(finding,)))
@@ -189,12 +189,12 @@ def test_a_cause_in_the_repository_is_told_by_the_requirement(cause: str, aspect
     assert not one.matches(Evidence(name, findings=(replace(finding, waived="known"),)))
 
 
-def test_no_cause_is_recognised_where_nothing_was_seen() -> None:
+def test_no_cause_matches_empty_evidence() -> None:
     nothing = Evidence(Name("dns/delegation", "x"))
     assert [one.slug for one in KNOWN_ISSUES if one.matches(nothing)] == []
 
 
-def test_every_fault_of_a_converted_cause_has_a_recording() -> None:
+def test_every_fault_of_a_known_issue_has_a_recording() -> None:
     causes = {one.slug for one in KNOWN_ISSUES}
     shown = {slug for slug, each in FAULTS.items() if each.cause in causes}
     alone = {
@@ -211,11 +211,11 @@ def test_every_fault_of_a_known_issue_is_recorded_from_a_real_run() -> None:
     assert by_hand <= {fault_of(name) for name, each in RECORDED.items() if not each["handwritten"]}
 
 
-def test_every_cause_without_a_fault_says_why() -> None:
+def test_every_known_issue_has_either_a_fault_or_a_reason_why_it_is_unproven() -> None:
     assert [one.slug for one in KNOWN_ISSUES if bool(one.unproven) is bool(one.reproduce)] == []
 
 
-def test_what_no_fault_shows_is_recorded_by_hand() -> None:
+def test_recordings_without_an_injectable_fault_are_marked_as_handwritten() -> None:
     by_hand = {name for name, document in RECORDED.items() if document["handwritten"]}
     assert {name for name in RECORDED if fault_of(name) not in {*FAULTS, HEALTHY}} <= by_hand
 
@@ -228,7 +228,7 @@ def test_what_no_fault_shows_is_recorded_by_hand() -> None:
         (Violation("a-rule", "a.yaml", level="unknown"), False),
     ],
 )
-def test_a_repository_contradicts_a_decision_by_a_violation_without_a_waiver(
+def test_only_an_unwaived_violation_counts_as_a_repository_violation(
     finding: Violation, *, expected: bool
 ) -> None:
     assert has_violation(Evidence(Name("decisions/repository/x", "y"), findings=(finding,))) is expected

@@ -81,7 +81,7 @@ def test_a_known_issue_keeps_its_stored_reason_and_is_filtered_by_either_name(re
         assert get_status(failure, accept=[(cause.object, name) for cause in causes]) == 0
 
 
-def test_a_message_has_the_values_and_labels_its_guess():
+def test_a_message_states_observed_values_and_labels_its_likely_cause():
     assert find_causes("refresh_of_three_hours (recorded)")[0].message.startswith(
         "The SOA refresh interval is 10800 s"
     )
@@ -111,12 +111,12 @@ def test_every_violation_of_a_repository_check_must_be_accepted():
     assert get_status(failure, disable=["one-owner"]) == 0
 
 
-def test_a_suspect_decides_no_exit_status():
+def test_disabling_a_suspect_does_not_change_the_exit_status():
     assert get_status(make_failure(SUSPECT), disable=["KubeletStopped"]) == 1
     assert get_status(make_failure(SUSPECT, BLAMED), disable=["UnexpectedAnswer"]) == 0
 
 
-def test_a_disabled_cause_is_no_problem_beside_another_one():
+def test_a_disabled_cause_is_omitted_while_another_cause_is_reported():
     run = make_run(make_failure(TRACED, Cause("Secret a/b", "NotFound")), disable=["BuildFailed"])
     assert [entry.reason for entry in build_digest(run, evaluate_run(run)).problems] == ["NotFound"]
 
@@ -151,7 +151,7 @@ def test_an_exception_in_a_step_gets_no_suspect():
 
 
 @pytest.mark.parametrize(("key", "place"), snapshot._ENDPOINT_BY_FIELD.items())
-def test_a_place_that_is_out_of_reach_gives_no_evidence(key, place):
+def test_an_endpoint_declared_out_of_reach_is_collected_as_unavailable(key, place):
     chapter, field = key
     module = snapshot.load_category_modules()[chapter]
     collectors = {chapter: (module.Observations, dict.fromkeys(module.COLLECTORS, lambda _: Refused()))}

@@ -23,7 +23,7 @@ from clusterspec.reports.model import Cause, Hop
     ],
 )
 @pytest.mark.parametrize("detail", ["", "0 ready", "2 ready; OOMKilled", "HTTP 503; 0 ready"])
-def test_a_recorded_cause_is_written_as_it_was_read(name, detail):
+def test_a_cause_round_trips_through_a_finding(name, detail):
     cause = Cause(
         name, "Why", "so", "Do.", ("seen",), path=(Hop(name, "ok", detail),), latent=True, since="then"
     )
@@ -39,7 +39,7 @@ def test_a_recorded_cause_has_its_object_and_its_rule():
     )
 
 
-def test_every_sign_has_its_row():
+def test_every_signature_has_a_known_issue():
     assert {sign.slug for sign in SIGNATURES} <= {issue.slug for issue in traced_issues.load_issues()}
 
 
@@ -71,5 +71,5 @@ def test_every_sign_has_its_row():
         ),
     ],
 )
-def test_a_traced_cause_gets_the_name_of_its_sign(cause, slug):
+def test_a_traced_cause_gets_the_slug_of_its_signature(cause, slug):
     assert traced_issues.attach_slug(cause).slug == slug
