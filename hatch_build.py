@@ -14,7 +14,7 @@ _SETUP_FILES = ("debian-packages.txt", "setup.sh")
 
 
 class CommitHook(BuildHookInterface):
-    """Outside of a Git checkout the file stays as it is: it has the commit already, or nobody knows it."""
+    """Outside a Git checkout, `commit.txt` is unchanged: it already has the commit, or the commit is unknown."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         """Put a copy in the file's place, so that the build changes nothing in the checkout."""

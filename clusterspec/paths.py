@@ -1,7 +1,6 @@
 """Locations of the project's data and output.
 
-In a checkout, the package has symlinks to the top-level data folders; a wheel contains copies. `ROOT` therefore has
-the same layout in both.
+The data is at the top level of a checkout, and inside the package in a wheel. `ROOT` is that folder in both.
 """
 
 from __future__ import annotations
@@ -11,7 +10,7 @@ import os
 from pathlib import Path
 
 PACKAGE = Path(__file__).resolve().parent
-CHECKOUT = PACKAGE.parent if (PACKAGE / "features").is_symlink() else None
+CHECKOUT = PACKAGE.parent if (PACKAGE / "steps").is_symlink() else None
 """The source checkout, or None if the package is installed."""
 ROOT = CHECKOUT or PACKAGE
 """pytest's root directory for the specification. It is read-only in an installed package."""

@@ -173,7 +173,7 @@ def load_phrases() -> dict[str, list[tuple[re.Pattern[str], str]]]:
 @cache
 def _list_shipped_features() -> dict[str, str]:
     """Map shipped feature files to their names. Users' features are excluded: their phrases may differ."""
-    folder = paths.PACKAGE / FEATURES
+    folder = paths.FEATURES
     files = (file.relative_to(folder).as_posix() for file in folder.rglob("*.feature"))
     return {f"{FEATURES}/{file}": file.removesuffix(".feature") for file in files}
 

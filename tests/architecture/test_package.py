@@ -28,6 +28,7 @@ from tests.architecture.code import PACKAGE, ROOT, copy_files, tracked
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
 PROJECT = SETTINGS["project"]
 LINKED = [link.name for link in PACKAGE.iterdir() if link.is_symlink()]
+DATA = ("debian-packages.txt", "deploy", "features", "inventories", "platform", "setup.sh")
 ONLY_DEV = ("hypothesis", "jsonschema", "hatchling", "importlinter")
 
 
@@ -64,7 +65,7 @@ def test_the_wheel_has_the_tracked_files_with_their_modes(wheel):
         f"clusterspec/{name.removeprefix('clusterspec/')}": path.stat().st_mode
         for path in tracked()
         for name in [path.relative_to(ROOT).as_posix()]
-        if name.partition("/")[0] in {"clusterspec", *LINKED} and not name.startswith("inventories/")
+        if name.partition("/")[0] in {"clusterspec", *LINKED, *DATA} and not name.startswith("inventories/")
     }
     assert "clusterspec/platform/bootstrap.sh" in wanted
     assert [name for name, mode in wanted.items() if packed.get(name, ~mode) & 0o100 != mode & 0o100] == []

@@ -44,13 +44,13 @@ def unpacked(file, folder):
 def checkout(tmp_path, monkeypatch):
     monkeypatch.delenv("CLUSTERSPEC_VERSION", raising=False)
     folder = tmp_path / "a checkout"
-    for name in ("clusterspec", "features"):
+    for name in ("clusterspec", "steps"):
         (folder / name).mkdir(parents=True)
     for name in (*FILES, "clusterspec/paths.py"):
         shutil.copy(paths.ROOT / name, folder / name)
     (folder / "clusterspec/commit.txt").write_text("$Format:%h$\n")
-    (folder / "features/a.feature").touch()
-    (folder / "clusterspec/features").symlink_to("../features")
+    (folder / "steps/a.py").touch()
+    (folder / "clusterspec/steps").symlink_to("../steps")
     git(folder, "init", "-q")
     git(folder, "add", ".")
     git(folder, "commit", "-q", "-m", "Begin")

@@ -21,8 +21,8 @@ from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import verdicts
 from tests.unit.reports.made import run, scenario, step
 
-FEATURES = paths.PACKAGE / "features"
-INVENTORY = load(paths.PACKAGE / "inventories/lab.toml")
+FEATURES = paths.FEATURES
+INVENTORY = load(paths.LAB_INVENTORY)
 LAB = flatten_inventory(INVENTORY)
 EVERYTHING = {
     **LAB,

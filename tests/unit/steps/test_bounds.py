@@ -22,7 +22,7 @@ LIMITED = Refusal(429, "", retry_after=retry_after({"errcode": "M_LIMIT_EXCEEDED
 
 
 def test_no_feature_hardcodes_a_wait_timeout():
-    features = (paths.PACKAGE / "features").rglob("*.feature")
+    features = paths.FEATURES.rglob("*.feature")
     bound = re.compile(r"^ *(?:Then|And) within \d+ (?:seconds|minutes).*", re.MULTILINE)
     assert [line for file in features for line in bound.findall(file.read_text())] == []
 
