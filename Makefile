@@ -20,7 +20,7 @@ COMMAND :=
 quote = '$(subst ','\'',$(1))'
 SHELL_ARGUMENTS = $(call quote,$(HOST)) $(if $(value COMMAND),sh -c $(call quote,$(value COMMAND)))
 # A process that was killed, or left by os._exit(0), cannot report its own end.
-FINISHED = $(RUN) -m reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
+FINISHED = $(RUN) -m clusterspec.reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 # `check`, `verify` and `run` against a real API server: `make test` runs these, and `make test-integration` does not.
 COMMAND_TESTS := \
@@ -57,7 +57,7 @@ bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole spe
 	$(FINISHED)
 
 lab-down: ## remove the lab, but keep its persistent keys (layer 00)
-	$(RUN) -m provisioning down
+	$(RUN) -m clusterspec.provisioning down
 
 lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
 	$(RUN) -m clusterspec lab purge --yes
@@ -66,7 +66,7 @@ lab-shell: ## open a shell on the lab's workstation, or on HOST; COMMAND: run th
 	@PATH="$(abspath $(VENV))/bin:$$PATH" clusterspec lab shell $(SHELL_ARGUMENTS)
 
 lab-up: setup-lab ## build the lab and keep it running
-	$(RUN) -m provisioning up
+	$(RUN) -m clusterspec.provisioning up
 
 quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
 	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
@@ -82,7 +82,7 @@ architecture: setup ## generate the diagrams in docs/architecture.md from the co
 	$(RUN) -m tests.architecture.diagrams
 
 artifacts: setup-lab ## build the programs and images of the lab (cached by content)
-	$(RUN) -m provisioning.lab.artifacts
+	$(RUN) -m clusterspec.provisioning.lab.artifacts
 
 bench: artifacts ## measure the build time and the API outage three times; print the medians
 	$(RUN) -m bench
@@ -99,7 +99,7 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST) | sort
 
 image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
-	$(RUN) -m provisioning.image $(if $(PUSH),--push=$(PUSH))
+	$(RUN) -m clusterspec.provisioning.image $(if $(PUSH),--push=$(PUSH))
 
 lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/ruff check .
@@ -125,7 +125,7 @@ pin: setup ## save the expected result of every scenario next to INVENTORY; FROM
 	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))
 
 plan: setup ## print the steps of the lab's bootstrap
-	@$(RUN) -m provisioning plan
+	@$(RUN) -m clusterspec.provisioning plan
 
 proof: proof-builds proof-faults ## run the short end-to-end tests: proof-builds and proof-faults
 
@@ -148,14 +148,14 @@ quick: setup-test lint ## run the style and type checks, the unit tests and the 
 	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
 
 reference: setup ## generate the rule reference, the inventory reference and the inventory's JSON schema
-	$(RUN) -m inventory.reference
+	$(RUN) -m clusterspec.inventory.reference
 	$(RUN) -m clusterspec.cli.reference
 
 report: ## re-evaluate the latest run and write its report
-	$(RUN) -m reports
+	$(RUN) -m clusterspec.reports
 
 rights: setup ## update the permissions and roles in deploy/rbac from the latest run, or from RUN_DIR
-	$(RUN) -m reports rights --save $(RUN_DIR)
+	$(RUN) -m clusterspec.reports rights --save $(RUN_DIR)
 
 # For another target, only the environment. By itself, also the packages that this user can get on this machine.
 setup: ## create the Python environment; as root, also build the lab's Debian system
@@ -167,7 +167,7 @@ setup-image setup-minimal setup-test setup-unit:
 # Other targets build the lab's Debian system beside the rest of its artifacts, which saves a minute.
 setup-lab: ## check that this machine can run the lab, then build its Debian system in the cache
 	@./setup.sh $(PYTHON) $(VENV) lab
-	@$(if $(filter setup-lab proof-variants,$(MAKECMDGOALS)),$(RUN) -m provisioning.lab.artifacts --system)
+	@$(if $(filter setup-lab proof-variants,$(MAKECMDGOALS)),$(RUN) -m clusterspec.provisioning.lab.artifacts --system)
 
 $(VENV)/.ready: setup
 
@@ -178,7 +178,7 @@ test: setup-unit ## run ruff, the unit tests, and check, verify and run against 
 
 test-all: setup-lab test lint test-integration artifacts ## run the linters, the project's tests, the whole specification and the short end-to-end tests
 	$(RUN) -m pytest $(WITHOUT_LAB)
-	trap '$(RUN) -m provisioning down' EXIT; \
+	trap '$(RUN) -m clusterspec.provisioning down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
 	$(RUN) -m pytest $(PROOF)

@@ -127,7 +127,7 @@ install_wheels() {
     rm "$venv/uv.lock"
     # kubectl and the like, from conda-forge.
     case $subset in
-    "") PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --tools "$venv/bin" ;;
+    "") PYTHONPATH=$here "$venv/bin/python" -m clusterspec.provisioning.lab.artifacts --tools "$venv/bin" ;;
     minimal) install_kubectl ;;
     esac
     # The command, without an installed copy that would hide this checkout.
@@ -204,4 +204,4 @@ fi
 [ -z "$apt" ] || wait "$apt"
 # For the lab and minimal levels, the caller builds the Debian system with the other artifacts.
 [ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] || [ "$level" = minimal ] ||
-    PYTHONPATH=$here "$venv/bin/python" -m provisioning.lab.artifacts --system
+    PYTHONPATH=$here "$venv/bin/python" -m clusterspec.provisioning.lab.artifacts --system

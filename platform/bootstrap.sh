@@ -29,7 +29,7 @@ while [ "$1" != "$first" ]; do
     shift
     [ $# -gt 0 ] || refuse "unknown layer: $first"
 done
-: "${LAB_API:?run this by: python -m provisioning layers ./bootstrap.sh}"
+: "${LAB_API:?run this by: clusterspec lab layers ./bootstrap.sh}"
 preflight # in scripts/, which ./enter puts on the PATH
 
 for layer; do

@@ -17,7 +17,7 @@ jobs:
       - name: Build the components
         run: make artifacts
       - name: Run the specification
-        run: .venv/bin/python -m nightly --inventory=inventories/lab.toml --tier=all --run-dir="$RUNNER_TEMP/runs"
+        run: .venv/bin/python -m clusterspec.nightly --inventory=inventories/lab.toml --profile=all --run-dir="$RUNNER_TEMP/runs"
       - uses: actions/upload-artifact@v6 # on Forgejo https://code.forgejo.org/forgejo/upload-artifact@v4, on Gitea @v3
         if: always()
         with: {name: report, path: "${{ runner.temp }}/runs/index.html"}

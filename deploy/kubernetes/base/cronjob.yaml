@@ -45,7 +45,7 @@ spec:
             image: clusterspec
             args:
             - -m
-            - nightly
+            - clusterspec.nightly
             - --inventory=/etc/clusterspec/cluster.toml
             - --run-dir=/var/lib/clusterspec-nightly/cluster
             - --shard=$(JOB_COMPLETION_INDEX)/3@$(NIGHT)

@@ -85,7 +85,7 @@ def test_the_service_starts_a_command_that_exists(units: Path, tmp_path: Path) -
     program, _, module, *arguments = shlex.split(line.replace("%%", "%"))
     assert program == str(tmp_path / PLACE / ".venv/bin/python")
     assert f"\nWorkingDirectory={tmp_path / PLACE}\n" in text.replace("%%", "%")
-    assert module == "nightly"
+    assert module == "clusterspec.nightly"
     given = __main__._build_parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
     assert given.tier in PROFILES
 
@@ -132,7 +132,7 @@ def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path)
     job = cronjob["spec"]["jobTemplate"]["spec"]
     (container,) = job["template"]["spec"]["containers"]
     module, *arguments = container["args"][1:]
-    assert module == "nightly"
+    assert module == "clusterspec.nightly"
     numbers = range(job["completions"])
     given = [" ".join(arguments).replace("$(JOB_COMPLETION_INDEX)", str(each)) for each in numbers]
     shards = [
@@ -194,5 +194,5 @@ def test_files_of_a_secret_volume_are_exported_as_environment_variables(
 def test_lab_ci_workflow_runs_a_valid_nightly_command() -> None:
     steps = yaml.safe_load((CI / "lab.yaml").read_text())["jobs"]["lab"]["steps"]
     (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
-    assert line.startswith(".venv/bin/python -m nightly ")
+    assert line.startswith(".venv/bin/python -m clusterspec.nightly ")
     assert __main__._build_parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"
