@@ -42,64 +42,12 @@ unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: architecture artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
 
-ifdef IN_CONTAINER
+##@ Everyday
 
-bootstrap lab-down lab-purge lab-up quickstart run:
-	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(call quote,KEEP=$(KEEP)) $(call quote,OPTIONS=$(value OPTIONS))
-
-lab-shell:
-	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(SHELL_ARGUMENTS)
-
-else
-
-bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
-	$(RUN) -m pytest $(OPTIONS)
-	$(FINISHED)
-
-lab-down: ## remove the lab, but keep its persistent keys (layer 00)
-	$(RUN) -m clusterspec.provisioning down
-
-lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
-	$(RUN) -m clusterspec lab purge --yes
-
-lab-shell: ## open a shell on the lab's workstation, or on HOST; COMMAND: run that instead
-	@PATH="$(abspath $(VENV))/bin:$$PATH" clusterspec lab shell $(SHELL_ARGUMENTS)
-
-lab-up: setup-lab ## build the lab and keep it running
-	$(RUN) -m clusterspec.provisioning up
-
-quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
-	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
-	@$(FINISHED)
-
-run: setup-lab ## build the full lab from scratch, test it, write reports/out/index.html; KEEP=1: keep the lab
-	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
-	@$(FINISHED)
-
-endif
-
-architecture: setup ## generate the diagrams in docs/architecture.md from the code
-	$(RUN) -m tests.architecture.diagrams
-
-artifacts: setup-lab ## build the programs and images of the lab (cached by content)
-	$(RUN) -m clusterspec.provisioning.lab.artifacts
-
-bench: artifacts ## measure the build time and the API outage three times; print the medians
-	$(RUN) -m bench
-
-corpus: setup ## replay recorded incidents and healthy clusters; print the results per rule; VERBOSE=1: list each miss
-	@$(RUN) -m bench.corpus $(if $(VERBOSE),-v)
-
-coverage: setup ## print the branch coverage of the unit tests, or of TESTS, for each package
-	$(RUN) -m coverage erase
-	$(RUN) -m coverage run -m pytest -p tests.branch_coverage $(OWN) -q $(or $(TESTS),tests/unit)
-	$(RUN) -m tests.branch_coverage
-
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST) | sort
-
-image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
-	$(RUN) -m clusterspec.provisioning.image $(if $(PUSH),--push=$(PUSH))
+test: setup-unit ## run ruff, the unit tests, and check, verify and run against a real API server; needs no root
+	$(VENV)/bin/ruff check .
+	$(VENV)/bin/ruff format --check .
+	$(RUN) -m pytest $(OWN) -q $(COMMAND_TESTS) tests/unit
 
 lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/ruff check .
@@ -110,22 +58,85 @@ lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/python -m tests.architecture.imports
 	$(VENV)/bin/vulture
 
-lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGRADE=1: to their newest versions
-	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.11 \
-		$(if $(UPGRADE),--upgrade) pyproject.toml --all-extras --group dev --output-file requirements.lock
+test-integration: setup-test test-elsewhere ## run the remaining tests that need no lab; they start Chromium, PowerDNS and other programs
+	$(RUN) -m pytest $(REPOSITORY_CHECKS)
+	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) $(addprefix --deselect=,$(COMMAND_TESTS))
 
-mutation: setup ## check that the unit tests kill 90 % of the mutants of the code that decides; AREA=NAME, SURVIVORS=1, SAMPLE=N: fewer
-	@$(RUN) -m tests.mutation $(AREA) $(if $(SURVIVORS),--survivors) $(if $(SAMPLE),--sample=$(SAMPLE))
+ifdef IN_CONTAINER
 
-pictures: setup-test ## regenerate the example snapshot and the README screenshots; uses the latest lab run, or RUN_DIR
-	$(RUN) -m bench.corpus.example
-	$(RUN) -m bench.pictures $(RUN_DIR)
+bootstrap lab-down lab-purge lab-up quickstart run:
+	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(call quote,KEEP=$(KEEP)) $(call quote,OPTIONS=$(value OPTIONS))
 
-pin: setup ## save the expected result of every scenario next to INVENTORY; FROM_RUN=1: use the latest run
-	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))
+lab-shell:
+	@exec .devcontainer/lab.sh $(call quote,$(CONTAINER)) $@ $(SHELL_ARGUMENTS)
+
+else
+
+quickstart: setup-minimal ## build the minimal lab from prebuilt packages, check it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run --variant=minimal $(if $(KEEP),--keep) -- --suite=examples/gitea $(OPTIONS)
+	@$(FINISHED)
+
+run: setup-lab ## build the full lab from scratch, test it, write reports/out/index.html; KEEP=1: keep the lab
+	@$(RUN) -m clusterspec lab run $(if $(KEEP),--keep) -- $(OPTIONS)
+	@$(FINISHED)
+
+##@ Lab
+
+lab-up: setup-lab ## build the lab and keep it running
+	$(RUN) -m clusterspec.provisioning up
+
+lab-shell: ## open a shell on the lab's workstation, or on HOST; COMMAND: run that instead
+	@PATH="$(abspath $(VENV))/bin:$$PATH" clusterspec lab shell $(SHELL_ARGUMENTS)
+
+lab-down: ## remove the lab, but keep its persistent keys (layer 00)
+	$(RUN) -m clusterspec.provisioning down
+
+lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
+	$(RUN) -m clusterspec lab purge --yes
+
+bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole specification, write reports/out/index.html
+	$(RUN) -m pytest $(OPTIONS)
+	$(FINISHED)
+
+endif
 
 plan: setup ## print the steps of the lab's bootstrap
 	@$(RUN) -m clusterspec.provisioning plan
+
+artifacts: setup-lab ## build the programs and images of the lab (cached by content)
+	$(RUN) -m clusterspec.provisioning.lab.artifacts
+
+report: ## re-evaluate the latest run and write its report
+	$(RUN) -m clusterspec.reports
+
+##@ More tests without a lab
+
+quick: setup-test lint ## run the style and type checks, the unit tests and the architecture tests
+	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
+
+# The repository checks compile the package once for all workers.
+test-own: setup-test ## run the unit and integration tests together
+	$(RUN) -m pytest $(REPOSITORY_CHECKS)
+	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) tests/unit
+
+test-elsewhere: setup-test ## run selected tests, or TESTS, with another path, time zone and locale, not as root; DAY: leap, new-years-eve or a date
+	$(RUN) -m tests.elsewhere $(if $(DAY),--day=$(DAY)) -q $(if $(TESTS),$(OWN) $(TESTS))
+
+coverage: setup ## print the branch coverage of the unit tests, or of TESTS, for each package
+	$(RUN) -m coverage erase
+	$(RUN) -m coverage run -m pytest -p tests.branch_coverage $(OWN) -q $(or $(TESTS),tests/unit)
+	$(RUN) -m tests.branch_coverage
+
+mutation: setup ## check that the unit tests kill 90 % of the mutants; AREA=NAME or SAMPLE=N: test fewer; SURVIVORS=1: only earlier survivors
+	@$(RUN) -m tests.mutation $(AREA) $(if $(SURVIVORS),--survivors) $(if $(SAMPLE),--sample=$(SAMPLE))
+
+corpus: setup ## replay recorded incidents and healthy clusters; print the results per rule; VERBOSE=1: list each miss
+	@$(RUN) -m bench.corpus $(if $(VERBOSE),-v)
+
+##@ End-to-end tests
+
+proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them with reasons
+	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
 proof: proof-builds proof-faults ## run the short end-to-end tests: proof-builds and proof-faults
 
@@ -138,24 +149,40 @@ proof-faults: artifacts ## block the suite's observations and inject selected fa
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
 
-proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them with reasons
-	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
-
 proof-variants: setup-lab ## run the end-to-end tests that are too heavy for CI; NAME: select tests/products/test_NAME.py
 	$(RUN) -m pytest tests/products $(if $(NAME),-k test_$(NAME))
 
-quick: setup-test lint ## run the style and type checks, the unit tests and the architecture tests
-	$(RUN) -m pytest $(OWN) tests/unit tests/architecture -q
+test-all: setup-lab test lint test-integration artifacts ## run the linters, the project's tests, the whole specification and the short end-to-end tests
+	$(RUN) -m pytest $(WITHOUT_LAB)
+	trap '$(RUN) -m clusterspec.provisioning down' EXIT; \
+	$(RUN) -m pytest $(OPTIONS) --keep; \
+	$(FINISHED); \
+	$(RUN) -m pytest $(PROOF)
 
-reference: setup ## generate the rule reference, the inventory reference and the inventory's JSON schema
+##@ Generated files
+
+reference: setup ## generate the references of the rules, the steps and the inventory, and the inventory's JSON schema
 	$(RUN) -m clusterspec.inventory.reference
 	$(RUN) -m clusterspec.cli.reference
 
-report: ## re-evaluate the latest run and write its report
-	$(RUN) -m clusterspec.reports
+architecture: setup ## generate the diagrams in docs/architecture.md from the code
+	$(RUN) -m tests.architecture.diagrams
+
+pin: setup ## save the expected result of every scenario next to INVENTORY; FROM_RUN=1: use the latest run
+	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))
 
 rights: setup ## update the permissions and roles in deploy/rbac from the latest run, or from RUN_DIR
 	$(RUN) -m clusterspec.reports rights --save $(RUN_DIR)
+
+pictures: setup-test ## regenerate the example snapshot and the README screenshots; uses the latest lab run, or RUN_DIR
+	$(RUN) -m bench.corpus.example
+	$(RUN) -m bench.pictures $(RUN_DIR)
+
+lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGRADE=1: to their newest versions
+	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.11 \
+		$(if $(UPGRADE),--upgrade) pyproject.toml --all-extras --group dev --output-file requirements.lock
+
+##@ Setup and other targets
 
 # For another target, only the environment. By itself, also the packages that this user can get on this machine.
 setup: ## create the Python environment; as root, also build the lab's Debian system
@@ -171,26 +198,13 @@ setup-lab: ## check that this machine can run the lab, then build its Debian sys
 
 $(VENV)/.ready: setup
 
-test: setup-unit ## run ruff, the unit tests, and check, verify and run against a real API server; needs no root
-	$(VENV)/bin/ruff check .
-	$(VENV)/bin/ruff format --check .
-	$(RUN) -m pytest $(OWN) -q $(COMMAND_TESTS) tests/unit
+image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
+	$(RUN) -m clusterspec.provisioning.image $(if $(PUSH),--push=$(PUSH))
 
-test-all: setup-lab test lint test-integration artifacts ## run the linters, the project's tests, the whole specification and the short end-to-end tests
-	$(RUN) -m pytest $(WITHOUT_LAB)
-	trap '$(RUN) -m clusterspec.provisioning down' EXIT; \
-	$(RUN) -m pytest $(OPTIONS) --keep; \
-	$(FINISHED); \
-	$(RUN) -m pytest $(PROOF)
+bench: artifacts ## measure the build time and the API outage three times; print the medians
+	$(RUN) -m bench
 
-test-elsewhere: setup-test ## run selected tests, or TESTS, with another path, time zone and locale, not as root; DAY: leap, new-years-eve or a date
-	$(RUN) -m tests.elsewhere $(if $(DAY),--day=$(DAY)) -q $(if $(TESTS),$(OWN) $(TESTS))
-
-test-integration: setup-test test-elsewhere ## run the remaining tests that need no lab; they start Chromium, PowerDNS and other programs
-	$(RUN) -m pytest $(REPOSITORY_CHECKS)
-	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) $(addprefix --deselect=,$(COMMAND_TESTS))
-
-# The repository checks compile the package once for all workers.
-test-own: setup-test ## run the unit and integration tests together
-	$(RUN) -m pytest $(REPOSITORY_CHECKS)
-	$(RUN) -m pytest $(OWN) $(INTEGRATION_TESTS) tests/unit
+# It prints the headings (##@) and the descriptions (##) in the order of this file.
+help: ## list the targets
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s:\n", gap, substr($$0, 5); gap = "\n" } \
+		/^[a-z-]+:.*## / { printf "  %-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
