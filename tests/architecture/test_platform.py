@@ -76,7 +76,7 @@ OWN = {
     *("applications", "authentik-admin", "etcd-snapshot", "flux-receiver", "probe"),
     *("gitea-backup", "identity-backup", "powerdns-backup", "vault-certificate", "vault-snapshot"),
 }
-"""Those that only the lab has."""
+"""The Kustomizations that only the lab has."""
 
 LEFT_OUT = {
     "authentik": ("vault external-secrets-config sso-secrets", "Keycloak reads nothing from Vault"),
@@ -113,13 +113,15 @@ def repository() -> dict[str, set[str]]:
 
 def test_every_kustomization_is_in_the_repository_or_has_a_reason() -> None:
     others = [name for names in OTHERS.values() for name in names]
+    unlisted = sorted(repository().keys() - OWN - PLATFORM.keys())
+    assert not unlisted, f"The reference platform lacks these Kustomizations. Add them to OWN in {__file__}."
     assert sorted([*others, *(repository().keys() - OWN)]) == sorted(PLATFORM)
 
 
 def test_the_dependencies_are_those_of_the_platform() -> None:
     """A dependency that the repository lacks counts for what that one depends on."""
     found = repository()
-    platform = {name: _present(name, found.keys()) for name in found.keys() - OWN}
+    platform = {name: _present(name, found.keys()) for name in (found.keys() - OWN) & PLATFORM.keys()}
     lacking = {name: rest for name, needs in platform.items() if (rest := needs - _all(name, found))}
     more = {name: rest for name in platform if (rest := found[name] - OWN - _all(name, platform))}
     assert lacking == {name: set(needs.split()) for name, (needs, _) in LEFT_OUT.items()}
