@@ -58,6 +58,9 @@ def list_undocumented(trees, released, manual):
         # The module of a repository check is named after the check's id, which is public.
         if module.startswith("clusterspec.repository.rules."):
             names.discard("DECISION")
+        # An adapter's package is named after its key in `[relying_parties]`, which is public.
+        elif module.rpartition(".")[0] == "clusterspec.applications" and "APPLICATION" in names:
+            names.discard("APPLICATION")
         elif module not in released:
             undocumented.append(module)
         if names:

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.inventory import InventoryErrors, load
+from tests.architecture.test_platform import OWN
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[2]
@@ -134,7 +135,7 @@ def test_live_example_and_lab_share_addresses_pools_and_hostnames() -> None:
     assert [each.name for each in live.pools] == [each.name for each in lab.pools]
     # The names that features use, and the host names; namespaces may differ.
     hosts = [{name: service.host for name, service in each.services.items()} for each in (live, lab)]
-    del hosts[1]["flux-receiver"]  # the platform's Flux only polls
+    hosts[1] = {name: host for name, host in hosts[1].items() if name not in OWN}
     assert {name: hosts[0][name] for name in hosts[1]} == hosts[1]
     # Only the lab needs a second class for volumes that move.
     assert (live.ingress, live.storage.class_name) == (lab.ingress, lab.storage.class_name)
