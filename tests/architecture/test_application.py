@@ -69,7 +69,7 @@ print(json.dumps({
 """
 
 
-def test_an_application_is_found_by_its_files_alone(tmp_path: Path) -> None:
+def test_a_new_sso_application_is_discovered_from_its_files(tmp_path: Path) -> None:
     unread = (".json", ".md", ".png", ".xz")
     copy_files((path for path in tracked() if path.suffix not in unread), tmp_path)
     for name in NEW:

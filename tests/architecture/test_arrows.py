@@ -16,13 +16,13 @@ def test_the_package_imports_neither_tests_nor_benchmarks() -> None:
     assert imported.isdisjoint({"tests", "bench"})
 
 
-def test_steps_reach_the_rest_only_through_fixtures() -> None:
+def test_steps_do_not_import_diagnosis_provisioning_or_reports() -> None:
     suspects = modules("steps", mentioning=importing("diagnosis", "provisioning", "reports"))
     imported = {name.partition(".")[0] for module in suspects for name, _ in module.imports()}
     assert imported.isdisjoint({"diagnosis", "provisioning", "reports"})
 
 
-def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
+def test_step_modules_import_only_shared_steps_and_their_category_rules() -> None:
     shared = ("steps.vocabulary", "steps.wiring")
     wrong = [
         f"{module.place(node)} imports {name}"
@@ -34,7 +34,7 @@ def test_steps_of_one_feature_do_not_use_those_of_another() -> None:
     assert wrong == []
 
 
-def test_only_the_recorder_of_the_reports_imports_pytest() -> None:
+def test_reports_import_pytest_only_in_the_recorder() -> None:
     wrong = [
         module.place(node)
         for module in modules("reports", mentioning="pytest")

@@ -21,7 +21,7 @@ def test_every_assertion_and_wait_of_a_step_blames_an_object() -> None:
     assert bare == [], "\n".join(["put these into `with blaming(RULE, subject):`", *bare])
 
 
-def test_every_rule_of_a_step_has_a_next_step() -> None:
+def test_every_step_rule_has_a_remediation() -> None:
     rules = {
         rule.reason: rule for topic in catalogue.group_rules_by_topic(["steps"]).values() for rule in topic
     }
@@ -46,7 +46,7 @@ def test_every_rule_of_a_step_has_a_next_step() -> None:
         ("def _check(): assert found\ndef step():\n with blaming(RULE, subject): _check()\n _check()", 1),
     ],
 )
-def test_a_bare_failure_is_recognised(source: str, count: int) -> None:
+def test_a_failure_outside_blaming_is_detected(source: str, count: int) -> None:
     assert len(_bare(ast.parse(source))) == count
 
 

@@ -37,7 +37,7 @@ def importers(name: str, source: str) -> list[Module]:
     return modules(mentioning=rf"from clusterspec\.findings\.{source} import (?:\([^)]*|.*)\b{name}\b")
 
 
-def test_a_finding_is_made_of_a_rule():
+def test_only_listed_modules_call_the_finding_constructor():
     making = {module.name for module in importers("Finding", "finding") if calls(module, "Finding")}
     assert making == set(COPYING)
 
@@ -54,14 +54,14 @@ def test_every_rule_is_in_the_catalogue():
     assert len(declared) == len(rules)
 
 
-def test_every_name_of_a_rule_leads_to_it():
+def test_a_rule_is_found_by_its_own_and_former_reasons():
     """The catalogue finds only those that are literals in the declaration."""
     rules = catalogue.all_rules().values()
     further = ((name, rule) for rule in rules for name in (*rule.own_reasons, *rule.former_reasons))
     assert [name for name, rule in further if rule not in catalogue.find_rules_by_name(name)] == []
 
 
-def test_a_word_that_code_puts_in_place_of_a_reason_is_known():
+def test_every_literal_reason_override_is_in_the_catalogue():
     words = {
         keyword.value.value
         for module in importers("Finding", "finding")
@@ -73,7 +73,7 @@ def test_a_word_that_code_puts_in_place_of_a_reason_is_known():
     assert [word for word in words if not is_known(word)] == []
 
 
-def test_no_word_leads_to_several_rules_by_accident():
+def test_only_listed_names_are_shared_by_several_rules():
     reasons = defaultdict(set)
     for rule in catalogue.all_rules().values():
         for name in rule.names:
@@ -82,7 +82,7 @@ def test_no_word_leads_to_several_rules_by_accident():
     assert len({name.lower() for name in reasons}) == len(reasons)
 
 
-def test_only_the_rule_of_a_step_lacks_examples():
+def test_rules_outside_steps_and_fixtures_describe_a_failing_and_a_harmless_case():
     packages = (package for package in catalogue.PACKAGES if package not in {"steps", "fixtures"})
     rules = (rule for topic in catalogue.group_rules_by_topic(packages).values() for rule in topic)
     assert [rule for rule in rules if not (rule.summary and rule.failing and rule.harmless)] == []

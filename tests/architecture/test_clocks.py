@@ -77,7 +77,7 @@ def _is_module(function: ast.Attribute, tree: ast.AST) -> bool:
     return not _name(function).startswith("time.") or "time" in imported
 
 
-def test_what_judges_reads_no_clock() -> None:
+def test_evaluation_code_does_not_read_the_system_clock() -> None:
     every = modules()
     judges = {pattern: [each for each in every if fnmatchcase(each.name, pattern)] for pattern in JUDGES}
     assert all(judges.values())
@@ -91,7 +91,7 @@ def test_what_judges_reads_no_clock() -> None:
     assert wrong == [], "use snapshot.taken or snapshot.age"
 
 
-def test_local_time_is_used_only_where_a_person_expects_it() -> None:
+def test_only_listed_modules_use_local_time() -> None:
     suspects = (each for each in modules() if any(map(each.text.count, (*LOCAL, "astimezone"))))
     assert {module.name for module in suspects if local_times(module.tree)} <= IN_LOCAL_TIME
 
@@ -109,5 +109,5 @@ def test_local_time_is_used_only_where_a_person_expects_it() -> None:
         ("time.astimezone(UTC), time.strftime('%F')", 0, 0),
     ],
 )
-def test_these_rules_see_what_they_forbid(code: str, reads: int, local: int) -> None:
+def test_clock_reads_and_local_times_are_detected(code: str, reads: int, local: int) -> None:
     assert (len(clock_reads(ast.parse(code))), len(local_times(ast.parse(code)))) == (reads, local)

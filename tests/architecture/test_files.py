@@ -62,7 +62,7 @@ def test_every_package_in_the_lock_has_a_hash() -> None:
     assert [lines[number] for number in pins if "--hash=sha256:" not in lines[number + 1]] == []
 
 
-def test_every_recorded_answer_names_its_source() -> None:
+def test_every_recorded_response_names_its_source() -> None:
     files = {
         file.stem: tomllib.loads(file.read_text("utf-8")) for file in (ROOT / "tests/recorded").glob("*.toml")
     }

@@ -113,7 +113,7 @@ def unbound_steps(monkeypatch):
 
 @pytest.mark.usefixtures("unbound_steps")
 @pytest.mark.parametrize("package", sorted(set(map(package_of, NAMES))))
-def test_public_names_exist_and_accept_what_they_accepted(package):
+def test_released_names_exist_and_accept_their_released_arguments(package):
     wrong = []
     for name in (name for name in NAMES if package_of(name) == package):
         try:
@@ -126,7 +126,7 @@ def test_public_names_exist_and_accept_what_they_accepted(package):
 
 
 @pytest.mark.usefixtures("unbound_steps")
-def test_every_former_signature_of_a_step_can_be_completed():
+def test_fixtures_supply_the_parameters_that_a_former_step_signature_lacks():
     unavailable = []
     for module_name in (name for name in former.SIGNATURES if name.startswith("steps.")):
         module = importlib.import_module(former.current(module_name))
@@ -200,24 +200,24 @@ for name in sys.argv[1:]:
 """
 
 
-def test_a_former_name_gives_the_module_itself(tmp_path):
+def test_importing_a_former_name_returns_the_current_module(tmp_path):
     python("-c", IMPORTING, *(name for name in UNPREFIXED if not binds_scenarios(name)), folder=tmp_path)
 
 
 @pytest.mark.parametrize("entry", WORDS["entries"])
-def test_a_former_entry_starts(entry):
+def test_a_former_entry_point_prints_its_help(entry):
     # The name without the prefix starts the same module in a new interpreter.
     run = warm.run if entry.removeprefix(former.PREFIX) in set(WORDS["entries"]) - {entry} else warm.run_cold
     done = run([entry, "--help"], cwd=ROOT, env=os.environ | {"PYTHONDONTWRITEBYTECODE": ""})
     assert (done.returncode, done.stdout[:7]) == (0, "usage: "), done.stdout + done.stderr
 
 
-def test_a_plugin_can_be_named_as_it_was():
+def test_a_plugin_loads_by_its_former_name():
     said = python("-m", "pytest", "-p", "fixtures.options", "--collect-only", "-q", "steps/storage")
     assert "steps/storage/volumes.py::" in said
 
 
-def test_commands_options_markers_fixtures_and_make_targets_exist(request):
+def test_released_commands_options_markers_fixtures_and_make_targets_exist(request):
     config = request.config
     parsers = config._parser.optparser._option_string_actions
     markers = [re.split(r"[(:]", each)[0] for each in config.getini("markers")]
@@ -233,7 +233,7 @@ def test_commands_options_markers_fixtures_and_make_targets_exist(request):
     assert [word for kind, known in found.items() for word in WORDS[kind] if word not in known] == []
 
 
-def test_a_module_is_stored_by_one_name_wherever_it_is():
+def test_a_moved_module_keeps_its_stored_name():
     assert [name for name in UNPREFIXED if former.stored(former.current(name)) != name] == []
     assert former.stored("clusterspec.probes.storage_new") == "probes.storage_new"
     assert former.stored("steps.mine") == "steps.mine"
@@ -250,7 +250,7 @@ def test_a_renamed_field_can_be_given_read_and_replaced():
     assert dataclasses.replace(value, old=2) == Value(2)
 
 
-def test_the_former_foreseen_takes_tags_and_what_the_former_reads_finds():
+def test_the_former_lacks_function_accepts_tags_and_inventory_expressions():
     def step(inventory):
         return inventory.services["nothing"].namespace
 

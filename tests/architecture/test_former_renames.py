@@ -155,7 +155,7 @@ def test_a_patch_of_a_former_name_reaches_the_callers_and_is_undone(module, path
     assert name not in vars(owner)
 
 
-def test_a_present_or_new_name_is_assigned_as_in_any_module(module):
+def test_current_and_new_attributes_can_be_set_patched_and_deleted(module):
     module.added = 1
     with mock.patch.object(module, "divide", return_value="patched"):
         assert (module.halve(4), module.shared(), module.added) == ("patched", "patched", 1)

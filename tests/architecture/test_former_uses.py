@@ -52,7 +52,7 @@ def test_a_probe_calls_the_patch_of_a_former_name():
     assert served.call_args.args[0] is mock.sentinel.api
 
 
-def test_a_finding_is_made_of_strings_and_read_as_strings():
+def test_a_finding_accepts_strings_and_its_fields_compare_equal_to_them():
     in_their_order = ("Deployment wiki/wiki", "IndexStale", "old", "Index it.", ("a line",), False, True)
     made = former("probes.findings").Finding(*in_their_order)
     assert (made.object, made.evidence, made.warning) == ("Deployment wiki/wiki", ("a line",), True)
@@ -116,19 +116,19 @@ def test_a_defect_is_a_finding_with_the_rule_of_its_reason():
 @pytest.mark.parametrize(
     "duplicate", [copy.copy, copy.deepcopy, lambda value: pickle.loads(pickle.dumps(value))]
 )
-def test_references_and_quotations_can_be_copied(duplicate):
+def test_refs_and_evidence_can_be_copied(duplicate):
     assert duplicate(WIKI).namespace == "wiki"
     assert duplicate(Evidence("log of web", "boom")).text == "boom"
     assert dataclasses.replace(WIKI, name="db") == "Deployment wiki/db"
 
 
 @pytest.mark.parametrize("other", [{"message": "stale"}, {"warning": True}, {"evidence": ("a line",)}])
-def test_a_set_keeps_the_findings_of_a_user_that_differ_in_any_field(other):
+def test_user_findings_that_differ_in_any_field_are_distinct_in_a_set(other):
     made = former("probes.findings").Finding(str(WIKI), "IndexStale", "old")
     assert len({made, dataclasses.replace(made), dataclasses.replace(made, **other)}) == 2
 
 
-def test_a_probe_takes_its_object_as_text():
+def test_a_capacity_level_accepts_its_object_as_a_string():
     levels = former("probes.capacity.levels")
     level = levels.Level("Node a", "space", 99, 100, "DiskFull", "See `kubectl describe`.")
     (found,) = levels.running_out([level], {}, 0.0, 30)
@@ -157,13 +157,13 @@ def test_former_dataclasses_are_compared_and_replaced():
         ("faults.kinds.base", {"Harm", "Change"}),
     ],
 )
-def test_a_star_gives_the_former_names_with_the_present_ones(module, wanted):
+def test_a_star_import_includes_former_and_current_names(module, wanted):
     names = {}
     exec(f"from clusterspec.{module} import *", names)
     assert wanted <= names.keys()
 
 
-def test_a_kind_of_fault_overrides_its_methods_by_their_former_names():
+def test_a_fault_subclass_can_override_methods_by_their_former_names():
     done = []
 
     class Mine(former("faults.kinds.base").Harm):
@@ -187,7 +187,7 @@ def test_a_kind_of_fault_overrides_its_methods_by_their_former_names():
     assert (done, kind.reverted(None, memo)) == (["no longer as it was", "as it was"], True)
 
 
-def test_a_fault_and_a_known_issue_name_a_former_reason():
+def test_faults_and_known_issues_match_a_finding_by_its_former_reason():
     traced = Finding.of(TUNNEL_BROKEN, Ref("Tunnel", "", "vps"), "no answer")
     issue = next(iter(discover().values()))
     for reason, fits in {"NoRoute": True, "NoConnection": False}.items():
@@ -200,7 +200,7 @@ def red(*causes, **more):
 
 
 @pytest.mark.parametrize(("reason", "age"), [("NoRoute", "still there"), ("NoConnection", "new")])
-def test_a_saved_run_has_a_finding_by_its_former_reason(reason, age):
+def test_a_finding_matches_a_saved_run_that_has_its_former_reason(reason, age):
     then, cause = red(Cause("Tunnel vps", reason)), Cause("Tunnel vps", "TunnelBroken")
     comparison = Comparison.of_repetition(then)
     assert comparison.age(then.scenarios[0].id, cause) == age
@@ -220,30 +220,30 @@ def news_of(then, now):
     ("then", "now"),
     [([], [BLAMED]), ([Cause("Tunnel vps", "NoRoute")], [Cause("Tunnel vps", "TunnelBroken")])],
 )
-def test_the_first_night_after_an_update_has_no_news_of_an_old_failure(then, now):
+def test_an_old_failure_is_not_new_in_the_first_nightly_run_after_an_upgrade(then, now):
     found = news_of(red(*then), red(*now))
     assert (found.new, found.mended, len(found.still_there)) == ((), (), 1)
 
 
-def test_a_night_that_traces_a_failure_further_or_less_far_has_mended_nothing():
+def test_a_failure_traced_to_another_depth_is_not_reported_as_fixed():
     traced, blamed = red(Cause("Secret wiki/db", "NotFound")), red(BLAMED)
     assert news_of(traced, blamed).mended == news_of(blamed, traced).mended == ()
 
 
-def test_a_module_that_has_become_a_folder_has_both_its_names_and_its_modules():
+def test_a_module_that_became_a_package_has_its_former_names_and_its_submodules():
     assert callable(former("health.workloads").analyze)
     assert former("health.workloads.jobs").__name__ == "clusterspec.health.workloads.jobs"
     assert former("health").walk is former("health.walk")
 
 
-def test_a_name_that_never_existed_does_not():
+def test_an_unknown_attribute_or_module_raises_the_usual_error():
     with pytest.raises(AttributeError, match="nothing"):
         _ = former("health.rules.volumes").nothing
     with pytest.raises(ModuleNotFoundError):
         former("health.rules.nothing")
 
 
-def test_every_entry_of_the_table_leads_somewhere():
+def test_every_former_name_in_the_table_resolves():
     for heirs in table.SPLIT.values():
         for heir in heirs:
             former(heir)

@@ -108,7 +108,7 @@ def is_listed(kind: str, name: str) -> bool:
     return name == "/" or any(PurePosixPath(name).is_relative_to(each) for each in FILES)
 
 
-def test_nothing_else_is_taken_from_the_host() -> None:
+def test_the_lab_uses_only_listed_host_files_and_programs() -> None:
     found = {
         (module.name, name)
         for module in modules()
@@ -130,14 +130,14 @@ def test_nothing_else_is_taken_from_the_host() -> None:
         ('running(folder, "docker-registry", "serve")', "docker-registry"),
     ],
 )
-def test_a_file_or_a_program_of_the_host_is_found(source: str, name: str, tmp_path: Path) -> None:
+def test_use_of_an_unlisted_host_file_or_program_is_detected(source: str, name: str, tmp_path: Path) -> None:
     (tmp_path / "etcd.py").write_text('PKI = "/etc/kubernetes/pki"')
     (tmp_path / "unit.py").write_text(source)
     (found,) = taken(Module(tmp_path / "unit.py"), [Module(tmp_path / "etcd.py")])
     assert (found[1], is_listed(*found)) == (name, False)
 
 
-def test_no_call_leaves_the_system_to_its_default_which_is_the_host() -> None:
+def test_no_call_omits_a_system_argument_that_defaults_to_the_host() -> None:
     places = {
         f"{module.path.stem}.{function.name}": [each.arg for each in function.args.args].index("system")
         for module in modules()
@@ -155,6 +155,6 @@ def test_no_call_leaves_the_system_to_its_default_which_is_the_host() -> None:
     assert forgetful == []
 
 
-def test_the_manual_lists_it() -> None:
+def test_the_manual_lists_the_required_host_files_and_programs() -> None:
     manual = (ROOT / "docs/lab.md").read_text(encoding="utf-8")
     assert [name for name in (*FILES, *PROGRAMS) if f"`{name}`" not in manual] == []

@@ -18,11 +18,11 @@ from tests.architecture import imports
     ],
     ids=["three modules", "a diamond", "through an __init__", "a facade", "a module that needs its facade"],
 )
-def test_circles(graph, members):
+def test_import_cycles_are_detected(graph, members):
     assert list(map(set, imports.circles(graph))) == members
 
 
-def test_living_code_imports_of_compat_only_the_table_and_the_finder():
+def test_importing_an_internal_compat_module_is_detected():
     graph = {
         "clusterspec.cli": {"clusterspec.compat.table", "clusterspec.compat.health"},
         "clusterspec.compat.imports": {"clusterspec.compat.keywords"},
@@ -44,5 +44,5 @@ def test_living_code_imports_of_compat_only_the_table_and_the_finder():
         ("from clusterspec import health\nhealth.capture_snapshot", []),
     ],
 )
-def test_former_names(code, former):
+def test_importing_a_former_name_is_detected(code, former):
     assert [name for _, name in imports.former_names(ast.parse(code))] == former

@@ -118,11 +118,11 @@ def test_an_editable_install_only_points_to_the_checkout(tmp_path):
         ("inventories/example-live.toml", True),
     ],
 )
-def test_what_a_user_keeps_in_a_checkout_is_not_packed(name, packed):
+def test_the_wheel_omits_user_inventories_reports_and_terraform_state(name, packed):
     assert WheelBuilder(str(ROOT)).config.include_path(name, explicit=True) is packed
 
 
-def test_an_installed_run_has_the_settings_of_a_checkout():
+def test_the_packaged_pytest_settings_match_pyproject():
     own = tomllib.loads((PACKAGE / "pytest.toml").read_text(encoding="utf-8"))["pytest"]
     checkout = {key: value for key, value in SETTINGS["tool"]["pytest"].items() if key != "pythonpath"}
     more = ["-p", "clusterspec.plugin", "-p", "no:cacheprovider"]
@@ -142,7 +142,7 @@ def named(requirements):
     return found
 
 
-def test_each_extra_installs_the_modules_that_it_is_known_by():
+def test_each_extra_installs_the_modules_that_detect_it():
     assert extras.MODULES.keys() == PROJECT["optional-dependencies"].keys()
     known = packages_distributions()
     for extra, modules in extras.MODULES.items():
@@ -167,7 +167,7 @@ def test_the_lock_satisfies_every_requirement():
     ] == []
 
 
-def test_the_base_collects_the_scenarios_of_a_checkout_from_an_empty_folder(installed, tmp_path):
+def test_the_installed_wheel_collects_the_same_scenarios_as_a_checkout(installed, tmp_path):
     def collected(done):
         assert done.returncode == 0, done.stdout + done.stderr
         return [line for line in done.stdout.splitlines() if "::" in line]
@@ -180,7 +180,7 @@ def test_the_base_collects_the_scenarios_of_a_checkout_from_an_empty_folder(inst
     assert sorted(collected(there)) == sorted(here)
 
 
-def test_the_base_writes_a_suite_and_collects_it_also_around_its_own_environment(installed):
+def test_a_suite_is_collected_when_its_folder_contains_the_installed_wheel(installed):
     folder = installed.parents[2]
     cluster = '[cluster]\nname = "home"\nprovider = "existing"\ncontext = "home"'
     (folder / "inventory.toml").write_text(f"schema = 1\n{cluster}\n")
@@ -193,20 +193,20 @@ def test_the_base_writes_a_suite_and_collects_it_also_around_its_own_environment
     ], done.stdout + done.stderr
 
 
-def test_the_base_judges_the_example_and_its_page_names_the_commit(installed, tmp_path):
+def test_the_installed_wheel_checks_the_example_and_reports_its_commit(installed, tmp_path):
     done = python(installed, tmp_path, "-m", "clusterspec", "check", "--snapshot", "example")
     assert (done.returncode, done.stdout.splitlines()[-1]) == (1, "report: reports/out/example/index.html")
     release = "+".join(filter(None, (PROJECT["version"], paths.commit().removesuffix(".dirty"))))
     assert f"<dd>{release}" in (tmp_path / "reports/out/example/index.html").read_text(encoding="utf-8")
 
 
-def test_the_base_lists_every_rule(installed, tmp_path):
+def test_the_installed_wheel_lists_every_rule(installed, tmp_path):
     done = python(installed, tmp_path, "-m", "clusterspec", "check", "--rules", "-o", "json")
     assert done.returncode == 0, done.stderr
     assert [rule["reason"] for rule in json.loads(done.stdout)["rules"]] == catalogue.list_reasons()
 
 
-def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):
+def test_repository_checks_without_their_extra_say_how_to_install_it(installed, tmp_path):
     steps = installed / "clusterspec/steps"
     done = python(installed, tmp_path, "-m", "pytest", "-m", "decision", "--repository=.", steps)
     assert done.returncode == pytest.ExitCode.USAGE_ERROR
@@ -215,7 +215,7 @@ def test_decisions_name_the_extra_that_they_lack(installed, tmp_path):
     )
 
 
-def test_a_browser_names_the_extra_that_it_lacks(installed, tmp_path):
+def test_a_browser_probe_without_its_extra_names_the_extra(installed, tmp_path):
     program = (
         "from clusterspec.probes.browser.session import Browser\n"
         "from clusterspec.probes.vantage import LocalVantage\n"
@@ -226,6 +226,6 @@ def test_a_browser_names_the_extra_that_it_lacks(installed, tmp_path):
     assert "clusterspec[browser]" in last
 
 
-def test_only_the_absence_of_an_extra_is_explained():
+def test_an_import_error_is_explained_only_for_a_module_of_an_extra():
     assert "clusterspec[nightly]" in extras.explain_import_error(ModuleNotFoundError(name="minio.error"))
     assert extras.explain_import_error(ModuleNotFoundError(name="yaml")) == ""

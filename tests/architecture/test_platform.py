@@ -111,14 +111,14 @@ def repository() -> dict[str, set[str]]:
     }
 
 
-def test_every_kustomization_is_in_the_repository_or_has_a_reason() -> None:
+def test_the_lab_and_the_platform_differ_only_in_listed_kustomizations() -> None:
     others = [name for names in OTHERS.values() for name in names]
     unlisted = sorted(repository().keys() - OWN - PLATFORM.keys())
     assert not unlisted, f"The reference platform lacks these Kustomizations. Add them to OWN in {__file__}."
     assert sorted([*others, *(repository().keys() - OWN)]) == sorted(PLATFORM)
 
 
-def test_the_dependencies_are_those_of_the_platform() -> None:
+def test_the_lab_and_the_platform_differ_only_in_listed_dependencies() -> None:
     """A dependency that the repository lacks counts for what that one depends on."""
     found = repository()
     platform = {name: _present(name, found.keys()) for name in (found.keys() - OWN) & PLATFORM.keys()}

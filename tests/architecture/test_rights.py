@@ -61,7 +61,7 @@ def test_the_shipped_readonly_role_reads_no_secret() -> None:
     assert [each for each in recorded("readonly") if each.split()[1] in {"secrets", "*.*"}] == []
 
 
-def test_scenarios_are_tagged_readonly_if_and_only_if_they_were_recorded_so() -> None:
+def test_readonly_tags_match_the_recorded_permissions() -> None:
     tags: dict[str, set[str]] = {}
     for path in features():
         feature = FeatureParser(str(path.parent), path.name).parse()

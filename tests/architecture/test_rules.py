@@ -54,7 +54,7 @@ def test_only_steps_assert() -> None:
     assert [module.place(node) for module in suspects for node in module.nodes(ast.Assert)] == []
 
 
-def test_probes_observe_once_and_print_nothing() -> None:
+def test_probes_do_not_wait_log_or_print() -> None:
     imported = [
         f"{module.place(node)} imports {name}"
         for module in modules("probes", mentioning="logging")

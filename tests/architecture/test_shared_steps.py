@@ -6,7 +6,7 @@ from tests.integration.drills.test_near_misses import CHECK_STEPS, SETUP_STEPS
 from tests.shared_steps import EXAMPLES, find_step
 
 
-def test_every_shared_step_has_a_near_miss():
+def test_every_shared_step_has_a_failing_test_case():
     near_misses = [
         *(text for text, verdict in (SENTENCES | CA_STEPS).items() if verdict.startswith("fail")),
         *(text for text, _damage in SETUP_STEPS),

@@ -64,7 +64,7 @@ def decisions(tree: ast.AST) -> Iterator[ast.AST]:
                 pass
 
 
-def test_one_module_decides_what_is_trusted() -> None:
+def test_only_listed_modules_choose_the_trusted_cas() -> None:
     # What builds a lab downloads from public servers, and observes no cluster.
     observing = [
         module
@@ -91,12 +91,12 @@ def test_one_module_decides_what_is_trusted() -> None:
         "os.environ['SSL_CERT_FILE'] = name",
     ],
 )
-def test_a_decision_is_recognised(code: str) -> None:
+def test_code_that_chooses_the_trusted_cas_is_detected(code: str) -> None:
     assert re.search(SIGNS, code)
     assert list(decisions(ast.parse(code)))
 
 
-def test_passing_roots_on_is_no_decision() -> None:
+def test_passing_a_verify_argument_does_not_count_as_choosing_cas() -> None:
     assert not list(
         decisions(ast.parse("http.get(place, url, verify=roots); http.get(place, url, verify=False)"))
     )
