@@ -98,7 +98,7 @@ class Cluster(Table):
     operators: tuple[kinds.File, ...] = ()
     """files with your own [operator definitions](../docs/operators.md)"""
     conventions: kinds.Flag | None = None
-    """`true`: the cluster is the reference platform, so [platform-specific](../docs/layers.md) checks apply and its
+    """`true`: the cluster is the reference platform, so [platform-specific](../docs/requirements.md) checks apply and its
     components must be installed. Default: `true` if `node.services` is set, otherwise `false`"""
     promised_backups: tuple[PromisedBackup, ...] = ()
     """the PVCs and databases that must have a [backup](../docs/backups.md)"""

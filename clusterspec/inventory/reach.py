@@ -42,6 +42,6 @@ class OutOfReach(Table):
     """Unavailable endpoints and programs, as detected by `init`. Scenarios that need one are *unsupported*."""
 
     places: tuple[EndpointName, ...] = ()
-    """the [endpoints](../docs/layers.md#out-of-reach) that the workstation does not reach"""
+    """the [endpoints](../docs/requirements.md#out-of-reach) that the workstation does not reach"""
     programs: tuple[Program, ...] = ()
     """the programs that the workstation lacks, or cannot use for this cluster"""
