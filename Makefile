@@ -25,18 +25,18 @@ OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 # `check`, `verify` and `run` against a real API server: `make test` runs these, and `make test-integration` does not.
 COMMAND_TESTS := \
 	tests/apiserver/test_one_engine.py::test_a_check_lists_each_kind_once \
-	tests/apiserver/test_one_engine.py::test_a_run \
+	tests/apiserver/test_one_engine.py::test_run_reports_the_same_findings \
 	tests/apiserver/test_verify.py::test_a_harmless_command_is_green_and_its_arguments_are_not_recorded \
-	tests/apiserver/test_verify.py::test_a_new_problem_stays_red_until_something_changes_and_is_then_mended
+	tests/apiserver/test_verify.py::test_new_problem_stays_red_until_a_change_fixes_it
 # Workers take whole files in this order, the longest first.
 INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/integration
 REPOSITORY_CHECKS := -q -m decision --repository=platform --no-report
 # A running lab would only take CPU time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
-	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_conformance_notices
+	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_fault_fails_its_conformance_scenarios
 # It checks the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
-REHEARSAL := tests/lab/test_rehearsal.py::test_the_rebuild_was_killed_and_has_survived_the_hazards
+REHEARSAL := tests/lab/test_rehearsal.py::test_killed_rebuild_resumes_and_keeps_retained_data
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 

@@ -131,7 +131,7 @@ def test_check_of_a_kubectl_dump_reports_the_same_findings(cluster, ask, tmp_pat
     assert findings(ask("check", "--snapshot=dump.json")) == EXPECTED
 
 
-def test_a_run(ask):
+def test_run_reports_the_same_findings(ask):
     assert findings(ask("run", "-m", "health", "--", "--without-logs")) == EXPECTED
 
 

@@ -63,7 +63,7 @@ def test_a_harmless_command_is_green_and_its_arguments_are_not_recorded(verify, 
     assert not any(CANARY.encode() in file.read_bytes() for file in saved)
 
 
-def test_a_new_problem_stays_red_until_something_changes_and_is_then_mended(verify, server):
+def test_new_problem_stays_red_until_a_change_fixes_it(verify, server):
     bad = verify(*kubectl("create", "ingress", "web", "--rule=shop.example.org/=wbe:80"))
     (problem,) = [found for found in bad["problems"] if found["object"] == "Service shop/wbe"]
     assert (bad["exit_status"], problem["reason"]) == (1, "NotFound")

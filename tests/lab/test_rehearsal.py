@@ -18,7 +18,7 @@ def provider() -> LabProvider:
     return LabProvider(load(labs.INVENTORY), ProviderOptions())
 
 
-def test_the_rebuild_was_killed_and_has_survived_the_hazards(kept: Kept) -> None:
+def test_killed_rebuild_resumes_and_keeps_retained_data(kept: Kept) -> None:
     """In `make test-all` it is that of the specification."""
     if not _complete():
         done = labs.provisioning(kept.lab, "rehearse")

@@ -18,19 +18,19 @@ from tests.products.conftest import await_page, running
 from tests.unit.nightly.test_channels import GREEN, RED
 from tests.unit.nightly.test_issues import (
     Forge,
-    test_a_green_night_closes_the_issues_of_the_profiles_that_it_covers,
-    test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue,
-    test_red_nights_keep_one_issue_open_until_one_is_green,
-    test_the_issue_is_found_behind_a_page_of_others,
-    test_what_the_cluster_says_is_a_block_of_code,
+    test_access_check_rejects_read_only_token_and_creates_no_issue,
+    test_cluster_text_is_quoted_as_a_code_block,
+    test_green_run_closes_the_issues_of_the_profiles_that_it_covers,
+    test_open_issue_is_found_on_the_second_page,
+    test_red_runs_keep_one_issue_open_until_a_green_run,
 )
 
 __all__ = [
-    "test_a_green_night_closes_the_issues_of_the_profiles_that_it_covers",
-    "test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue",
-    "test_red_nights_keep_one_issue_open_until_one_is_green",
-    "test_the_issue_is_found_behind_a_page_of_others",
-    "test_what_the_cluster_says_is_a_block_of_code",
+    "test_access_check_rejects_read_only_token_and_creates_no_issue",
+    "test_cluster_text_is_quoted_as_a_code_block",
+    "test_green_run_closes_the_issues_of_the_profiles_that_it_covers",
+    "test_open_issue_is_found_on_the_second_page",
+    "test_red_runs_keep_one_issue_open_until_a_green_run",
 ]
 
 PASSWORD = secrets.token_hex()

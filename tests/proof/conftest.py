@@ -10,8 +10,12 @@ from tests.proof.entry_counts import ENTRY_LOG
 
 __all__ = ["kept", "pytest_sessionfinish"]
 
-_FIRST = ("test_the_bootstrap_notices", "test_harmless_faults_leave_all_other_scenarios_green")
-_LAST = ("test_conformance_notices", "test_disruptive_scenarios_notice", "test_it_is_all_well_in_the_end")
+_FIRST = ("test_fault_fails_its_bootstrap_scenarios", "test_harmless_faults_leave_all_other_scenarios_green")
+_LAST = (
+    "test_fault_fails_its_conformance_scenarios",
+    "test_fault_fails_its_disruptive_scenarios",
+    "test_lab_is_green_after_all_faults_are_reverted",
+)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

@@ -106,7 +106,7 @@ def test_every_fault_is_assigned_to_a_run() -> None:
 
 
 @pytest.mark.parametrize("batch", _wanted(BATCHES) if ASKED else [*map(_batch, IN_SHORT)], ids=_called)
-def test_conformance_notices(kept: Kept, batch: Batch) -> None:
+def test_fault_fails_its_conformance_scenarios(kept: Kept, batch: Batch) -> None:
     turned = _observing(batch)
     witnesses = [name for name in CONFORMANCE if any(map(name.matches, WITNESSES))]
     witnesses += [WITH_PODS] if any(name.matches("networking/*") for name in turned) else []
@@ -118,7 +118,7 @@ def test_conformance_notices(kept: Kept, batch: Batch) -> None:
 
 
 @pytest.mark.parametrize("batch", _wanted(map(_batch, BY_DISRUPTION)), ids=_called)
-def test_disruptive_scenarios_notice(kept: Kept, batch: Batch) -> None:
+def test_fault_fails_its_disruptive_scenarios(kept: Kept, batch: Batch) -> None:
     _prove(kept, batch, _turned(batch, DISRUPTIVE), workers=len(batch))
 
 
@@ -130,14 +130,14 @@ def test_harmless_faults_leave_all_other_scenarios_green(kept: Kept) -> None:
     _prove(kept, harmless, CONFORMANCE if _wanted([harmless]) else needed, workers=6)
 
 
-def test_it_is_all_well_in_the_end(kept: Kept) -> None:
+def test_lab_is_green_after_all_faults_are_reverted(kept: Kept) -> None:
     outcome = kept.specification("-m", "conformance", only=AFTERWARDS, workers=4)
     assert {name for name, verdict in outcome.verdicts.items() if verdict != "pass"} == set(), outcome.end
     assert outcome.code == 0, outcome.end
 
 
 @pytest.mark.skipif(BY_BOOTSTRAP not in WANTED, reason=f"proven with {VARIABLE}=all")
-def test_the_bootstrap_notices() -> None:
+def test_fault_fails_its_bootstrap_scenarios() -> None:
     """The first test (`conftest.py`): the others use the lab that this run builds."""
     batch = _batch(BY_BOOTSTRAP)
     only = map(str, _turned(batch, BOOTSTRAP))

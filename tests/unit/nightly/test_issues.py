@@ -47,7 +47,7 @@ def forge(watchers: Services) -> Forge:
     return Forge(Issues(watchers.url, "ops/cluster", "a"), Secret("a", TOKEN), Secret("a", READER))
 
 
-def test_red_nights_keep_one_issue_open_until_one_is_green(forge: Forge) -> None:
+def test_red_runs_keep_one_issue_open_until_a_green_run(forge: Forge) -> None:
     title = "The nights of core are red (conformance)"
     forge.hears(GREEN, RED, RED, replace(RED, outcome=Outcome.UNKNOWN))
     assert forge.states() == [(title, "open")]
@@ -55,12 +55,12 @@ def test_red_nights_keep_one_issue_open_until_one_is_green(forge: Forge) -> None
     assert forge.states() == [(title, "closed"), (title, "open")]
 
 
-def test_a_green_night_closes_the_issues_of_the_profiles_that_it_covers(forge: Forge) -> None:
+def test_green_run_closes_the_issues_of_the_profiles_that_it_covers(forge: Forge) -> None:
     forge.hears(replace(RED, tier="smoke"), replace(RED, tier="all"), GREEN)
     assert [state for _, state in forge.states()] == ["closed", "open"]
 
 
-def test_the_issue_is_found_behind_a_page_of_others(forge: Forge) -> None:
+def test_open_issue_is_found_on_the_second_page(forge: Forge) -> None:
     forge.hears(RED)
     for number in range(50):
         forge.ask("POST", title=f"The nights of core are red (conformance), and {number}")
@@ -70,7 +70,7 @@ def test_the_issue_is_found_behind_a_page_of_others(forge: Forge) -> None:
     ) == [1]
 
 
-def test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue(forge: Forge) -> None:
+def test_access_check_rejects_read_only_token_and_creates_no_issue(forge: Forge) -> None:
     with pytest.raises(NotDelivered, match=r"403.*write:issue"):
         issues.check_access(forge.tracker, forge.reader)
     with pytest.raises(NotDelivered, match="404"):
@@ -79,7 +79,7 @@ def test_a_token_that_only_reads_fails_the_test_and_none_leaves_an_issue(forge: 
     assert forge.states() == []
 
 
-def test_what_the_cluster_says_is_a_block_of_code(forge: Forge) -> None:
+def test_cluster_text_is_quoted_as_a_code_block(forge: Forge) -> None:
     night = replace(RED, reasons=("got <nil>\n```\n@ada, see #1",))
     forge.hears(night)
     assert forge.ask("GET", "?state=open")[0]["body"] == f"````text\n{night.text}\n````"
