@@ -1,4 +1,7 @@
-"""Rules for failures that are recognised only while diagnosing a failed scenario."""
+"""Rules for failures that are recognised only while diagnosing a failed scenario.
+
+`findings.slugs` links each rule to its known issues by name, so no module imports these constants.
+"""
 
 from __future__ import annotations
 

@@ -157,8 +157,8 @@ class KnownIssue:
 
     slug: str
     symptom: str
-    cause: str
-    remediation: str
+    cause: str = ""
+    remediation: str = ""
     matches: Callable[[Evidence], bool] = match_never
     about: tuple[str, ...] = ()
     closes: Callable[[Evidence], frozenset[str]] = find_nothing
@@ -249,10 +249,23 @@ class KnownIssue:
 
 
 def define_issues(default_object: str, *issues: KnownIssue, inspection: str = "") -> tuple[KnownIssue, ...]:
-    """Return a category's known issues, with these defaults for `object` and `inspection`."""
+    """Return a category's known issues, with these defaults for `object` and `inspection`.
+
+    An issue that omits `cause` or `remediation` gets the summary or the remediation of its rule.
+    """
     return tuple(
         replace(issue, object=issue.object or default_object, inspection=issue.inspection or inspection)
-        for issue in issues
+        for issue in map(_fill_from_rule, issues)
+    )
+
+
+def _fill_from_rule(issue: KnownIssue) -> KnownIssue:
+    # A lookup imports the rule's module, so skip it if the issue has both texts.
+    rule = None if issue.cause and issue.remediation else catalogue.find_rule_by_slug(issue.slug)
+    if rule is None:
+        return issue
+    return replace(
+        issue, cause=issue.cause or rule.summary, remediation=issue.remediation or rule.remediation
     )
 
 

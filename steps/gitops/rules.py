@@ -27,7 +27,8 @@ PUSH_NOT_REPORTED = Rule(
 APPLIED_COMMIT_GONE = Rule(
     "AppliedCommitGone",
     summary="A commit that Flux has applied is no longer on its branch.",
-    remediation="Find out who rewrote the branch and whether a change was lost; protect it against force pushes.",
+    remediation="Find out who rewrote the branch and which commits were lost (`git reflog`). Push any that were "
+    "dropped by mistake, and protect the branch against force pushes.",
 )
 ARTIFACT_NOT_SERVED = Rule(
     "ArtifactNotServed",
@@ -53,8 +54,8 @@ MISTAKE_NOT_REPORTED = Rule(
 NOT_IN_GIT = Rule(
     "NotInGit",
     summary="An object was created manually or has Flux labels, but no Kustomization manages it.",
-    remediation="Check the object's `managedFields` to see who created it. Add it to Git, delete it, or list it in "
-    "`gitops.unowned`. Keep the values of a Secret out of Git.",
+    remediation="Check the object's `managedFields` to see who created it. Add it to Git (for a Secret, use a "
+    "SealedSecret or an ExternalSecret), or list it in `gitops.unowned`. Delete it only if nothing uses it.",
 )
 EDITED_BY_HAND = Rule(
     "EditedByHand",

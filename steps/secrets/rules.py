@@ -62,7 +62,7 @@ NOT_ANNOTATED_FOR_RELOADER = Rule(
     "NotAnnotatedForReloader",
     summary="A workload uses a Secret from Vault but has no Reloader annotation, so it is not restarted when "
     "the Secret changes.",
-    remediation='Annotate the workload with `reloader.stakater.com/auto: "true"`.',
+    remediation='Annotate the workload with `reloader.stakater.com/auto: "true"`, and restart it once.',
 )
 SEALING_KEY_DIFFERS = Rule(
     "SealingKeyDiffers",

@@ -31,8 +31,8 @@ DATA_NOT_KEPT = Rule(
 DEFAULT_CLASS_DIFFERS = Rule(
     "DefaultStorageClassDiffers",
     summary="The StorageClass named in the inventory is not the default, or another class is also marked as default.",
-    remediation="Set the annotation `storageclass.kubernetes.io/is-default-class` to true on this class, and on no "
-    "other.",
+    remediation="Set the annotation `storageclass.kubernetes.io/is-default-class` to true on the StorageClass that "
+    "the inventory names, and on no other.",
 )
 VOLUME_NOT_RETAINED = Rule(
     "VolumeNotRetained",

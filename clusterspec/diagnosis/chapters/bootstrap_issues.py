@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import gitops
 from clusterspec.diagnosis.chapters.bootstrap import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -30,7 +29,6 @@ KNOWN_ISSUES = define_issues(
         slug="dependson-cycle",
         symptom='Many Kustomizations stay at "dependency not ready".',
         cause="The object is part of a dependency cycle, so nothing in the cycle can start first.",
-        remediation=issue_rules.KUSTOMIZATION_CYCLE.remediation,
         matches=match_violation("cycle"),
         finds=_find_dependency_cycle,
         is_structural=True,
@@ -42,7 +40,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A bootstrap unit or Kustomization times out, but its pods become ready soon afterwards.",
         observation="The Kustomization's health check failed, but all its workloads are ready now.",
         cause="The timeout is shorter than a normal startup.",
-        remediation=issue_rules.HEALTH_CHECK_TIMEOUT_TOO_SHORT.remediation,
         matches=has_violation,
         finds=find_in_snapshot(gitops.Observations, gitops.find_premature_timeouts),
         about=("units-converge-without-help", "decision-timeouts-nest"),

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import nodes
 from clusterspec.diagnosis.chapters.control_plane import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -217,7 +216,6 @@ KNOWN_ISSUES = define_issues(
         symptom="kubectl cannot reach the API, and healthy nodes become NotReady.",
         observation="The API responds on a control-plane node, but not at its VIP.",
         cause="No node holds the VIP, because keepalived or Talos is not running or its health check fails.",
-        remediation=issue_rules.API_VIP_UNREACHABLE.remediation,
         inspection="On each control-plane node, see whether `ip address` lists {vips.api}.",
         matches=match_snapshot(Observations, _is_vip_unreachable),
         object="VIP {vips.api}",
@@ -254,7 +252,6 @@ KNOWN_ISSUES = define_issues(
         slug="etcd-member-down",
         symptom="etcd has lost a member; without a majority it accepts no writes.",
         cause="An etcd member is down.",
-        remediation=issue_rules.ETCD_MEMBER_DOWN.remediation,
         inspection=(
             "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
@@ -269,7 +266,6 @@ KNOWN_ISSUES = define_issues(
         slug="etcd-quorum-lost",
         symptom="The API times out or returns errors, and no pod is scheduled.",
         cause="At least half of the etcd members are down.",
-        remediation=issue_rules.ETCD_QUORUM_LOST.remediation,
         inspection=(
             "On {name}, check that etcd is running and read its log. A firewall may just be blocking the workstation."
         ),
@@ -363,7 +359,6 @@ KNOWN_ISSUES = define_issues(
         slug="etcd-no-space",
         symptom="API reads succeed, but every write fails with 'database space exceeded'.",
         cause="The etcd member reports the NOSPACE alarm: the database has reached its quota.",
-        remediation=issue_rules.ETCD_NO_SPACE.remediation,
         inspection="Run `etcdctl alarm list` and `etcdctl endpoint status` on a control-plane node.",
         finds=lambda evidence: [
             status.member for status in evidence.facts(Status) if "NOSPACE" in status.alarms
@@ -374,8 +369,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="bootstrap-token-permanent",
         symptom="A token from an old script or log still lets a machine join the cluster.",
-        cause="The bootstrap token has no expiration.",
-        remediation="Delete the token's Secret in kube-system, and create tokens with a TTL.",
         finds=lambda evidence: [
             token.name or token.secret for token in evidence.facts(BootstrapToken) if token.ends is None
         ],

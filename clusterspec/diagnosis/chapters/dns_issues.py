@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from clusterspec.diagnosis import issue_rules, messages
+from clusterspec.diagnosis import messages
 from clusterspec.diagnosis.chapters import dns_symptoms as symptoms
 from clusterspec.diagnosis.chapters import public_path
 from clusterspec.diagnosis.chapters.dns import (
@@ -48,7 +48,6 @@ KNOWN_ISSUES = define_issues(
             "above 1280 bytes."
         ),
         cause="Large packets are dropped because ICMP fragmentation-needed messages are lost.",
-        remediation=issue_rules.PATH_MTU_BLACK_HOLE.remediation,
         matches=symptoms.may_drop_large_packets,
         object="Tunnel vps",
         about=(
@@ -92,7 +91,6 @@ KNOWN_ISSUES = define_issues(
         slug="ds-left-at-parent",
         symptom="DNSSEC-validating resolvers return SERVFAIL for the whole domain, while other resolvers work.",
         cause="The parent zone has a DS record, but the zone has no DNSKEY record.",
-        remediation=issue_rules.STALE_DS_RECORD.remediation,
         inspection="Compare `dig DS {cluster.domain}` with `dig DNSKEY {cluster.domain} @{vips.dns}`.",
         matches=match_snapshot(Observations, symptoms.has_stale_ds_record),
         object="Delegation {cluster.domain}",
@@ -102,7 +100,6 @@ KNOWN_ISSUES = define_issues(
         slug="forward-missing",
         symptom="Pods see new DNS records late, and cannot resolve the domain during an internet outage.",
         cause="The Corefile has no block that forwards the cluster's domain.",
-        remediation=issue_rules.DNS_FORWARDING_WRONG.remediation,
         inspection="Run `{describe}`.",
         matches=match_snapshot(Observations, lambda snapshot: snapshot.forwarded == ""),
         object="ConfigMap {services.coredns.namespace}/coredns",
@@ -262,7 +259,6 @@ KNOWN_ISSUES = define_issues(
         observation="The zone serial on the primary is lower than on the VPS.",
         cause="The primary's database was restored from a backup.",
         describes=messages.describe_serials,
-        remediation=issue_rules.ZONE_SERIAL_DECREASED.remediation,
         matches=match_snapshot(Observations, symptoms.serial_went_backwards),
         reproduce="clusterspec lab run --profile conformance --fault serial_backwards",
     ),
@@ -270,7 +266,6 @@ KNOWN_ISSUES = define_issues(
         slug="tsig-key-differs",
         symptom="DNS-01 challenges fail with NOTAUTH or BADKEY.",
         cause="PowerDNS has no TSIG key with the name and value that cert-manager uses.",
-        remediation=issue_rules.TSIG_KEY_MISMATCH.remediation,
         inspection="Run `{describe}`.",
         matches=match_snapshot(Observations, symptoms.tsig_differs),
         hides=("Challenge *",),

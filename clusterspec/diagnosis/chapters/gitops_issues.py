@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters.gitops import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -111,8 +110,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="git-branch-wrong",
         symptom="Merged commits are not applied; Flux either shows every object as Ready or cannot find the branch.",
-        cause="The GitRepository follows a branch that does not exist or that differs from the inventory.",
-        remediation=issue_rules.GIT_BRANCH_WRONG.remediation,
         finds=find_in_snapshot(Observations, _find_sources_on_wrong_branch),
         reproduce="clusterspec lab run --profile conformance --fault branch_wrong",
     ),
@@ -121,10 +118,6 @@ KNOWN_ISSUES = define_issues(
         symptom="An applied change disappears from the cluster, although no commit reverts it.",
         observation="A commit that Flux applied is no longer on the branch.",
         cause="The branch was force-pushed.",
-        remediation=(
-            "Find the lost commits (`git reflog`); push any that were dropped by mistake, and protect "
-            "the branch."
-        ),
         finds=lambda evidence: [commit.branch for commit in evidence.facts(AppliedCommit) if not commit.kept],
         object="Branch *",
         reproduce="clusterspec lab run --profile conformance --fault history_rewritten",
@@ -134,7 +127,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A component works now, but loses a volume or its namespace at the next restart.",
         observation="The object is being deleted and no longer belongs to a Kustomization; only a finalizer keeps it.",
         cause="A commit removed or moved the object's manifest, so Flux pruned the object.",
-        remediation=issue_rules.DELETED_WHILE_IN_USE.remediation,
         finds=lambda evidence: [
             resource.key
             for drift_result in evidence.facts(Holdings)
@@ -182,8 +174,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A component is missing after a rebuild.",
         observation="The object does not belong to any Kustomization.",
         cause="The object was created manually, or was not deleted after its removal from Git.",
-        remediation="Declare the object in Git (for a Secret, use a SealedSecret or an ExternalSecret), or list it in "
-        "gitops.unowned. Delete it only if nothing uses it.",
         finds=lambda evidence: [
             resource.key
             for drift_result in evidence.facts(Holdings)
@@ -195,8 +185,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="object-edited",
         symptom="A component works now, but breaks after a rebuild.",
-        cause="Fields of this object were edited directly in the cluster.",
-        remediation="Make the change in Git, or revert it in the cluster. Do not commit Secret values in plain text.",
         finds=lambda evidence: [
             resource.key for resource in _find_edited_objects(evidence) if not resource.certificate
         ],
@@ -220,7 +208,6 @@ KNOWN_ISSUES = define_issues(
             "Helm is waiting for an object that never becomes ready, or helm-controller stopped during an "
             "upgrade."
         ),
-        remediation=issue_rules.HELM_RELEASE_PENDING.remediation,
         finds=find_in_snapshot(Observations, _find_pending_releases),
         reproduce="clusterspec lab run --profile conformance --fault release_pending",
     ),

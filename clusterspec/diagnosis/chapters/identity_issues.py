@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from clusterspec.diagnosis import issue_rules, messages
+from clusterspec.diagnosis import messages
 from clusterspec.diagnosis.chapters.identity import (
     ID_TOKEN,
     USERINFO,
@@ -154,7 +154,6 @@ KNOWN_ISSUES = define_issues(
         slug="client-public",
         symptom="No visible symptom; a leaked authorization code can be exchanged for tokens.",
         cause="The OIDC client is registered as public; the platform requires a confidential client.",
-        remediation=issue_rules.OIDC_CLIENT_PUBLIC.remediation,
         finds=_make_client_finder(lambda client: client.public),
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault client_public",
@@ -171,11 +170,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="groups-claim-absent",
         symptom="Logins succeed, but there are no administrators; Vault may refuse all users.",
-        cause=(
-            "The identity provider does not add the groups claim to both the ID token and the userinfo "
-            "response."
-        ),
-        remediation=issue_rules.GROUPS_CLAIM_MISSING.remediation,
         matches=match_snapshot(Observations, _is_groups_claim_missing),
         reproduce="clusterspec lab run --profile conformance --fault groups_claim_absent",
     ),
@@ -255,7 +249,6 @@ KNOWN_ISSUES = define_issues(
         symptom='The identity provider shows "Invalid parameter: redirect_uri" instead of its sign-in page.',
         observation="The identity provider rejects the application's redirect URI.",
         cause="The OIDC client's registered redirect URI has a different host, path or authentication source name.",
-        remediation=issue_rules.REDIRECT_URI_REJECTED.remediation,
         finds=_find_rejected_redirect_uris,
         object="Client *",
         reproduce="clusterspec lab run --profile conformance --fault redirect_uri_missing",
@@ -274,7 +267,6 @@ KNOWN_ISSUES = define_issues(
         symptom="Every SSO login fails with invalid_client.",
         observation="The identity provider rejects the application's client credentials.",
         cause="The identity provider and the application read the client secret from different sources.",
-        remediation=issue_rules.CLIENT_SECRET_REJECTED.remediation,
         matches=has_violation,
         finds=find_in_snapshot(Observations, _find_rejected_clients),
         object="Client *",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Observations
 from clusterspec.diagnosis.known_issue import (
@@ -95,7 +94,6 @@ KNOWN_ISSUES = define_issues(
         slug="ingress-class-not-default",
         symptom="A new Ingress without a class never gets an address.",
         cause="No IngressClass is annotated as the default.",
-        remediation='Annotate the IngressClass with ingressclass.kubernetes.io/is-default-class: "true".',
         matches=_lacks_default_class,
         object="IngressClass {ingress.class_name}",
         reproduce="clusterspec lab run --profile conformance --fault ingress_class_not_default",
@@ -104,7 +102,6 @@ KNOWN_ISSUES = define_issues(
         slug="ingress-without-tls",
         symptom="A website presents the ingress controller's default certificate.",
         cause="A host of the Ingress is not listed in spec.tls.",
-        remediation="Add the host and its certificate Secret to spec.tls.",
         finds=_find_ingresses_without_tls,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_tls",
@@ -113,7 +110,6 @@ KNOWN_ISSUES = define_issues(
         slug="ingress-without-root",
         symptom="A website presents the correct certificate, but returns HTTP 404 like an unknown host.",
         cause='No Ingress for this host has the path "/".',
-        remediation=issue_rules.INGRESS_WITHOUT_ROOT_PATH.remediation,
         finds=_find_ingresses_without_root,
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault website_without_root",
@@ -130,11 +126,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="client-addresses-hidden",
         symptom="A source IP allowlist admits either every client or none.",
-        cause=(
-            "The Ingress filters clients by source address, which is not preserved for connections through "
-            "the VPS."
-        ),
-        remediation="Require a login for the website first, then remove the IP allowlist.",
         finds=find_in_facts(Ingress, lambda ingress: ingress.filtered),
         reasons=(ERROR_ANSWER.reason,),
         reproduce="clusterspec lab run --profile conformance --fault clients_filtered",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import dns, nodes
 from clusterspec.diagnosis.chapters.networking import CLUSTER_DNS_NAMES, METALLB_SPEAKER_NAMES, Observations
 from clusterspec.diagnosis.known_issue import (
@@ -155,7 +154,6 @@ KNOWN_ISSUES = define_issues(
         symptom="Pod-to-pod connections time out, but only between certain nodes.",
         observation="The node has no route to the pods of another node.",
         cause="The CNI agent is down, or another program deleted the route.",
-        remediation=issue_rules.POD_ROUTE_MISSING.remediation,
         finds=find_in_snapshot(Observations, _find_nodes_without_route),
         object="Node *",
         about=("networking/cni",),
@@ -218,11 +216,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="flux-manages-cni",
         symptom="After a reconciliation workers stay NotReady, and image pulls fail.",
-        cause="This CNI plugin object has a label or annotation that marks it as managed by a GitOps tool.",
-        remediation=(
-            "Annotate the CNI objects with `kustomize.toolkit.fluxcd.io/prune: disabled` so that Flux does "
-            "not delete them. Then remove them from Git."
-        ),
         matches=has_violation,
         finds=find_in_facts(Object, lambda resource: resource.gitops),
         object="*",
@@ -275,8 +268,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="dns-forward-loop",
         symptom="Pods can resolve Services, but not public hostnames.",
-        cause="The cluster DNS forwards queries for public names to itself.",
-        remediation=issue_rules.DNS_FORWARDING_LOOP.remediation,
         inspection="Run `{describe}`, and read the log of the cluster DNS.",
         matches=_has_dns_loop,
         object="ConfigMap {services.coredns.namespace}/coredns",

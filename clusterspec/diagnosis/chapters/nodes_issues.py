@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from clusterspec.diagnosis import issue_rules, messages
+from clusterspec.diagnosis import messages
 from clusterspec.diagnosis.chapters.nodes import READY, Observations, get_ready_status
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -220,7 +220,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A node is NotReady and unreachable, and its pods are gone.",
         observation="The node has stopped reporting its status, and its address is unreachable.",
         cause="The machine has lost power or network, or its kernel crashed.",
-        remediation=issue_rules.NODE_UNREACHABLE.remediation,
         finds=find_in_snapshot(Observations, _find_powered_off_nodes),
         about=("*", "ingress-node-lost"),
         underlies=True,
@@ -232,7 +231,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A node is NotReady although its pods run; no pod starts there, and kubectl exec hangs.",
         observation="The node is not Ready, and its kubelet accepts connections but does not respond.",
         cause="The kubelet is deadlocked or paused, or a disk has failed.",
-        remediation=issue_rules.KUBELET_UNRESPONSIVE.remediation,
         finds=find_in_snapshot(Observations, _find_hung_kubelets),
         about=("*",),
         underlies=True,
@@ -243,7 +241,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A node is Ready, but new pods on it stay Pending or in ContainerCreating.",
         observation="The node is Ready, but its kubelet service is stopped or refuses connections.",
         cause="After a containerd crash, an orphaned kubelet still renews the node's lease.",
-        remediation=issue_rules.KUBELET_STOPPED.remediation,
         inspection="On {name}, check that the kubelet is running. A firewall may just be blocking the workstation.",
         finds=find_in_snapshot(Observations, _find_ready_nodes_without_kubelet),
         about=("*",),
@@ -309,7 +306,6 @@ KNOWN_ISSUES = define_issues(
         observation="The kubelet version differs from the inventory.",
         cause="An upgrade is incomplete, or the node booted an older image.",
         describes=messages.describe_kubelet_versions,
-        remediation="Finish the upgrade of the node, or correct cluster.kubernetes_version in the inventory.",
         finds=find_in_snapshot(Observations, _find_version_mismatches),
         reproduce="clusterspec lab run --profile conformance --fault kubelet_of_another_version",
     ),

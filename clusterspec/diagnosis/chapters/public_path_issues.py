@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.public_path import (
     PROXY,
@@ -187,7 +186,6 @@ KNOWN_ISSUES = define_issues(
             "The VPS sends a PROXY header that the ingress controller does not expect, or forwards to a port "
             "without TLS."
         ),
-        remediation=issue_rules.VPS_HANDSHAKE_FAILS.remediation,
         matches=_is_tls_broken_at_vps,
         reproduce="clusterspec lab run --profile conformance --fault proxy_header_sent",
     ),
@@ -214,7 +212,6 @@ KNOWN_ISSUES = define_issues(
         symptom="An internal application is reachable from the public internet.",
         observation="A host that is not in the inventory responds to requests from the public internet.",
         cause="An Ingress or a wildcard publishes the host.",
-        remediation="Add the host to the inventory if it is meant to be public; otherwise remove it from its Ingress.",
         matches=_is_unlisted_host_public,
         object="Domain {cluster.domain}",
         reproduce="clusterspec lab run --profile conformance --fault unplanned_host_public",

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from clusterspec.diagnosis import issue_rules
 from clusterspec.diagnosis.chapters.secrets import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,
@@ -123,7 +122,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A secret store is Ready, but none of its ExternalSecrets is.",
         observation="The store is configured for KV version 1, and none of its ExternalSecrets is Ready.",
         cause="The Vault secrets engine uses KV version 2.",
-        remediation=issue_rules.STORE_KV_VERSION_MISMATCH.remediation,
         finds=find_in_snapshot(Observations, _find_failing_kv1_stores),
         about=("secrets/external_secrets",),
         hides=("ExternalSecret *",),
@@ -146,8 +144,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="secret-change-unheard",
         symptom="An application fails to authenticate hours after its secret was changed in Vault.",
-        cause="The workload has no Reloader annotation, so its pods keep the old value when a Secret changes.",
-        remediation="Add the annotation `reloader.stakater.com/auto`, and restart the workload once.",
         finds=find_in_facts(Consumer, lambda consumer: consumer.not_reloaded),
         about=("secrets/rotation",),
         reproduce="clusterspec lab run --profile conformance --fault restart_not_asked",
@@ -157,7 +153,6 @@ KNOWN_ISSUES = define_issues(
         symptom="A password is readable in a manifest or in the Git history.",
         observation="The object contains a value that looks like a plaintext credential.",
         cause="The credential was written into a manifest or into chart values.",
-        remediation="Rotate the password, store the new one in Vault, and reference it from the manifest.",
         inspection="Find the value in the manifests, and check whether it is a real credential.",
         matches=has_violation,
         finds=lambda evidence: [literal.where for literal in evidence.facts(Literal)],

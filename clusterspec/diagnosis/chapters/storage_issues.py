@@ -49,10 +49,6 @@ KNOWN_ISSUES = define_issues(
         slug="second-default-class",
         symptom="A PVC without storageClassName gets a volume from an unexpected StorageClass.",
         cause="More than one StorageClass is marked as the default.",
-        remediation=(
-            "Keep the annotation storageclass.kubernetes.io/is-default-class only on the StorageClass that "
-            "the inventory names."
-        ),
         finds=_find_multiple_defaults,
         object="StorageClass *",
         about=("storage/volumes",),
@@ -61,8 +57,6 @@ KNOWN_ISSUES = define_issues(
     KnownIssue(
         slug="rwo-rolling-deadlock",
         symptom="A rollout hangs: the new pod waits for the volume of the old pod.",
-        cause="The Deployment has one replica, a ReadWriteOnce volume and the RollingUpdate strategy.",
-        remediation="Set the strategy to Recreate in the chart's values.",
         matches=has_violation,
         finds=_find_rolling_rwo_deployments,
         object="Deployment *",

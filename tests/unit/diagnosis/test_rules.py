@@ -9,6 +9,8 @@ import pytest
 
 from clusterspec.diagnosis import snapshot
 from clusterspec.diagnosis.causes import RootCauseMatcher, discover
+from clusterspec.diagnosis.issue_rules import ETCD_NO_SPACE
+from clusterspec.diagnosis.known_issue import KnownIssue, define_issues
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings import catalogue, slugs
 from clusterspec.health.settings.expectations import Expectations
@@ -66,6 +68,13 @@ def test_every_known_issue_has_exactly_one_rule():
     assert rule_names.isdisjoint(assigned)
     assert all(map(is_known, (*assigned, "one-owner")))
     assert not any(catalogue.find_rule_by_slug(slug).shallow for slug in recordings.WRITTEN)
+
+
+@pytest.mark.parametrize("texts", [{}, {"cause": "It is full."}, {"remediation": "Compact it."}])
+def test_known_issue_takes_only_its_omitted_texts_from_its_rule(texts):
+    (issue,) = define_issues("*", KnownIssue("etcd-no-space", "Writes fail.", **texts))
+    assert issue.cause == texts.get("cause", ETCD_NO_SPACE.summary)
+    assert issue.remediation == texts.get("remediation", ETCD_NO_SPACE.remediation)
 
 
 @pytest.mark.parametrize("recording", recordings.RECORDINGS)
