@@ -69,6 +69,7 @@ def commit() -> str:
 def _describe_checkout(checkout: Path) -> str:
     import subprocess  # noqa: PLC0415
 
+    # `hatch_build.py` runs this file without the package, so it cannot import `_git`.
     # Ignore tags, because a shallow clone has none.
     git = ["git", "describe", "--always", "--abbrev=10", "--exclude=*", "--dirty=.dirty"]
     # Inside a Git hook, these variables point to another repository.

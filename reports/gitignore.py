@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 from contextlib import suppress
 from pathlib import Path
+
+from clusterspec import _git
 
 _FILE = ".gitignore"
 _IGNORE_ALL_CONTENT = "# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
@@ -26,14 +27,11 @@ def create_ignored_folder(out: Path) -> None:
 
 def list_warnings(out: Path) -> tuple[str, ...]:
     """Return a warning if Git would track the saved runs, unless the folder has its own ``.gitignore``."""
-    # Inside a Git hook, GIT_* variables point to the hook's repository.
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
-    command = ["git", "-c", "core.fsmonitor=false", "-C", str(out), "check-ignore", "-q", "runs/any"]
     with suppress(OSError, subprocess.SubprocessError):
         if (out / _FILE).exists() or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
             return ()
-        process = subprocess.run(
-            command, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS, env=environment
+        process = _git.run(
+            out, "check-ignore", "-q", "runs/any", env=_git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS
         )
         if process.returncode == _EXIT_NOT_IGNORED:
             return (

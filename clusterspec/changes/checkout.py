@@ -12,7 +12,7 @@ from typing import Any, cast
 
 import yaml
 
-from clusterspec import userfiles
+from clusterspec import _git, userfiles
 from clusterspec.changes.model import SHORT_COMMIT_LENGTH
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
@@ -111,12 +111,10 @@ class Checkout:
     def _git(self, *arguments: str) -> bytes:
         if arguments not in self._output_cache:
             # Forbid all protocols, because a partial clone would otherwise fetch missing objects.
-            command = ["git", "-c", "protocol.allow=never", "-C", str(self.folder), *arguments]
+            command = ("-c", "protocol.allow=never", *arguments)
             environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
             try:
-                process = subprocess.run(
-                    command, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS, env=environment
-                )
+                process = _git.run(self.folder, *command, env=environment, timeout=_GIT_TIMEOUT_SECONDS)
             except (OSError, subprocess.SubprocessError) as error:
                 raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
             self._output_cache[arguments] = None if process.returncode else process.stdout

@@ -5,12 +5,12 @@ from __future__ import annotations
 import codecs
 import os
 import stat
-import subprocess
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
+from clusterspec import _git
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.paths import walk_parents
 from clusterspec.repository.values import FileLocation, UnreadFile
@@ -172,26 +172,9 @@ def discover(root: Path, known: Iterable[str] = ()) -> CheckoutFiles:
 
 def _list_git_files(root: Path) -> list[str]:
     """The files that Git does not ignore; none without Git or outside a checkout."""
-    # Disable fsmonitor, which would run a program named in the checkout's configuration.
-    git = [
-        "git",
-        "-c",
-        "core.fsmonitor=false",
-        "ls-files",
-        "-z",
-        "--cached",
-        "--others",
-        "--exclude-standard",
-    ]
-    # In a Git hook, GIT_* variables point to the index of the new commit, perhaps of another repository.
-    environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
-    try:
-        process = subprocess.run(
-            git, cwd=root, env=environment, capture_output=True, check=False, timeout=_GIT_TIMEOUT_SECONDS
-        )
-    except (OSError, subprocess.TimeoutExpired):
-        return []
-    return os.fsdecode(process.stdout).split("\0") if process.returncode == 0 and process.stdout else []
+    command = ("ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    listing = _git.read(root, *command, env=_git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS)
+    return listing.split("\0") if listing else []
 
 
 def _walk_files(root: Path, refused: dict[str, UnreadFile]) -> Iterator[str]:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 from pathlib import Path
+
+from clusterspec import _git
 
 _GIT_TIMEOUT_SECONDS = 300
 _COMMITS_TO_SETTLE = 10
@@ -12,19 +13,10 @@ _COMMITS_TO_SETTLE = 10
 
 def run_git(root: Path, *arguments: str, stdin: bytes = b"") -> bytes | None:
     """Return Git's output, or None if it fails. Raises ``OSError``, ``subprocess.TimeoutExpired``."""
-    # Inside a Git hook, the GIT_* variables point to the new commit's index. Protocols are disabled because a partial
-    # clone would fetch missing objects.
-    environment = {key: value for key, value in os.environ.items() if not key.startswith("GIT_")}
-    environment |= {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
-    command = ["git", "--literal-pathspecs", "-c", "core.fsmonitor=false", *arguments]
-    process = subprocess.run(
-        command,
-        cwd=root,
-        env=environment,
-        input=stdin,
-        capture_output=True,
-        check=False,
-        timeout=_GIT_TIMEOUT_SECONDS,
+    # Protocols are disabled because a partial clone would fetch missing objects.
+    environment = _git.build_environment() | {"GIT_ALLOW_PROTOCOL": "none", "GIT_OPTIONAL_LOCKS": "0"}
+    process = _git.run(
+        root, "--literal-pathspecs", *arguments, env=environment, timeout=_GIT_TIMEOUT_SECONDS, stdin=stdin
     )
     return process.stdout if process.returncode == 0 else None
 
