@@ -4,7 +4,14 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime, timedelta
+
+__all__ = [
+    "decode_utf8", "ensure_full_stop", "first_line", "format_age", "format_display_time", "format_duration",
+    "format_size", "format_timestamp", "join_with_and", "make_slug", "parse_utc_time", "pluralize", "sanitize_text",
+    "shorten_around_error", "shorten_error", "truncate_middle",
+]  # fmt: skip
 
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[@-Z\\-_])")
 # Control characters except tab and newline, surrogates and non-characters (XML 1.0 forbids these three), and
@@ -68,10 +75,15 @@ def truncate_middle(text: str, limit: int) -> tuple[str, str]:
     return f"{text[:head]}\n[... {note} ...]\n{text[-tail:]}", f"{note}, in the middle."
 
 
+def truncate_end(text: str, limit: int, marker: str = " …") -> str:
+    """Shorten a text to ``limit`` characters, including the marker that replaces its end."""
+    return text if len(text) <= limit else text[: limit - len(marker)] + marker
+
+
 def first_line(text: str, limit: int = 240) -> str:
     """The first line that is not blank, shortened to ``limit`` characters."""
     line = next((line.strip() for line in text.splitlines() if line.strip()), "")
-    return line if len(line) <= limit else f"{line[: limit - 1]}…"
+    return truncate_end(line, limit, "…")
 
 
 def shorten_error(message: str, limit: int) -> str:
@@ -150,8 +162,9 @@ def pluralize(count: int, noun: str) -> str:
     return f"{count:,} {noun}{'' if count == 1 else 's'}"
 
 
-def join_with_and(items: list[str], limit: int = 6) -> str:
+def join_with_and(items: Iterable[str], limit: int = 6) -> str:
     """Join items as ``a, b and c``, or as ``a, b and 7 more`` if there are more than ``limit``."""
+    items = list(items)
     if len(items) > limit:
         items = [*items[: limit - 1], f"{len(items) - limit + 1} more"]
     return items[0] if len(items) == 1 else f"{', '.join(items[:-1])} and {items[-1]}" if items else "none"
@@ -169,6 +182,15 @@ def format_duration(seconds: float) -> str:
     if whole_seconds < _HOUR:
         return f"{whole_seconds // 60} min {whole_seconds % 60:02d} s"
     return f"{whole_seconds // 3600} h {whole_seconds % 3600 // 60:02d} min"
+
+
+def find_exact_unit(seconds: float, units: Mapping[int, str]) -> tuple[float, str]:
+    """Express a duration in the largest unit that needs no rounding: 7200 becomes ``(2, "h")``.
+
+    ``units`` maps lengths in seconds to names. It includes 1, which is used if no other unit fits.
+    """
+    length = max((length for length in units if seconds >= length and not seconds % length), default=1)
+    return seconds / length, units[length]
 
 
 def format_age(since: datetime, now: datetime) -> str:

@@ -6,7 +6,6 @@ import base64
 import hashlib
 import re
 import sys
-from collections.abc import Iterable
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
@@ -110,8 +109,8 @@ def _environment() -> Environment:
         counted=text.pluralize,
         sentence=text.ensure_full_stop,
         first_line=text.first_line,
-        listed=_format_long_list,
-        few=_format_short_list,
+        listed=partial(text.join_with_and, limit=50),
+        few=text.join_with_and,
         shortened=console.shorten_message,
         with_log_lines=partial(split_message, shorten=console.shorten_message),
         reasons=folding.count_by_reason,
@@ -127,14 +126,6 @@ def _environment() -> Environment:
 def _keep_backticks(words: str) -> Markup:
     """Escape a step's text, in which a backtick is part of an argument."""
     return escape(text.sanitize_text(words)).replace("`", Markup("&#96;"))
-
-
-def _format_long_list(items: Iterable[str]) -> str:
-    return text.join_with_and(list(items), limit=50)
-
-
-def _format_short_list(items: Iterable[str]) -> str:
-    return text.join_with_and(list(items))
 
 
 def _format_minute(stamp: str) -> str:

@@ -276,7 +276,5 @@ def _format_setting(setting: str) -> str:
 
 def _format_seconds(seconds: float) -> str:
     """Format seconds in the largest unit that is exact, unlike `text.format_duration`, which rounds."""
-    for size, unit in ((86400, "days"), (3600, "h"), (60, "min")):
-        if seconds > size and seconds % size == 0:
-            return f"{seconds // size:.0f} {unit}"
-    return f"{seconds:.10g} s"
+    units = {size: unit for size, unit in ((86400, "days"), (3600, "h"), (60, "min")) if seconds > size}
+    return "{:.10g} {}".format(*text.find_exact_unit(seconds, {**units, 1: "s"}))

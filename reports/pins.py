@@ -154,4 +154,4 @@ def _format_count(names: Sequence[str], noun: str) -> str:
 
 
 def _format_names(names: Sequence[str]) -> str:
-    return text.join_with_and(list(names), limit=20)
+    return text.join_with_and(names, limit=20)

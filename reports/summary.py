@@ -118,5 +118,4 @@ def _list_details(root: RootCause) -> Iterator[tuple[str, str]]:
 
 
 def _truncate(line: str) -> str:
-    line = " ".join(line.split())
-    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[: _MAX_LINE_LENGTH - 2]} …"
+    return text.truncate_end(" ".join(line.split()), _MAX_LINE_LENGTH)

@@ -180,6 +180,4 @@ def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:
 
 
 def _tick_label(seconds: float) -> str:
-    if seconds < 60 or seconds % 60:  # noqa: PLR2004 - a minute
-        return f"{seconds:g} s"
-    return f"{seconds / 60:g} min"
+    return "{:g} {}".format(*text.find_exact_unit(seconds, {60: "min", 1: "s"}))

@@ -67,10 +67,8 @@ def describe_rule(rule: Rule) -> dict[str, str]:
 
 
 def _format_duration(seconds: float) -> str:
-    for unit, length in (("day", 86400), ("hour", 3600), ("minute", 60), ("second", 1)):
-        if seconds and not seconds % length:
-            return text.pluralize(int(seconds // length), unit)
-    return ""
+    count, unit = text.find_exact_unit(seconds, {86400: "day", 3600: "hour", 60: "minute", 1: "second"})
+    return text.pluralize(int(count), unit) if count else ""
 
 
 def render_page() -> str:

@@ -18,6 +18,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
+from clusterspec.text import find_exact_unit
 
 _TIMEOUT_SECONDS = 2.0
 _API_PORT = 8081
@@ -172,8 +173,7 @@ class ZoneLookup:
 
 
 def _format_duration(seconds: int) -> str:
-    length, unit = next(scale for scale in ((3600, "h"), (60, "m"), (1, "s")) if seconds % scale[0] == 0)
-    return f"{seconds // length}{unit}"
+    return "{:.0f}{}".format(*find_exact_unit(seconds, {3600: "h", 60: "m", 1: "s"}))
 
 
 def discover_certificates(known: DiscoveredCluster) -> Iterator[Fact]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from clusterspec.inventory.problem import UserError
+from clusterspec.text import pluralize
 
 _SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
@@ -44,9 +45,8 @@ class InventoryErrors(UserError):
 
     def __init__(self, errors: Iterable[InventoryError]) -> None:
         self.errors = tuple(errors)
-        count = len(self.errors)
         super().__init__(
-            f"the inventory has {count} error{'s' if count != 1 else ''}",
+            f"the inventory has {pluralize(len(self.errors), 'error')}",
             "correct the listed keys; inventories/README.md explains every key",
         )
 

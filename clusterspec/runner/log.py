@@ -334,8 +334,7 @@ def _summarize_step(step: Step) -> str:
 
 
 def _format_truncated(observed: object) -> str:
-    words = assertion_values.format_observation(observed)
-    return words if len(words) <= _MAX_OBSERVED_LENGTH else f"{words[: _MAX_OBSERVED_LENGTH - 4]} ..."
+    return text.truncate_end(assertion_values.format_observation(observed), _MAX_OBSERVED_LENGTH, " ...")
 
 
 def _make_step_record(step: BddStep) -> Step:

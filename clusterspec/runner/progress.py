@@ -16,6 +16,7 @@ import pytest
 from clusterspec.runner.assertion_values import format_observation
 from clusterspec.runner.redactor import get_redactor
 from clusterspec.runner.shared import SharedRunState
+from clusterspec.text import truncate_end
 
 TOPIC = "progress"
 SILENT_VERBOSITY = -2
@@ -69,7 +70,7 @@ def report_wait(
     # Redact before truncating, because a partial secret may not be recognised.
     redact = get_redactor(config).text
     expected, observed_text = redact(expected), " ".join(redact(format_observation(observed)).split())
-    awaited = f"{_truncate(expected)} (at most {within:.0f} s){_format_observed(observed_text)}"
+    awaited = f"{truncate_end(expected, _MAX_FIELD_LENGTH)} (at most {within:.0f} s){_format_observed(observed_text)}"
     line = _format_wait_line(redact(what), expected, observed_text, elapsed, within)
     _send(config, Message(line, is_detail=True, what=what, awaited=awaited, elapsed=elapsed))
 
@@ -121,19 +122,13 @@ def _print(config: pytest.Config, line: str) -> None:
 
 
 def _format_wait_line(what: str, expected: str, observed_text: str, elapsed: float, within: float) -> str:
-    return _truncate(
-        f"  … {elapsed:4.0f} s of {within:.0f} s, {_truncate(what)}: {_truncate(expected)}"
-        f"{_format_observed(observed_text)}",
-        _MAX_LINE_LENGTH,
-    )
+    what, expected = truncate_end(what, _MAX_FIELD_LENGTH), truncate_end(expected, _MAX_FIELD_LENGTH)
+    line = f"  … {elapsed:4.0f} s of {within:.0f} s, {what}: {expected}{_format_observed(observed_text)}"
+    return truncate_end(line, _MAX_LINE_LENGTH)
 
 
 def _format_observed(observed_text: str) -> str:
     """Omit an empty observation. It usually means "no problems", but "now: nothing" reads like a failure."""
     if observed_text in {format_observation(""), format_observation(None)}:
         return ""
-    return f"; now: {_truncate(observed_text, _MAX_LINE_LENGTH)}"
-
-
-def _truncate(text: str, limit: int = _MAX_FIELD_LENGTH) -> str:
-    return text if len(text) <= limit else f"{text[: limit - 2]} …"
+    return f"; now: {truncate_end(observed_text, _MAX_LINE_LENGTH)}"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
 from clusterspec import text
 from clusterspec.health.ingress.hosts import published_hosts
@@ -47,18 +47,16 @@ def summarize_coverage(
         missing.append(f"{text.pluralize(len(snapshot.unread), 'kind')} of objects")
     if has_unread_secrets(snapshot):
         missing.append("the keys of Secrets (use --secrets keys)")
-    summary = _join_words(text.pluralize(count, noun) for noun, count in counts.items())
-    return f"observed {summary}; left out: {_join_words(missing)}" if missing else f"observed {summary}"
+    summary = text.join_with_and(text.pluralize(count, noun) for noun, count in counts.items())
+    return (
+        f"observed {summary}; left out: {text.join_with_and(missing)}" if missing else f"observed {summary}"
+    )
 
 
 def has_unread_secrets(snapshot: Snapshot) -> bool:
     """Whether only the names of the cluster's Secrets were read."""
     secrets = snapshot.of("Secret").values()
     return bool(secrets) and not any("data" in secret for secret in secrets)
-
-
-def _join_words(words: Iterable[str]) -> str:
-    return text.join_with_and([*words])
 
 
 def _get_checked_hosts(result: Scenario | None) -> set[str]:

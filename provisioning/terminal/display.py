@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Self, TextIO
 
 from clusterspec.provisioning.terminal.forecast import Stage, TimeEstimator, format_time_left
 from clusterspec.provisioning.terminal.status import ProgressStatus, TaskRow, format_minutes
+from clusterspec.text import truncate_end
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.terminal.live import StatusArea
@@ -255,4 +256,4 @@ def _summarize_status(status: ProgressStatus) -> str:
     line = f"  … {format_minutes(status.elapsed)} {status}"
     if row := min(status.rows, key=lambda task: not task.detail, default=None):
         line += f"; {row.what} ({format_minutes(row.seconds)}){f': {row.detail}' if row.detail else ''}"
-    return line if len(line) <= _MAX_LINE_LENGTH else f"{line[: _MAX_LINE_LENGTH - 2]} …"
+    return truncate_end(line, _MAX_LINE_LENGTH)

@@ -12,6 +12,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.text import format_size
 
 EXPIRED = Rule(
     "Expired",
@@ -82,10 +83,9 @@ class Level:
 
     def amount(self, number: float) -> str:
         """Format a number in this resource's unit."""
-        if self.unit != BYTES_UNIT:
-            return f"{number:.10g}" if number == round(number) else f"{number:.2f}"
-        power = min(max(int(abs(number)).bit_length() - 1, 0) // 10, 4)
-        return f"{number / 1024**power:.1f} {('B', 'KiB', 'MiB', 'GiB', 'TiB')[power]}"
+        if self.unit == BYTES_UNIT:
+            return format_size(number)
+        return f"{number:.10g}" if number == round(number) else f"{number:.2f}"
 
     def __str__(self) -> str:
         return f"{self.name}: {self.amount(self.used)} of {self.amount(self.limit)}"

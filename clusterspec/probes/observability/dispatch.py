@@ -24,6 +24,7 @@ from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHI
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, parse_unix_time
+from clusterspec.text import pluralize
 
 ALERT_DROPPED = Rule(
     "AlertDropped",
@@ -114,7 +115,7 @@ def _build_findings(
     findings = list[Finding]()
     for (obstacle, is_warning), names in blocked_alerts.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
-        alerts = f"{some}{len(names)} {severity} alert{'s' if len(names) > 1 else ''}"
+        alerts = some + pluralize(len(names), f"{severity} alert")
         when = f" {week.text(obstacle.minutes)}" if obstacle.rule in {MUTED, SILENCED} else ""
         message = (
             f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MAX_LISTED])}"

@@ -19,6 +19,7 @@ from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import Server, format_duration, sum_samples
+from clusterspec.text import format_size
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -85,10 +86,10 @@ class Usage:
     def __str__(self) -> str:
         bounds = {"limit": self.limit, "volume": self.volume}
         limits = "".join(
-            f", {name} {format_bytes(value)}" for name, value in bounds.items() if value is not None
+            f", {name} {format_size(value)}" for name, value in bounds.items() if value is not None
         )
         return (
-            f"{self.object} holds {format_bytes(self.held)}, and grows by {format_bytes(self.growth * DAY)} "
+            f"{self.object} holds {format_size(self.held)}, and grows by {format_size(self.growth * DAY)} "
             f"a day{limits}"
         )
 
@@ -213,13 +214,13 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
         grows_to = usage.working + usage.growth * max(required_seconds, usage.kept)
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
         yield Finding.of(
-            STORE_FULL, usage.object, f"the store accepts no more data, at {format_bytes(usage.held)}"
+            STORE_FULL, usage.object, f"the store accepts no more data, at {format_size(usage.held)}"
         )
     elif usage.limit is not None and required_bytes > usage.limit:
         message = (
-            f"a retention of {format_duration(required_seconds)} needs {format_bytes(required_bytes)}, "
+            f"a retention of {format_duration(required_seconds)} needs {format_size(required_bytes)}, "
             "but the store's size limit is "
-            f"{format_bytes(usage.limit)}"
+            f"{format_size(usage.limit)}"
         )
         yield Finding.of(
             NO_ROOM, usage.object, message, remediation="Raise the store's size limit, or collect less data."
@@ -227,22 +228,16 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
     elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
         left = format_duration((usage.volume - usage.held) / usage.growth)
         message = (
-            f"the store deletes nothing, holds {format_bytes(usage.held)} of {format_bytes(usage.volume)}, "
+            f"the store deletes nothing, holds {format_size(usage.held)} of {format_size(usage.volume)}, "
             f"and is full in {left}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)
     elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
         message = (
-            f"the store will grow to {format_bytes(min(grows_to, usage.limit or grows_to))}, but has room for only "
-            f"{format_bytes(usage.volume)}"
+            f"the store will grow to {format_size(min(grows_to, usage.limit or grows_to))}, but has room for only "
+            f"{format_size(usage.volume)}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)
-
-
-def format_bytes(count: float) -> str:
-    """Return bytes as text."""
-    power = next((exponent for exponent in (4, 3, 2) if count >= 1024**exponent), 1)
-    return f"{count / 1024**power:.1f} {' KMGT'[power]}iB"
 
 
 def _query_volume_bytes(metrics: Server | None, server: Server, statistic: str) -> float | None:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
+from clusterspec.text import pluralize
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -18,7 +19,7 @@ def check(repo: Repository) -> Iterator[Violation]:
                 yield Violation(
                     kustomization.object.at("spec", "healthChecks"),
                     str(kustomization),
-                    f"wait: true makes Flux ignore its {count} health check{'s' * (count != 1)}",
+                    f"wait: true makes Flux ignore its {pluralize(count, 'health check')}",
                     "wait without healthChecks, or healthChecks without wait",
                 )
 

@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from enum import Enum
 from typing import TextIO
 
+from clusterspec.provisioning.terminal.status import format_minutes
+
 
 class State(Enum):
     """The state of one artifact."""
@@ -120,6 +122,7 @@ class Console:
 
 def line(tick: Tick) -> str:
     """Format a progress update as one line."""
-    minutes, seconds = divmod(int(tick.elapsed), 60)
-    text = f"[{tick.number}/{tick.total}] {tick.name:<22} {tick.state.value:<9} {minutes}:{seconds:02d}"
+    text = (
+        f"[{tick.number}/{tick.total}] {tick.name:<22} {tick.state.value:<9} {format_minutes(tick.elapsed)}"
+    )
     return f"{text}  {tick.detail}" if tick.detail else text
