@@ -1,7 +1,7 @@
 """Access to nested JSON objects whose fields may be missing or null.
 
 `get_mapping` returns a nested object and `get_list` a nested list; both assume that existing values have the right
-type. `mapping_or_empty` and `filter_mappings` also tolerate values of the wrong type.
+type. `mapping_or_empty`, `list_or_empty` and `filter_mappings` also tolerate values of the wrong type.
 """
 
 from __future__ import annotations
@@ -10,6 +10,11 @@ import json
 from collections.abc import Iterator
 from types import UnionType
 from typing import Any, cast
+
+__all__ = [
+    "ANY_SHAPE", "JsonObject", "JsonShape", "filter_mappings", "format_json_excerpt", "get_list", "get_mapping",
+    "mapping_or_empty", "parse_json_object", "require_object_list", "require_shape",
+]  # fmt: skip
 
 JsonObject = dict[str, Any]
 JsonShape = type | UnionType | list[Any] | dict[Any, Any]
@@ -82,8 +87,12 @@ def get_list(item: JsonObject, *keys: str) -> list[JsonObject]:
 
 def filter_mappings(value: object) -> list[JsonObject]:
     """Return the objects in a list and ignore anything else, since custom resources may hold any type."""
-    entries = cast("list[Any]", value) if isinstance(value, list) else []
-    return [cast("JsonObject", entry) for entry in entries if isinstance(entry, dict)]
+    return [cast("JsonObject", entry) for entry in list_or_empty(value) if isinstance(entry, dict)]
+
+
+def list_or_empty(value: object) -> list[Any]:
+    """Return the value if it is a list, or else an empty list."""
+    return cast("list[Any]", value) if isinstance(value, list) else []
 
 
 def mapping_or_empty(value: object, *keys: str) -> JsonObject:
@@ -91,6 +100,20 @@ def mapping_or_empty(value: object, *keys: str) -> JsonObject:
     for key in keys:
         value = cast("JsonObject", value).get(key) if isinstance(value, dict) else None
     return cast("JsonObject", value) if isinstance(value, dict) else {}
+
+
+def walk_strings(
+    value: object, path: tuple[str | int, ...] = ()
+) -> Iterator[tuple[tuple[str | int, ...], str]]:
+    """Yield every nested string with its path of keys and list indexes, in document order."""
+    if isinstance(value, str):
+        yield path, value
+    elif isinstance(value, dict):
+        for key, child in cast("JsonObject", value).items():
+            yield from walk_strings(child, (*path, key))
+    elif isinstance(value, list):
+        for index, child in enumerate(cast("list[object]", value)):
+            yield from walk_strings(child, (*path, index))
 
 
 def format_json_excerpt(document: object) -> str:

@@ -13,9 +13,10 @@ import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
 from pathlib import Path
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple
 
 from clusterspec import paths, text
+from clusterspec.jsonobjects import list_or_empty
 from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.suites import FEATURES
 
@@ -246,7 +247,7 @@ def _build_node_values(nodes: Sequence[Mapping[str, str]]) -> dict[str, str | No
 
 
 def _hosts_in(fact: Any) -> Iterator[str]:
-    for route in cast("list[Any]", fact) if isinstance(fact, list) else ():
+    for route in list_or_empty(fact):
         match route:
             case {"fields": {"hosts": list()}}:
                 yield from map(str, route["fields"]["hosts"])

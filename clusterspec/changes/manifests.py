@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from enum import IntEnum
-from typing import Any, cast
+from typing import cast
 
 from clusterspec.changes.artifacts import Artifact
 from clusterspec.changes.checkout import Checkout, Commit
 from clusterspec.changes.model import Difference, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty, walk_strings
 
 KUSTOMIZATION_FILE_NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _PATH_LIST_FIELDS = ("resources", "bases", "components", "generators", "transformers")
@@ -106,14 +106,15 @@ class KustomizeInputs:
             {kustomization_file},
         )
         for kustomization in self._checkout.manifests(commit, kustomization_file) or ():
-            for path_entry in _walk_strings([kustomization.get(field) for field in _PATH_LIST_FIELDS]):
+            for _, path_entry in walk_strings([kustomization.get(field) for field in _PATH_LIST_FIELDS]):
                 self._add(
                     commit,
                     _resolve_path(path, path_entry),
                     namespace or str(kustomization.get("namespace", "")),
                 )
             referenced_files.update(
-                tree.keys() & {_resolve_path(path, path_entry) for path_entry in _walk_strings(kustomization)}
+                tree.keys()
+                & {_resolve_path(path, path_entry) for _, path_entry in walk_strings(kustomization)}
             )
             if kustomization.get("helmCharts"):
                 chart_home = _resolve_path(
@@ -127,7 +128,7 @@ class KustomizeInputs:
             for generator in (
                 entry for field in _GENERATORS for entry in filter_mappings(kustomization.get(field))
             ):
-                for path_entry in _walk_strings([generator.get("files"), generator.get("envs")]):
+                for _, path_entry in walk_strings([generator.get("files"), generator.get("envs")]):
                     self.generated.setdefault(_resolve_path(path, path_entry), set()).add(
                         str(generator.get("name"))
                     )
@@ -138,15 +139,6 @@ class KustomizeInputs:
 def _resolve_path(folder: str, path_entry: str) -> str:
     """Resolve a path relative to a directory. Generator inputs may have the form KEY=FILE."""
     return posixpath.normpath(posixpath.join(folder, path_entry.rpartition("=")[2]))
-
-
-def _walk_strings(value: object) -> Iterator[str]:
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, dict | list):
-        inner = cast("JsonObject", value).values() if isinstance(value, dict) else cast("list[Any]", value)
-        for element in inner:
-            yield from _walk_strings(element)
 
 
 def assess_commit(

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from clusterspec.discovery.document import format_inline_toml
+from clusterspec.jsonobjects import mapping_or_empty
 
 KeyPath = tuple[str, ...]
 _KEY = re.compile(r"""(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^="'])+=\s*""")
@@ -59,10 +60,7 @@ def _get_single_key_path(value: object) -> KeyPath:
 
 def value_at(document: dict[str, Any], path: KeyPath) -> Any:
     """Return the value at a path, or None."""
-    value: Any = document
-    for name in path:
-        value = cast("dict[str, Any]", value).get(name) if isinstance(value, dict) else None
-    return value
+    return mapping_or_empty(document, *path[:-1]).get(path[-1]) if path else document
 
 
 def add_table(text: str, path: KeyPath, source: str) -> str:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from typing import Any, cast
+from typing import Any
 
 from clusterspec.inventory.errors import looks_secret
 from clusterspec.inventory.mistake import Check, Mistake
+from clusterspec.jsonobjects import walk_strings
 
 _REFERENCE_SUFFIX = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
 """Matches keys that only refer to a secret, such as `secret_name`."""
@@ -15,22 +16,12 @@ _PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
 
 
 def _check_no_secrets(extra: Mapping[str, Any]) -> Iterator[Mistake]:
-    for key, value in _walk_strings("extra", dict(extra)):
+    for path, value in walk_strings(dict(extra), ("extra",)):
+        key = ".".join(step for step in path if isinstance(step, str))
         name = key.rpartition(".")[2]
         if (looks_secret(name) and not _REFERENCE_SUFFIX.search(name)) or _PASSWORD_IN_URL.search(value):
             allowed = "no secret: define it in [credentials] and refer to it with a key that ends in _name"
             yield Mistake(key, "a literal secret (not shown)", allowed)
-
-
-def _walk_strings(key: str, value: object) -> Iterator[tuple[str, str]]:
-    if isinstance(value, dict):
-        for name, child in cast("dict[str, object]", value).items():
-            yield from _walk_strings(f"{key}.{name}", child)
-    elif isinstance(value, list):
-        for child in cast("list[object]", value):
-            yield from _walk_strings(key, child)
-    elif isinstance(value, str):
-        yield key, value
 
 
 CHECKS = (Check(_check_no_secrets, ("extra",)),)

@@ -7,7 +7,6 @@ import functools
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import cast
 
 from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
@@ -19,6 +18,7 @@ from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.nightly import UNNAMED
 from clusterspec.inventory.read import MAX_ERRORS, UNKNOWN_KEY, find_key_errors, read
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.state.formats import VERSION_KEY, Format
 from clusterspec.text import join_with_and, sanitize_text
 
@@ -71,7 +71,7 @@ def validate_document(document: dict[str, object], path: Path, *, destroyed: boo
 def _add_default_name(document: dict[str, object]) -> dict[str, object]:
     """Add a default cluster name, unless the cluster is built or destroyed, or no kubeconfig can supply the name."""
     cluster = document.get("cluster", {})
-    needs_name = "rebuild" in document or _get_table(document, "cluster").get("provider") in ("lab", "none")
+    needs_name = "rebuild" in document or mapping_or_empty(cluster).get("provider") in ("lab", "none")
     if needs_name or not isinstance(cluster, dict):
         return document
     return {**document, "cluster": {"name": UNNAMED, **cluster}}
@@ -87,7 +87,8 @@ def describes_cluster(path: Path) -> bool:
         "nightly",
         "credentials",
     }
-    return bool(sections & document.keys() or _get_table(document, "cluster").keys() - _CHECK_KEYS.keys())
+    cluster_keys = mapping_or_empty(document, "cluster").keys()
+    return bool(sections & document.keys() or cluster_keys - _CHECK_KEYS.keys())
 
 
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
@@ -124,7 +125,7 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     """
     document = _read_toml(path)
     _refuse_newer(document, path)
-    cluster_table = _get_table(document, "cluster")
+    cluster_table = mapping_or_empty(document, "cluster")
     mistakes = find_key_errors(
         spellings.normalize_section_names(document)[0], Origin(path.absolute().parent, destroyed=True)
     )
@@ -132,7 +133,7 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
         for table in (spellings.TIMEOUTS, spellings.LEGACY_TIMEOUTS)
-        if "ca_file" in _get_table(document, table)
+        if "ca_file" in mapping_or_empty(document, table)
     ]
     # A partial inventory may be shared with another program, such as Ansible's inventory.toml.
     foreign = [
@@ -155,19 +156,14 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
 
 def _is_foreign_section(mistake: Mistake, document: dict[str, object]) -> bool:
     """Return whether an unknown section resembles no known one and has no key that `check` reads."""
-    section_keys = _get_table(document, mistake.key).keys()
+    section_keys = mapping_or_empty(document, mistake.key).keys()
     return mistake.key in document and mistake.found == UNKNOWN_KEY and section_keys.isdisjoint(_CHECK_KEYS)
 
 
 def _warn_about_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:
     """Warn about settings that landed in `[extra]`, typically by being appended to the file."""
-    for key in filter(_CHECK_KEYS.__contains__, _get_table(document, "extra")):
+    for key in filter(_CHECK_KEYS.__contains__, mapping_or_empty(document, "extra")):
         note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_CHECK_KEYS[key]}"?')
-
-
-def _get_table(document: dict[str, object], name: str) -> dict[str, object]:
-    value = document.get(name)
-    return cast("dict[str, object]", value) if isinstance(value, dict) else {}
 
 
 def _read_toml(path: Path) -> dict[str, object]:

@@ -46,7 +46,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache, partial
-from typing import Any, cast, get_args
+from typing import Any, get_args
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.applications.support import get_unsupported_reason as application_lacks
@@ -62,6 +62,7 @@ from clusterspec.inventory.grammar import (
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.reach import ENDPOINT_DESCRIPTIONS
 from clusterspec.inventory.services import ASSUMED_BACKUPS
+from clusterspec.jsonobjects import mapping_or_empty
 
 TAG_PREFIX = "needs:"
 CONVENTIONS = "conventions"
@@ -237,7 +238,7 @@ def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
     for depth, name in enumerate(key_path, 1):
         path = ".".join(key_path[:depth])
         if type_hint is Any:
-            value = cast("Any", value).get(name) if isinstance(value, dict) else None
+            value = mapping_or_empty(value).get(name)
         elif is_named(type_hint):
             value, type_hint = value.get(name), get_args(unwrap_type(type_hint))[1]
         else:

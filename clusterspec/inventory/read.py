@@ -32,6 +32,7 @@ from clusterspec.inventory.grammar import (
 from clusterspec.inventory.kinds import Origin
 from clusterspec.inventory.mistake import Mistake
 from clusterspec.inventory.model import Inventory
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
 
 _ALLOWED_CREDENTIAL_SOURCES = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MAX_ERRORS = 100
@@ -179,14 +180,8 @@ def _find_duplicate_names(document: Mapping[str, Any]) -> Iterator[Mistake]:
 
 def _list_table_names(tables: object) -> list[str]:
     """The names of the tables of a list; "" for a table without a name."""
-    return (
-        [_get_table_name(table) for table in cast("list[object]", tables)] if isinstance(tables, list) else []
-    )
-
-
-def _get_table_name(table: object) -> str:
-    name = cast("dict[str, object]", table).get("name") if isinstance(table, dict) else None
-    return name if isinstance(name, str) else ""
+    names = (mapping_or_empty(table).get("name") for table in list_or_empty(tables))
+    return [name if isinstance(name, str) else "" for name in names]
 
 
 def _get_value(document: Mapping[str, Any], key_path: KeyPath) -> Any:

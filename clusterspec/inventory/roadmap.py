@@ -14,6 +14,7 @@ from typing import Any, cast
 from clusterspec import paths, userfiles
 from clusterspec.inventory.errors import format_value
 from clusterspec.inventory.mistake import Mistake
+from clusterspec.jsonobjects import list_or_empty
 from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Roles
 from clusterspec.state.formats import VERSION_KEY, Format, Unreadable
 
@@ -183,7 +184,7 @@ def _validate_line(key_prefix: str, line: dict[str, Any]) -> Iterator[Mistake]:
 
 def _validate_alternatives(key: str, value: object) -> Iterator[Mistake]:
     actual = _describe_value(value)
-    lists = cast("list[object]", value) if isinstance(value, list) else []
+    lists = list_or_empty(value)
     if not lists[1:] or not all(isinstance(element, list) and element != [] for element in lists):
         yield Mistake(key, actual, _EXPECTED_ALTERNATIVES)
         return
@@ -215,7 +216,7 @@ def _validate_text(key: str, value: object) -> Iterator[Mistake]:
 
 def _as_tables(value: object) -> list[dict[str, Any]]:
     """Return the value if it is a list of tables, otherwise an empty list."""
-    items = cast("list[Any]", value) if isinstance(value, list) else []
+    items = list_or_empty(value)
     return items if all(isinstance(element, dict) for element in items) else []
 
 

@@ -14,7 +14,7 @@ from typing import Any, cast
 from clusterspec import userfiles
 from clusterspec._json_limits import load_json
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, filter_mappings, list_or_empty, mapping_or_empty
 from clusterspec.provisioning.rebuild import deletions, gate, updates, valuables
 
 _MAX_PLAN_BYTES = 256 * 2**20
@@ -198,9 +198,7 @@ def _explain_action(resource: JsonObject) -> str:
     paths: Any = mapping_or_empty(resource, "change").get("replace_paths")
     # Later path elements may be map keys, which could be secret.
     first_steps = (
-        str(cast("list[Any]", path)[0])
-        for path in (cast("list[Any]", paths) if isinstance(paths, list) else ())
-        if path and isinstance(path, list)
+        str(cast("list[Any]", path)[0]) for path in list_or_empty(paths) if path and isinstance(path, list)
     )
     if names := sorted(set(filter(_ATTRIBUTE.fullmatch, first_steps))):
         return f"{', '.join(names)} cannot be changed in place"

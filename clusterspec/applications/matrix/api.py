@@ -10,11 +10,11 @@ import hmac
 import json
 import secrets
 from contextlib import AbstractContextManager, contextmanager
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
 from clusterspec.applications.session import Login
-from clusterspec.jsonobjects import get_list
+from clusterspec.jsonobjects import get_list, mapping_or_empty
 from clusterspec.probes.oidc.pages import extract_text, parse_elements
 from clusterspec.probes.oidc.relying_party import (
     NOT_FOUND,
@@ -104,7 +104,7 @@ def retry_after(error: object) -> float:
 
     By default, Synapse allows five logins per address, and then one every 333 s.
     """
-    fields = cast("Mapping[str, object]", error if isinstance(error, dict) else {})
+    fields = mapping_or_empty(error)
     delay_ms = fields.get("retry_after_ms")
     if fields.get("errcode") != "M_LIMIT_EXCEEDED":
         return 0.0

@@ -5,10 +5,9 @@ from __future__ import annotations
 import re
 import shlex
 from itertools import dropwhile
-from typing import cast
 
 from clusterspec.health.fields import get_containers
-from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, list_or_empty, mapping_or_empty
 
 PROGRAM_FIELD = "program"
 """Field that a snapshot adds next to a probe's `command`."""
@@ -29,7 +28,7 @@ def record_probe_programs(pod: JsonObject) -> None:
 
 def _find_script_program(command: object) -> str:
     """Return the first program in a shell script; "" if the command is not a shell or is too complex."""
-    words = [str(word) for word in cast("list[object]", command)] if isinstance(command, list) else []
+    words = [str(word) for word in list_or_empty(command)]
     if not words or not _SHELL.fullmatch(words[0]):
         return ""
     script = next((word for word in words[1:] if not word.startswith("-") and word != "pipefail"), "")

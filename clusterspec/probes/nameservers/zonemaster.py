@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import JsonObject, require_object_list
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -97,5 +97,4 @@ def _parse_entries(text: str) -> list[JsonObject]:
 
 
 def _format_arguments(arguments: Any) -> str:
-    pairs = cast("dict[str, Any]", arguments) if isinstance(arguments, dict) else {}
-    return ", ".join(f"{key}={value}" for key, value in sorted(pairs.items()))[:300]
+    return ", ".join(f"{key}={value}" for key, value in sorted(mapping_or_empty(arguments).items()))[:300]

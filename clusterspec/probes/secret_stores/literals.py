@@ -11,9 +11,9 @@ import binascii
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, walk_strings
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.forms import (
@@ -227,25 +227,15 @@ def _find_literals(
     kind: str, item: JsonObject, origin_by_value: Mapping[str, str], index: _Index
 ) -> Iterator[Literal]:
     metadata = {key: value for key, value in get_mapping(item, "metadata").items() if key != "managedFields"}
-    texts = list(_walk_strings({**item, "metadata": metadata}, ""))
+    texts = list(walk_strings({**item, "metadata": metadata}))
     whole = "\n".join(text for _path, text in texts)
     for search_value in index.within(whole):
-        paths = [path for path, text in texts if search_value in text] or ["?"]
-        yield Literal(f"{_format_name(kind, item)}: {paths[0]}", origin_by_value[search_value])
+        path = next((path for path, text in texts if search_value in text), ("?",))
+        field = "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)[1:]
+        yield Literal(f"{_format_name(kind, item)}: {field}", origin_by_value[search_value])
 
 
 def _format_name(kind: str, item: JsonObject) -> str:
     metadata = get_mapping(item, "metadata")
     namespace = metadata.get("namespace")
     return f"{kind} {namespace + '/' if namespace else ''}{metadata.get('name')}"
-
-
-def _walk_strings(value: Any, path: str) -> Iterator[tuple[str, str]]:
-    if isinstance(value, str):
-        yield path, value
-    elif isinstance(value, dict):
-        for key, inner in cast("dict[str, Any]", value).items():
-            yield from _walk_strings(inner, f"{path}.{key}" if path else key)
-    elif isinstance(value, list):
-        for number, inner in enumerate(cast("list[Any]", value)):
-            yield from _walk_strings(inner, f"{path}[{number}]")

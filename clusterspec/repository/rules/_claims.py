@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import as_list, as_mapping, is_off
+from clusterspec.repository.rules._words import is_off
 from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
 
 _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
@@ -76,10 +77,10 @@ def _parse_claim(obj: RenderedObject, path: tuple[str | int, ...], owner: str, n
 def _claims_in_values(release: HelmRelease) -> Iterator[Pvc]:
     """Yield a PVC for each section of a release's values that requests a volume."""
     for path, section in walk_values(release.values):
-        value = as_mapping(section)
+        value = mapping_or_empty(section)
         if _VOLUME_KEYS.isdisjoint(value) or is_off(release.values, path):
             continue
-        modes = as_list(value.get("accessModes")) or [value[key] for key in ("accessMode",) if value.get(key)]
+        modes = list_or_empty(value.get("accessModes")) or [*filter(None, [value.get("accessMode")])]
         key = next(
             (
                 candidate

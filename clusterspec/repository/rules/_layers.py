@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
+from clusterspec.jsonobjects import walk_strings
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import walk_strings
 
 _NUMBERED = re.compile(r"(\d\d)-[a-z]")
 

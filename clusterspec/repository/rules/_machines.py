@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import as_mapping
 from clusterspec.repository.values import FileLocation, get, walk_values
 
 Path = tuple[str | int, ...]
@@ -28,7 +28,7 @@ def find_config_values(repo: Repository) -> Iterator[tuple[Callable[..., FileLoc
 
 
 def _is_machine_config(body: Any) -> bool:
-    fields = as_mapping(body)
+    fields = mapping_or_empty(body)
     talos_keys = {
         "machine",
         "cluster",

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Address
 
+from clusterspec.jsonobjects import list_or_empty
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _words
@@ -54,7 +55,7 @@ def list_ranges(pool: RenderedObject) -> Iterator[AddressRange]:
         addresses = pool.get("spec", "addresses")
         # The field is a string if a Flux variable supplies the whole list.
         for number, text in enumerate(
-            [addresses] if isinstance(addresses, str) else _words.as_list(addresses)
+            [addresses] if isinstance(addresses, str) else list_or_empty(addresses)
         ):
             yield AddressRange(
                 pool, str(text), pool.at("spec", "addresses", number), _words.parse_address_range(str(text))

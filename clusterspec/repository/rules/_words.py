@@ -7,26 +7,17 @@ from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 from typing import Any
 
+from clusterspec.jsonobjects import mapping_or_empty, walk_strings
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.paths import NOT_APPLIED_PATH
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import FileLocation, get, walk_values
+from clusterspec.repository.values import FileLocation, get
 
 __all__ = ["ADDRESS", "NOT_APPLIED_PATH", "PLACEHOLDER"]
 
 ADDRESS = re.compile(r"(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.]*\d)")
 PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop://")
 """Matches a placeholder that another tool replaces later."""
-
-
-def as_mapping(value: Any) -> dict[str, Any]:
-    """Return the value if it is a mapping, or else an empty mapping."""
-    return value if isinstance(value, dict) else {}
-
-
-def as_list(value: Any) -> list[Any]:
-    """Return the value if it is a list, or else an empty list."""
-    return value if isinstance(value, list) else []
 
 
 def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
@@ -36,15 +27,10 @@ def is_off(values: Any, path: tuple[str | int, ...]) -> bool:
 
 def parse_setting(path: tuple[str | int, ...], value: Any) -> tuple[str, Any]:
     """Return the name and value of a setting, which is a mapping entry or a container ``env`` item."""
-    fields = as_mapping(value)
+    fields = mapping_or_empty(value)
     if "name" in fields and "value" in fields:
         return str(fields["name"]), fields["value"]
     return str(path[-1]) if path else "", value
-
-
-def walk_strings(value: Any) -> Iterator[tuple[tuple[str | int, ...], str]]:
-    """Yield every nested string with its path."""
-    return ((path, text) for path, text in walk_values(value) if isinstance(text, str))
 
 
 def list_all_strings(repo: Repository) -> tuple[tuple[FileLocation, str], ...]:

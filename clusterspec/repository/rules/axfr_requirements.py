@@ -8,6 +8,7 @@ from functools import partial
 from itertools import chain
 from typing import Any
 
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _pods, _powerdns, _words
@@ -59,7 +60,7 @@ def _get_pod_setting(
 
 def _check_denylist(server: Server) -> Iterator[Violation]:
     annotations, place = _get_pod_setting(server, ("metadata", "annotations"), "podAnnotations")
-    denylist = str(_words.as_mapping(annotations).get(DENYLIST, ""))
+    denylist = str(mapping_or_empty(annotations).get(DENYLIST, ""))
     missing = [port for port in ("53/TCP", "53/UDP") if port not in denylist]
     if missing:
         message = f"its pods' annotation {DENYLIST} lacks {' and '.join(missing)}"

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 
+from clusterspec.jsonobjects import walk_strings
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.helm import HelmRelease
@@ -164,8 +165,8 @@ def _find_polled_urls(script: Script, command: Command) -> Iterator[tuple[IPv4Ad
 def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     """Return every IPv4 address in the manifests and Terraform, and every network up to the size of a /16."""
     networks: set[IPv4Network] = set()
-    texts = [text for document in repo.documents for _, text in _words.walk_strings(document.body)]
-    texts += [text for block in all_blocks(repo.blocks) for _, text in _words.walk_strings(block.body)]
+    texts = [text for document in repo.documents for _, text in walk_strings(document.body)]
+    texts += [text for block in all_blocks(repo.blocks) for _, text in walk_strings(block.body)]
     for text in texts:
         networks |= {IPv4Network(address) for address in _words.find_ipv4_addresses(text)}
         for part in re.findall(r"(?:\d{1,3}\.){3}\d{1,3}(?:/\d{1,2}|\s*-\s*(?:\d{1,3}\.){3}\d{1,3})", text):

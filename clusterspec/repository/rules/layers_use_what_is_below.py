@@ -9,11 +9,11 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.jsonobjects import walk_strings
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._layers import TerraformLayer, list_layers, why_not_applicable
-from clusterspec.repository.rules._words import walk_strings
 
 SERVICE_PROVIDERS = {
     "authentik",

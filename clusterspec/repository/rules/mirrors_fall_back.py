@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlsplit
 
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
-from clusterspec.repository.rules._words import as_list, as_mapping
 from clusterspec.repository.values import FileLocation, get
 
 UPSTREAMS = {"docker.io": ("registry-1.docker.io", "docker.io", "index.docker.io", "mirror.gcr.io")}
@@ -23,7 +23,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     """
     for registry, mirror, place in find_registry_mirrors(repo):
         endpoints = [
-            str(get(endpoint, "url", default=endpoint)) for endpoint in as_list(mirror.get("endpoints"))
+            str(get(endpoint, "url", default=endpoint)) for endpoint in list_or_empty(mirror.get("endpoints"))
         ]
         hosts = {urlsplit(endpoint).hostname for endpoint in endpoints}
         upstream = hosts & set(UPSTREAMS.get(registry, (registry,)))
@@ -39,11 +39,11 @@ def check(repo: Repository) -> Iterator[Violation]:
 def find_registry_mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any], FileLocation]]:
     """Yield the name, mirror configuration, and file and line of each registry that Talos mirrors."""
     for locate, path, value in _machines.find_config_values(repo):
-        fields = as_mapping(value)
+        fields = mapping_or_empty(value)
         if path and path[-1] == "mirrors":
             for registry, mirror in fields.items():
                 if get(mirror, "endpoints"):
-                    yield registry, as_mapping(mirror), locate(*path, registry)
+                    yield registry, mapping_or_empty(mirror), locate(*path, registry)
         elif fields.get("kind") == "RegistryMirrorConfig":
             yield str(fields.get("name")), fields, locate(*path)
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
+from clusterspec.jsonobjects import list_or_empty
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
@@ -78,7 +79,7 @@ def _find_route_settings(repo: Repository) -> Iterator[tuple[FileLocation, str]]
     for document in repo.documents:
         for path, value in walk_values(document.body):
             if path and path[-1] in KEYS:
-                entries = _words.as_list(value) or [value]
+                entries = list_or_empty(value) or [value]
                 yield from (
                     (document.at(*path), str(entry)) for entry in entries if re.match(r"\d", str(entry))
                 )

@@ -10,13 +10,14 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.charts import CHART_FILE
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
-from clusterspec.repository.rules._words import as_mapping, is_off
+from clusterspec.repository.rules._words import is_off
 from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
 
 SATISFIES = "strategy Recreate"
@@ -231,10 +232,10 @@ def _check_known_chart(
 
 
 def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
-    controllers = as_mapping(get(release.values, "controllers"))
+    controllers = mapping_or_empty(get(release.values, "controllers"))
     volumes = [
         volume
-        for volume in map(as_mapping, as_mapping(get(release.values, "persistence")).values())
+        for volume in map(mapping_or_empty, mapping_or_empty(get(release.values, "persistence")).values())
         if volume
         and volume.get("enabled", True) is not False
         and volume.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"

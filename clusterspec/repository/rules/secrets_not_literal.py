@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeGuard
 
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.secret_stores.forms import SECRET_IN_URL, find_captures, holds_secret
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.reading import argo, flux
@@ -20,7 +21,7 @@ from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAM
 from clusterspec.repository.reading.paths import file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
-from clusterspec.repository.rules._words import NOT_APPLIED_PATH, PLACEHOLDER, as_mapping
+from clusterspec.repository.rules._words import NOT_APPLIED_PATH, PLACEHOLDER
 from clusterspec.repository.values import (
     Expression,
     FileLocation,
@@ -283,7 +284,7 @@ def _is_placeholder(repo: Repository, file: str, value: str) -> bool:
 def _find_literals(obj: RenderedObject) -> Iterator[tuple[str, str, str]]:
     """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
-        for key, value in as_mapping(obj.get(field)).items():
+        for key, value in mapping_or_empty(obj.get(field)).items():
             text = _decode_base64(value) if field == "data" else value
             if not isinstance(text, str) or "ENC[" in text:
                 continue

@@ -10,11 +10,11 @@ from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.jsonobjects import walk_strings
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _secrets
-from clusterspec.repository.rules._words import walk_strings
 from clusterspec.repository.values import Expression, FileLocation, RenderedObject
 
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)

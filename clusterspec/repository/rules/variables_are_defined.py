@@ -6,12 +6,12 @@ import difflib
 import re
 from collections.abc import Iterator
 
+from clusterspec.jsonobjects import walk_strings
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import Cluster, UnsetVariables
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _graph
-from clusterspec.repository.rules._words import walk_strings
 from clusterspec.repository.values import RenderedObject
 
 _SIMPLE_VARIABLE = re.compile(r"(?<!\$)\$\{(\w+)\}")

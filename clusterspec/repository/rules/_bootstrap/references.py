@@ -7,10 +7,11 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from clusterspec.jsonobjects import mapping_or_empty, walk_strings
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.rules import _applied, _pods, _secrets
 from clusterspec.repository.rules._bootstrap.steps import CRD, Target
-from clusterspec.repository.rules._words import PLACEHOLDER, as_mapping, is_off, walk_strings
+from clusterspec.repository.rules._words import PLACEHOLDER, is_off
 from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
 
 Path = tuple[str | int, ...]
@@ -181,7 +182,7 @@ def _get_values_kind(values: Any, path: Path) -> str:
 
 def _is_awaited(values: Any, path: Path) -> bool:
     """Whether a value belongs to a workload that runs when the chart is installed."""
-    sections = [as_mapping(get(values, *path[:length])) for length in range(len(path))]
+    sections = [mapping_or_empty(get(values, *path[:length])) for length in range(len(path))]
     return not (
         is_off(values, path)
         or any(_NOT_AWAITED_SECTION.search(str(key)) for key in path)
