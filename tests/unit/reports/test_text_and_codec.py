@@ -56,6 +56,27 @@ def test_durations_are_formatted_with_a_suitable_unit(seconds: float, said: str)
     assert text.format_duration(seconds) == said
 
 
+@pytest.mark.parametrize(
+    ("seconds", "expected"),
+    [
+        (0, (0, "s")),
+        (0.5, (0.5, "s")),
+        (60, (1, "min")),
+        (90, (90, "s")),
+        (5400, (90, "min")),
+        (7200, (2, "h")),
+    ],
+)
+def test_a_duration_gets_the_largest_unit_that_needs_no_rounding(seconds: float, expected: object) -> None:
+    assert text.find_exact_unit(seconds, {1: "s", 60: "min", 3600: "h"}) == expected
+
+
+def test_the_marker_of_a_truncated_text_counts_towards_the_limit() -> None:
+    assert text.truncate_end("abcdef", 6) == "abcdef"
+    assert text.truncate_end("abcdefg", 6) == "abcd …"
+    assert text.truncate_end("abcdefg", 6, " ...") == "ab ..."
+
+
 def test_sizes_are_formatted_in_binary_units() -> None:
     assert [text.format_size(each) for each in (12, 2048, 3.1 * 2**30, 5 * 2**40)] == [
         "12 bytes",
