@@ -13,7 +13,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.cluster.kubeapi import Api
@@ -87,7 +87,7 @@ class IngressVantage:
             "the pods of the ingress", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector
         )
         for pod in pods if target and selector else ():
-            if get_condition(pod, "Ready").get("status") == "True" and (number := _find_port(pod, target)):
+            if is_condition_true(pod, "Ready") and (number := _find_port(pod, target)):
                 return Forwarded(api, namespace, pod["metadata"]["name"], recorded=False).dial(
                     host, number, timeout=timeout
                 )

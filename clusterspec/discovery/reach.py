@@ -22,7 +22,8 @@ from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
 from clusterspec.inventory.reach import EndpointName, Program
-from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.jsonobjects import JsonObject
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.ports import KUBELET_PORT
 from clusterspec.probes.cluster.apiserver import HttpStatus, api_health
@@ -155,13 +156,7 @@ def _has_kubelet_status(workstation: Workstation, nodes: Iterable[str], statuses
 
 
 def _ready_nodes(known: DiscoveredCluster) -> list[JsonObject]:
-    def is_ready(node: JsonObject) -> bool:
-        conditions = get_list(node, "status", "conditions")
-        return any(
-            (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
-        )
-
-    ready = filter(is_ready, known.snapshot.all("Node"))
+    ready = (node for node in known.snapshot.all("Node") if is_condition_true(node, "Ready"))
     return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MAX_NODES]
 
 

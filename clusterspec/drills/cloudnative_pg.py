@@ -39,6 +39,7 @@ from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -370,10 +371,7 @@ def find_instance_pod(cluster_pods: list[JsonObject], condition: str) -> str:
         is_instance = any(
             container["name"] == _CONTAINER for container in get_list(pod, "spec", "containers")
         )
-        if is_instance and any(
-            pod_condition["type"] == condition and pod_condition["status"] == "True"
-            for pod_condition in get_list(pod, "status", "conditions")
-        ):
+        if is_instance and is_condition_true(pod, condition):
             return pod["metadata"]["name"]
     return ""
 

@@ -11,7 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube import selectors
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.text import shorten_error
@@ -82,7 +82,7 @@ def is_alive(pod: JsonObject) -> bool:
 
 def is_ready(pod: JsonObject) -> bool:
     """Whether a pod gets the traffic of its Services."""
-    return get_condition(pod, "Ready").get("status") == "True" and is_alive(pod)
+    return is_condition_true(pod, "Ready") and is_alive(pod)
 
 
 def get_owner(snapshot: Snapshot, ref: Ref) -> Ref | None:

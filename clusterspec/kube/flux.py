@@ -14,6 +14,7 @@ from typing import Literal
 from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition, is_observed, list_conditions
 from clusterspec.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage
 
@@ -167,7 +168,7 @@ class Resource:
     @property
     def is_stalled(self) -> bool:
         """Whether Flux has stopped retrying until the spec changes."""
-        return get_condition(self.item, "Stalled").get("status") == "True" and self.has_seen_its_spec
+        return is_condition_true(self.item, "Stalled") and self.has_seen_its_spec
 
     @property
     def waits_for_dependency(self) -> bool:
@@ -361,9 +362,7 @@ class Kustomization(Resource):
         if is_attempted and checks_health:
             return "checking", "it is waiting for its health checks"
         # If the path or source is missing, Flux fails before it records the attempted revision.
-        failed_before_attempt = (
-            reason == "ArtifactFailed" or get_condition(item, "Stalled").get("status") == "True"
-        )
+        failed_before_attempt = reason == "ArtifactFailed" or is_condition_true(item, "Stalled")
         if reason and (is_attempted or (is_current and failed_before_attempt)):
             return "failed", f"it fails with {reason}"
         is_checking_older_revision = checks_health and not reason

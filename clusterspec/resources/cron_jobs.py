@@ -14,6 +14,9 @@ from urllib.parse import quote
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes import contacts
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -156,17 +159,11 @@ def _list_unfinished_jobs(api: Api, cron_job: JsonObject) -> list[JsonObject]:
 
 
 def _parse_result(job: JsonObject) -> JobResult:
-    ref, status = (
-        Ref("Job", job["metadata"]["namespace"], job["metadata"]["name"]),
-        get_mapping(job, "status"),
-    )
-    conditions = {
-        entry["type"]: entry for entry in get_list(status, "conditions") if entry["status"] == "True"
-    }
-    if failure := conditions.get("Failed"):
+    ref, status = Ref("Job", *namespace_and_name(job)), get_mapping(job, "status")
+    if (failure := get_condition(job, "Failed")).get("status") == "True":
         detail = ": ".join(filter(None, (failure.get("reason"), failure.get("message"))))
         return JobResult(ref, "Failed", detail)
-    if "Complete" in conditions:
+    if is_condition_true(job, "Complete"):
         return JobResult(ref, "Complete")
     counts = (f"{status.get(state, 0)} {state}" for state in ("active", "ready", "failed"))
     return JobResult(ref, "Unfinished", f"pods: {', '.join(counts)}")

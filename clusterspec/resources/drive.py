@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
@@ -98,12 +99,9 @@ class DriveBackup(SnapshotRestoreTest):
     def state(self, job: str) -> str:
         """Return "Complete", "Failed" or "running". Raises CannotObserve."""
         job_object = self._api.get(f"the Job {job}", f"{self._jobs}/{job}") or {}
-        true_conditions = {
-            condition["type"]
-            for condition in get_list(job_object, "status", "conditions")
-            if condition["status"] == "True"
-        }
-        return next(iter(true_conditions & {"Complete", "Failed"}), "running")
+        return next(
+            (name for name in ("Complete", "Failed") if is_condition_true(job_object, name)), "running"
+        )
 
     def copies(self) -> tuple[str, ...]:
         """Return the content of each backup of the test file on the backup volume. Raises CannotObserve."""

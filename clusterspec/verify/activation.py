@@ -11,6 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_creation_time, is_alive, is_ready
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
 
 BATCH_KINDS = frozenset({"CronJob", "Job"})
@@ -58,7 +59,7 @@ class Activation:
         """Return a Job, or a Job of a CronJob, that was created after a change and has completed."""
         for ref in (workload, *self._pods.owned.get(workload, ())):
             job = self._snapshot.get(ref)
-            is_complete = ref.kind == "Job" and get_condition(job, "Complete").get("status") == "True"
+            is_complete = ref.kind == "Job" and is_condition_true(job, "Complete")
             if is_complete and _is_since(get_creation_time(job), change):
                 return ref
         return None

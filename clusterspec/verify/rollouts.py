@@ -14,7 +14,7 @@ from clusterspec.health.nodes import absent_pods
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.rollouts import ROLLOUT_KINDS, RolloutStatus
 from clusterspec.text import pluralize
 
@@ -39,7 +39,7 @@ def find_unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
 
 def _describe_progress(snapshot: Snapshot, ref: Ref, item: JsonObject) -> str:
     if ref.kind == "Job":
-        has_ended = any(get_condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
+        has_ended = any(is_condition_true(item, name) for name in ("Complete", "Failed"))
         return (
             "" if has_ended or filter_mappings(item["metadata"].get("ownerReferences")) else "it is running"
         )

@@ -13,7 +13,7 @@ from clusterspec.drills.comparison.starts import BackupStart
 from clusterspec.drills.drill import RestoreTest
 from clusterspec.drills.model import CannotDrill, ContainerRef, RestoredBackup
 from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace, Shell, is_running
-from clusterspec.health.fields import is_ready
+from clusterspec.health.fields import is_alive, is_ready
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -141,11 +141,8 @@ def _is_application_pod(pod: JsonObject) -> bool:
 
     Job pods do not count, because a backup Job may mount a temporary copy of a file over the real file.
     """
-    return (
-        "deletionTimestamp" not in pod["metadata"]
-        and get_mapping(pod, "status").get("phase") not in {"Succeeded", "Failed"}
-        and all(owner.get("kind") != "Job" for owner in get_list(pod, "metadata", "ownerReferences"))
-    )
+    owners = get_list(pod, "metadata", "ownerReferences")
+    return is_alive(pod) and all(owner.get("kind") != "Job" for owner in owners)
 
 
 def _find_mounting_containers(

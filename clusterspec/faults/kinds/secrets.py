@@ -28,6 +28,7 @@ from clusterspec.faults.kinds.kubernetes import (
     workload_path,
 )
 from clusterspec.faults.placeholders import expand_text
+from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.secret_stores import external_secrets
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab.units.layer_02_services import vault_api
@@ -272,8 +273,7 @@ def _list_unsynced_paths(target: Target) -> list[str]:
 
 
 def _is_ready(pod: Json | None) -> bool:
-    conditions = (pod or {}).get("status", {}).get("conditions", ())
-    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
+    return is_condition_true(pod or {}, "Ready")
 
 
 def _read_secret_data(target: Target, path: str) -> Mapping[str, str]:

@@ -12,7 +12,7 @@ from clusterspec.health.logs.sources import Why
 from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 
 KUBELET_REFUSES = Rule(
     "KubeletRefuses",
@@ -40,7 +40,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report Ready nodes whose kubelet served none of the requested logs."""
     for log in snapshot.unread_logs:
         node = Ref("Node", "", mapping_or_empty(snapshot.get(log.pod), "spec").get("nodeName") or "")
-        if get_condition(snapshot.get(node), "Ready").get("status") != "True":
+        if not is_condition_true(snapshot.get(node), "Ready"):
             continue
         response = Evidence(f"request for the log of {log.pod}", to_single_line(log.detail))
         if log.why == Why.KUBELET_REFUSES:

@@ -23,6 +23,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import pluralize
 
@@ -69,7 +70,7 @@ def attribute_to_starved_nodes(snapshot: Snapshot, findings: Sequence[Finding]) 
             if len({victim.workload for victim in coinciding}) >= _MIN_WORKLOADS and len(pods) > 1:
                 starved_node_by_pod.update(dict.fromkeys(pods, node))
                 # A node whose MemoryPressure condition is True is already reported by another rule.
-                if get_condition(snapshot.get(node), "MemoryPressure").get("status") != "True":
+                if not is_condition_true(snapshot.get(node), "MemoryPressure"):
                     yield _build_finding(node, sign, coinciding)
                 break
     for finding in findings:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.kube._status import is_condition_true
 
 if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
@@ -64,9 +65,8 @@ def is_offline_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
         return False
     if ref not in snapshot.objects:
         return snapshot.lacks(ref)
-    from clusterspec.kube.conditions import get_condition
 
-    return get_condition(snapshot.get(ref), "Ready").get("status") != "True"
+    return not is_condition_true(snapshot.get(ref), "Ready")
 
 
 def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str:

@@ -32,6 +32,7 @@ from clusterspec.health.operators.status_parts import (
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
 
 CONDITION_FAILED = Rule(
@@ -291,8 +292,7 @@ def _report_object(
         young=within_grace or is_outdated,
         since=since,
         # Flux tries again only after a change.
-        permanent=not is_outdated
-        and (reason == "BuildFailed" or get_condition(item, "Stalled").get("status") == "True"),
+        permanent=not is_outdated and (reason == "BuildFailed" or is_condition_true(item, "Stalled")),
     )
 
 

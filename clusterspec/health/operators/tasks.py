@@ -13,6 +13,7 @@ from clusterspec.health.operators.polarity import has_failed_reason
 from clusterspec.health.operators.status_parts import CurrentStatus, Part
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition, list_conditions
 from clusterspec.kube.flux import get_flux_owner
 
@@ -60,7 +61,7 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
     item, parent = snapshot.get(ref), get_owner(snapshot, ref)
     parent_item = snapshot.get(parent) if parent else {}
     if parent_item.get("kind") == "Certificate" and not get_condition(parent_item, "Issuing"):
-        return get_condition(parent_item, "Ready").get("status") == "True"
+        return is_condition_true(parent_item, "Ready")
     if (
         parent
         and _is_task(parent, parent_item)

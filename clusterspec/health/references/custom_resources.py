@@ -14,7 +14,7 @@ from clusterspec.health.references.model import NeededWhen, Reference, Reference
 from clusterspec.health.references.pods import list_live_pod_references, list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.objects import qualify_kind
 
 _KINDS_BY_FIELD = (
@@ -120,7 +120,7 @@ def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject
     """Return when the target is needed: always ("now"), at the next "start", or optionally ("perhaps")."""
     if mapping.get("optional") or mapping.get("weight") == 0 or _OUTPUT_FIELD.search(field):
         return "perhaps"
-    is_ready = get_condition(snapshot.get(ref), "Ready").get("status") == "True"
+    is_ready = is_condition_true(snapshot.get(ref), "Ready")
     if is_ready and target.kind == "Secret" and target not in snapshot.objects and "namespace" not in mapping:
         # The operator may look the Secret up in its own namespace.
         return "perhaps" if any(secret.name == target.name for secret in snapshot.of("Secret")) else "start"

@@ -14,7 +14,7 @@ from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.routes import matches_hostname
 from clusterspec.text import join_with_and, pluralize
 
@@ -156,7 +156,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
 def _is_running(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
     ready = sum(is_ready(pod) for _, pod in snapshot.derived(PodIndex).alive(ref))
-    return ready >= get_desired_replicas(ref, item) or get_condition(item, "Ready").get("status") == "True"
+    return ready >= get_desired_replicas(ref, item) or is_condition_true(item, "Ready")
 
 
 def _list_port_numbers_and_names(service: JsonObject) -> list[str]:

@@ -10,7 +10,7 @@ from clusterspec.health.network.service_names import find_service_references
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_mapping, mapping_or_empty
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.recovery.templates import Reading, find_config_uses
 
 _KIND_BY_SPEC_FIELD = {
@@ -42,7 +42,7 @@ def list_workload_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> 
 
 
 def _is_active(ref: Ref, item: JsonObject) -> bool:
-    job_ended = any(get_condition(item, name).get("status") == "True" for name in ("Complete", "Failed"))
+    job_ended = any(is_condition_true(item, name) for name in ("Complete", "Failed"))
     pod_ended = get_mapping(item, "status").get("phase") in {"Succeeded", "Failed"}
     at_zero = ref.kind != "DaemonSet" and not get_desired_replicas(ref, item)
     deleted = "deletionTimestamp" in item["metadata"]

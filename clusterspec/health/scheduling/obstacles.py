@@ -14,7 +14,7 @@ from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import _node_resources, node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube._status import is_condition_true
 from clusterspec.text import join_with_and
 
 VOLUME_NODE_CONFLICT = Rule(
@@ -374,7 +374,7 @@ class _Nodes:
         node = self._snapshot.get(ref)
         if node_fit.get_unschedulable_since(node, self._spec) is None:
             return ""
-        if get_condition(node, "Ready").get("status") != "True":
+        if not is_condition_true(node, "Ready"):
             return "not Ready"
         keys = [taint["key"] for taint in node_fit.list_blocking_state_taints(node, self._spec)]
         non_cordon_keys = [key for key in keys if not key.endswith("/unschedulable")]

@@ -11,6 +11,7 @@ from clusterspec.health.fields import WORKLOAD_KINDS, get_owner
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition, list_conditions
 from clusterspec.kube.objects import qualify_kind
 
@@ -39,7 +40,10 @@ def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
         or _is_declared_idle(snapshot, item)
         or (
             owner_ref is not None
-            and (is_intentionally_idle(snapshot, owner_ref) or _is_ready(snapshot.get(owner_ref)))
+            and (
+                is_intentionally_idle(snapshot, owner_ref)
+                or is_condition_true(snapshot.get(owner_ref), "Ready")
+            )
         )
     )
 
@@ -103,10 +107,6 @@ def _has_zero_replicas(item: JsonObject) -> bool:
 def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
     entry = descriptions.find_classification(snapshot, item)
     return entry is not None and entry.means == "idle"
-
-
-def _is_ready(item: JsonObject) -> bool:
-    return get_condition(item, "Ready").get("status") == "True"
 
 
 def _has_idle_status(item: JsonObject) -> bool:

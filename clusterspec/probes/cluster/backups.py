@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from cronsim import CronSim, CronSimError
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -190,13 +191,9 @@ def get_job(api: Api, namespace: str, name: str) -> Job:
     """Return the state of a Job. Raises CannotObserve if it cannot be read or does not exist."""
     manifest = api.get(f"Job {namespace}/{name}", f"/apis/batch/v1/namespaces/{namespace}/jobs/{name}") or {}
     status = get_mapping(manifest, "status")
-    failed = (
-        condition
-        for condition in get_list(status, "conditions")
-        if (condition.get("type"), condition.get("status")) == ("Failed", "True")
-    )
-    failure_reason = next(
-        (str(condition.get("message") or condition.get("reason")) for condition in failed), ""
+    failed = get_condition(manifest, "Failed")
+    failure_reason = (
+        str(failed.get("message") or failed.get("reason")) if failed.get("status") == "True" else ""
     )
     return Job(name, status.get("succeeded", 0), status.get("failed", 0), failure_reason)
 

@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.rollouts import RolloutStatus
 
@@ -290,9 +291,7 @@ def _parse_pod(item: JsonObject) -> Pod:
         namespace=metadata.get("namespace", ""),
         node=get_mapping(item, "spec").get("nodeName", ""),
         phase=status.get("phase", "Unknown"),
-        ready=any(
-            condition.type == "Ready" and condition.status == "True" for condition in _parse_conditions(item)
-        ),
+        ready=is_condition_true(item, "Ready"),
         restarts=sum(container.get("restartCount", 0) for container in containers),
         ip=status.get("podIP", ""),
         started=datetime.fromisoformat(started) if started else None,

@@ -6,6 +6,8 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster import leadership
 
 if TYPE_CHECKING:
@@ -50,24 +52,15 @@ def ready_since(api: Api) -> dict[str, datetime]:
             pod["metadata"]["namespace"],
         )
         for pod in api.list("the pods of all namespaces", "/api/v1/pods")
-        for ready in _get_ready_conditions(pod)
+        if (ready := get_condition(pod, "Ready")).get("status") == "True"
     )
     return {namespace: since for since, namespace in sorted(ready_times)}
 
 
 def _is_stale(pod: JsonObject, power_cut_at: datetime) -> bool:
-    return bool(_get_ready_conditions(pod)) and any(
+    return is_condition_true(pod, "Ready") and any(
         started_at <= power_cut_at for started_at in _get_start_times(pod)
     )
-
-
-def _get_ready_conditions(pod: JsonObject) -> list[JsonObject]:
-    conditions = get_list(pod, "status", "conditions")
-    return [
-        condition
-        for condition in conditions
-        if (condition.get("type"), condition.get("status")) == ("Ready", "True")
-    ]
 
 
 def _get_start_times(pod: JsonObject) -> list[datetime]:

@@ -10,7 +10,8 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -74,7 +75,7 @@ def read_applied_objects(api: Api, namespace: str) -> dict[str, Applied]:
         if config_map["metadata"]["name"] != "kube-root-ca.crt"
     ]
     pods = [
-        Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(get_list(pod, "status", "conditions")))
+        Applied("Pod", pod["metadata"]["name"], since=_get_ready_time(pod))
         for pod in api.list(f"the pods of {namespace}", f"{path}/pods")
     ]
     return {resource.name: resource for resource in (*config_maps, *pods)}
@@ -106,8 +107,6 @@ def _get_creation_time(item: dict[str, dict[str, str]]) -> datetime:
     return datetime.fromisoformat(item["metadata"]["creationTimestamp"])
 
 
-def _get_ready_time(conditions: list[dict[str, str]]) -> datetime | None:
-    for condition in conditions:
-        if (condition["type"], condition["status"]) == ("Ready", "True"):
-            return datetime.fromisoformat(condition["lastTransitionTime"])
-    return None
+def _get_ready_time(pod: JsonObject) -> datetime | None:
+    ready = get_condition(pod, "Ready")
+    return datetime.fromisoformat(ready["lastTransitionTime"]) if ready.get("status") == "True" else None

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.nameservers import zone
 from clusterspec.probes.outcomes import CannotObserve
@@ -117,7 +118,7 @@ def find_ready_pod(api: Api, namespace: str, vip: str) -> Pod:
     )
     pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
     for item in sorted(
-        (candidate for candidate in pods if _is_ready(candidate)),
+        (candidate for candidate in pods if is_condition_true(candidate, "Ready")),
         key=lambda candidate: str(candidate["metadata"]["name"]),
     ):
         metadata = item["metadata"]
@@ -240,11 +241,6 @@ def _parse_service(service: JsonObject) -> Service:
     name, kind = service["metadata"]["name"], str(spec.get("type", ""))
     policy = str(spec.get("externalTrafficPolicy", ""))
     return Service(name, kind, policy, tuple(sorted(ports)), _get_external_addresses(service))
-
-
-def _is_ready(item: JsonObject) -> bool:
-    conditions = get_list(item, "status", "conditions")
-    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions)
 
 
 def read_tsig_key_digests(powerdns_pod: Vantage) -> Mapping[str, str]:

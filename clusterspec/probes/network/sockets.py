@@ -14,6 +14,7 @@ from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.fields import labels_of, namespace_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
@@ -109,11 +110,10 @@ def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
         for status in get_list(pod, "status", "containerStatuses")
         if status.get("containerID")
     ]
-    for condition in get_list(pod, "status", "conditions"):
-        if ports and ids and (condition["type"], condition["status"]) == ("Ready", "True"):
-            new = datetime.now(UTC) - datetime.fromisoformat(condition["lastTransitionTime"]) < _STARTUP_GRACE
-            node_and_container = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
-            yield Backend(ref_of(service), ref_of(pod), *node_and_container, ports, new)
+    if ports and ids and (ready := get_condition(pod, "Ready")).get("status") == "True":
+        new = datetime.now(UTC) - datetime.fromisoformat(ready["lastTransitionTime"]) < _STARTUP_GRACE
+        node_and_container = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
+        yield Backend(ref_of(service), ref_of(pod), *node_and_container, ports, new)
 
 
 def read_listening_sockets(

@@ -15,9 +15,10 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, JsonShape, get_list, get_mapping, require_shape
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import rules
-from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -124,7 +125,7 @@ def alerts_to_findings(alerts: Iterable[JsonObject]) -> Iterator[Finding]:
 
 def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
     by_owner = dict[tuple[str, str], _Pod]()
-    for pod in filter(is_ready, pods):
+    for pod in filter(is_pod_ready, pods):
         metadata = pod["metadata"]
         for container in get_list(pod, "spec", "containers"):
             image = str(container.get("image", "")).partition("@")[0].rpartition("/")[2].partition(":")[0]

@@ -12,10 +12,11 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.probes.observability import prometheus, series
 from clusterspec.probes.observability.history import History, HistoryCache, VolumeReading
 from clusterspec.probes.observability.logs import Store
-from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Server
 from clusterspec.probes.outcomes import CannotObserve
 
 FLOW_STOPPED = Rule(
@@ -73,7 +74,7 @@ def check_series(
             "Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]
         )
         for pod in running
-        if is_ready(pod)
+        if is_pod_ready(pod)
     }
     for name in history.names:
         kind, _, subject = name.partition(" ")

@@ -23,6 +23,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import _warnings
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -238,7 +239,7 @@ class Backend:
                 self.public_host,
             )
             for pod in pods
-            if is_ready(pod) and (port := _resolve_port(pod, ports[0].get("targetPort") or self.port))
+            if is_pod_ready(pod) and (port := _resolve_port(pod, ports[0].get("targetPort") or self.port))
         )
         if not servers:
             message = f"none of the {len(pods)} selected pods is ready on port {self.port}"
@@ -261,12 +262,6 @@ class Backend:
                 )
             )
         return service
-
-
-def is_ready(pod: JsonObject) -> bool:
-    """Return whether a pod is ready, and not being deleted."""
-    states = {condition["type"]: condition["status"] for condition in get_list(pod, "status", "conditions")}
-    return states.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
 def list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]:

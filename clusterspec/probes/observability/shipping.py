@@ -14,10 +14,11 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs
-from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, is_ready
+from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:
@@ -254,7 +255,7 @@ class Pipeline:
         if usage and usage.refusing:
             return next(retention.check_space(usage, 0.0))
         pod = self._collector_on(node)
-        if self.collector and (pod is None or not is_ready(pod)):
+        if self.collector and (pod is None or not is_pod_ready(pod)):
             return Finding.of(
                 COLLECTOR_DOWN, self._object, f"{message}, where the collector has no ready pod"
             )
@@ -310,7 +311,7 @@ class Pipeline:
             for pod in pods
             if any(owner["name"] == name for owner in get_list(pod, "metadata", "ownerReferences"))
         ]
-        return max(collectors, key=is_ready, default=None)
+        return max(collectors, key=is_pod_ready, default=None)
 
 
 def list_running_pods(api: Api) -> list[JsonObject]:

@@ -8,7 +8,8 @@ from urllib.parse import urlsplit
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -36,9 +37,7 @@ def check_registration(api: Api, name: str, directory: str, shown_as: str) -> tu
     `shown_as` is the issuer name to use in the finding.
     """
     issuer = _get_issuer(api, name)
-    ready = get_mapping(
-        {condition["type"]: condition for condition in get_list(issuer, "status", "conditions")}, "Ready"
-    )
+    ready = get_condition(issuer, "Ready")
     current = ready.get("observedGeneration") == get_mapping(issuer, "metadata").get("generation")
     account = str(get_mapping(issuer, "status", "acme").get("uri", ""))
     if current and ready.get("status") == "True" and urlsplit(account).netloc == urlsplit(directory).netloc:

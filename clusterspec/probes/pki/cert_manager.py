@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import read_readiness
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates
@@ -235,17 +236,8 @@ def _path(group: str, namespace: str, plural: str) -> str:
     return f"{group}/namespaces/{namespace}/{plural}" if namespace else f"{group}/{plural}"
 
 
-def _parse_ready(item: JsonObject) -> tuple[bool, str]:
-    """Return whether the condition Ready is True, and its reason and message."""
-    for condition in get_list(item, "status", "conditions"):
-        if condition.get("type") == "Ready":
-            detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
-            return condition.get("status") == "True", detail
-    return False, "no Ready condition"
-
-
 def _parse_issuer(item: JsonObject) -> Issuer:
-    ready, reason = _parse_ready(item)
+    ready, reason = read_readiness(item)
     acme = get_mapping(item, "spec", "acme")
     return Issuer(
         name=get_mapping(item, "metadata")["name"],
@@ -274,7 +266,7 @@ def _parse_certificate(item: JsonObject) -> CertificateResource:
         get_mapping(item, "spec"),
         get_mapping(item, "status"),
     )
-    ready, reason = _parse_ready(item)
+    ready, reason = read_readiness(item)
     issuer = get_mapping(spec, "issuerRef")
     names = [*(spec.get("dnsNames") or ()), *(spec.get("ipAddresses") or ())]
     return CertificateResource(
@@ -295,7 +287,7 @@ def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
     steps: list[IssuanceStep] = []
     for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
         metadata = get_mapping(item, "metadata")
-        ready, reason = _parse_ready(item)
+        ready, reason = read_readiness(item)
         certificate = get_mapping(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
         state = "Ready" if ready else "not Ready"
         steps.append(

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import parse_quantity
@@ -221,9 +222,8 @@ def apply_admission_defaults(
 
 def infeasible_resize(pod: JsonObject) -> JsonObject | None:
     """Return the condition by which the kubelet refuses an in-place resize permanently; None if it does not."""
-    for condition in get_list(pod, "status", "conditions"):
-        if (condition.get("type"), condition.get("reason")) == ("PodResizePending", "Infeasible"):
-            return condition
+    if (condition := get_condition(pod, "PodResizePending")).get("reason") == "Infeasible":
+        return condition
     # Before Kubernetes 1.33, the kubelet reported this in `status.resize` instead of a condition.
     return {"reason": "Infeasible"} if get_mapping(pod, "status").get("resize") == "Infeasible" else None
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.durations import extract_timedelta
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import read_readiness
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -162,19 +163,10 @@ def list_external_secrets(api: Api, namespace: str = "", selector: str = "") -> 
     return tuple(sorted(resources, key=lambda resource: (resource.namespace, resource.name)))
 
 
-def _parse_ready(item: JsonObject) -> tuple[bool, str]:
-    """Return whether the condition Ready is True, with its reason and message."""
-    for condition in get_list(item, "status", "conditions"):
-        if condition.get("type") == "Ready":
-            detail = ": ".join(filter(None, [condition.get("reason"), condition.get("message")]))
-            return condition.get("status") == "True", detail
-    return False, "no Ready condition"
-
-
 def _parse_store(kind: str, item: JsonObject) -> Store:
     metadata, provider = get_mapping(item, "metadata"), get_mapping(item, "spec", "provider")
     name = next(iter(provider), "")
-    ready, reason = _parse_ready(item)
+    ready, reason = read_readiness(item)
     login = get_mapping(provider, "vault", "auth", "kubernetes")
     return Store(
         kind=kind,
@@ -192,7 +184,7 @@ def _parse_store(kind: str, item: JsonObject) -> Store:
 
 def _parse_external_secret(item: JsonObject) -> ExternalSecret:
     metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
-    ready, reason = _parse_ready(item)
+    ready, reason = read_readiness(item)
     synced = get_mapping(item, "status").get("refreshTime")
     store = get_mapping(spec, "secretStoreRef")
     return ExternalSecret(

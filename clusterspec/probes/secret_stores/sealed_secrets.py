@@ -18,7 +18,8 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.conditions import get_condition, is_observed
 from clusterspec.probes.cluster import kubeobjects
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
@@ -193,23 +194,15 @@ def _padding(scope: str) -> padding.OAEP:
 
 def _parse_sealed_secret(item: JsonObject) -> SealedSecret:
     metadata = get_mapping(item, "metadata")
-    synced = next(
-        (
-            condition
-            for condition in get_list(item, "status", "conditions")
-            if condition.get("type") == "Synced"
-        ),
-        None,
-    )
-    current = get_mapping(item, "status").get("observedGeneration", 0) >= metadata.get("generation", 0)
-    reason = "no Synced condition" if synced is None else str(synced.get("message") or "")
-    if synced is not None and not current:
+    synced, current = get_condition(item, "Synced"), is_observed(item)
+    reason = str(synced.get("message") or "") if synced else "no Synced condition"
+    if synced and not current:
         reason = f"its latest version was not processed yet; {reason}"
     return SealedSecret(
         namespace=metadata["namespace"],
         name=metadata["name"],
         keys=frozenset(get_mapping(item, "spec", "encryptedData")),
-        decrypted=synced is not None and current and synced.get("status") == "True",
+        decrypted=current and synced.get("status") == "True",
         reason=reason,
         undecryptable=current and _NO_KEY_MESSAGE in reason,
     )

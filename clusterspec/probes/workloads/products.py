@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -97,7 +98,7 @@ def ready_pods(api: Api, product: str) -> tuple[Running, ...]:
         if (claim := get_mapping(volume, "spec", "claimRef"))
     }
     pods = api.list("the pods", "/api/v1/pods", labelSelector=NON_TEST_SELECTOR)
-    running_pods = (_parse_pod(pod, nfs_export_by_pvc) for pod in pods if _is_ready(pod))
+    running_pods = (_parse_pod(pod, nfs_export_by_pvc) for pod in pods if is_pod_ready(pod))
     return tuple(pod for pod in running_pods if pod.runs(product))
 
 
@@ -110,14 +111,6 @@ def ready_pod(api: Api, product: str) -> Running:
 
 def _is_product_image(image: str, product: str) -> bool:
     return re.search(rf"(^|/)({IMAGES[product]})([:@][^/]*)?$", image) is not None
-
-
-def _is_ready(pod: JsonObject) -> bool:
-    conditions = get_list(pod, "status", "conditions")
-    is_ready = any(
-        (condition.get("type"), condition.get("status")) == ("Ready", "True") for condition in conditions
-    )
-    return is_ready and not get_mapping(pod, "metadata").get("deletionTimestamp")
 
 
 def _parse_container(spec: JsonObject) -> Container:

@@ -9,6 +9,8 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -165,8 +167,7 @@ def _parse_missing(message: str) -> Missing | None:
 
 
 def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
-    metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
-    namespace, pod = metadata["namespace"], metadata["name"]
+    namespace, pod = namespace_and_name(item)
     for entry in _statuses(item):
         state = get_mapping(entry, "state", "waiting")
         if state and state.get("reason") not in _STARTING_REASONS:
@@ -174,9 +175,10 @@ def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
             yield Waiting(
                 namespace, pod, entry["name"], str(state.get("reason", "")), _parse_missing(message), message
             )
-    for entry in get_list(status, "conditions"):
-        if entry.get("type") == "PodScheduled" and entry.get("status") == "False":
-            yield Waiting(namespace, pod, "", entry.get("reason") or "", message=entry.get("message") or "")
+    if (scheduled := get_condition(item, "PodScheduled")).get("status") == "False":
+        yield Waiting(
+            namespace, pod, "", scheduled.get("reason") or "", message=scheduled.get("message") or ""
+        )
 
 
 def _statuses(item: JsonObject) -> list[JsonObject]:

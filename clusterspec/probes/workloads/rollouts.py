@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -228,8 +229,7 @@ def _find_first_group(pattern: re.Pattern[str], text: str) -> str:
 
 def _parse_api_service(item: JsonObject) -> ApiService:
     service = get_mapping(item, "spec", "service")
-    conditions = {condition["type"]: condition for condition in get_list(item, "status", "conditions")}
-    state = get_mapping(conditions, "Available")
+    state = get_condition(item, "Available")
     return ApiService(
         get_mapping(item, "metadata")["name"],
         f"{service.get('namespace', '')}/{service.get('name', '')}",

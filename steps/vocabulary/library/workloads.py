@@ -11,9 +11,9 @@ import pytest
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.kube.selectors import selector_matches
 from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.observability.servers import is_ready
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.any_object import build_workload_reader, is_available
@@ -97,7 +97,7 @@ def wait_for_ready_pod(eventually: Wait, api: Api, ref: Ref, timeouts: Timeouts)
     """Return a ready pod of a workload, or the pod itself once it is ready."""
     with blaming(WORKLOAD_INCOMPLETE, ref):
         names = eventually(
-            lambda: sorted(pod["metadata"]["name"] for pod in _list_pods(api, ref) if is_ready(pod)),
+            lambda: sorted(pod["metadata"]["name"] for pod in _list_pods(api, ref) if is_pod_ready(pod)),
             bool,
             expected=f"{ref} exists and {'is ready' if ref.kind == 'Pod' else 'has a ready pod'}",
             timeouts=timeouts,
