@@ -13,6 +13,7 @@ from collections.abc import Hashable, Iterator
 from clusterspec._throwaway import states
 from clusterspec._throwaway.states import Observation
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -53,7 +54,7 @@ class ProgressTracker:
             if not state.message and self._note((state.ref, "ready"), now) == now:
                 self.last_ready = now
         for pod in filter(_is_deployed, observation.pods):
-            for status in _list_statuses(pod):
+            for status in list_container_statuses(pod):
                 key = _identify_container(pod, status)
                 self._note(key, now)
                 if status.get("containerID"):
@@ -113,10 +114,6 @@ def _is_deployed(pod: JsonObject) -> bool:
     return not pod["metadata"].get("deletionTimestamp") and not re.search(r"-\d{8}$", job)
 
 
-def _list_statuses(pod: JsonObject) -> list[JsonObject]:
-    return [*get_list(pod, "status", "initContainerStatuses"), *get_list(pod, "status", "containerStatuses")]
-
-
 def _identify_container(pod: JsonObject, status: JsonObject) -> tuple[str, ...]:
     """Identify a container across the pods that replace each other."""
     metadata = pod["metadata"]
@@ -127,7 +124,7 @@ def _identify_container(pod: JsonObject, status: JsonObject) -> tuple[str, ...]:
 
 def _is_being_created(pod: JsonObject) -> bool:
     """Return whether the kubelet is working on the first container of a pod that has not started."""
-    statuses = _list_statuses(pod)
+    statuses = list_container_statuses(pod)
     unfinished = (status for status in statuses if not status.get("ready"))
     reason = get_mapping(next(unfinished, {}), "state", "waiting").get("reason")
     is_unreported = (
@@ -139,7 +136,7 @@ def _is_being_created(pod: JsonObject) -> bool:
 def _list_starting(observation: Observation) -> Iterator[tuple[JsonObject, JsonObject]]:
     """Yield the running containers that are not ready, and those of Jobs."""
     for pod in filter(_is_deployed, observation.pods):
-        for status in _list_statuses(pod):
+        for status in list_container_statuses(pod):
             is_task = pod["spec"].get("restartPolicy", "Always") != "Always"
             if "running" in get_mapping(status, "state") and (is_task or not status.get("ready")):
                 yield pod, status
@@ -149,7 +146,7 @@ def _list_attempts(observation: Observation) -> Iterator[tuple[str, str, object]
     """Yield the kind, the subject and the number of the latest attempt of everything that is in a back-off."""
     mounting = {pod["metadata"]["uid"] for pod in observation.pods if _is_being_created(pod)}
     for pod in filter(_is_deployed, observation.pods):
-        for status in _list_statuses(pod):
+        for status in list_container_statuses(pod):
             has_exited = get_mapping(status, "state", "terminated").get("exitCode")
             is_restarted = pod["status"].get("phase") != "Failed" and has_exited
             if is_restarted or get_mapping(status, "state", "waiting").get("reason") == "CrashLoopBackOff":

@@ -13,6 +13,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import resolve_target_port
 from clusterspec.kube._status import is_condition_true
 from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.cluster.forwarding import Forwarded
@@ -87,7 +88,7 @@ class IngressVantage:
             "the pods of the ingress", f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector
         )
         for pod in pods if target and selector else ():
-            if is_condition_true(pod, "Ready") and (number := _find_port(pod, target)):
+            if is_condition_true(pod, "Ready") and (number := resolve_target_port(pod, target)):
                 return Forwarded(api, namespace, pod["metadata"]["name"], recorded=False).dial(
                     host, number, timeout=timeout
                 )
@@ -123,14 +124,6 @@ class IngressVantage:
         return Completed(
             tuple(argv), completed.returncode, completed.stdout, completed.stderr, completed.seconds
         )
-
-
-def _find_port(pod: JsonObject, target: int | str) -> int | None:
-    ports = (
-        port for container in get_list(pod, "spec", "containers") for port in get_list(container, "ports")
-    )
-    named = (port["containerPort"] for port in ports if port.get("name") == target)
-    return target if isinstance(target, int) else next(named, None)
 
 
 def _list_addresses(item: JsonObject) -> set[str]:

@@ -13,17 +13,13 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import isolation, pods, rules, watch
 from clusterspec.drills.model import ContainerRef, DiskWatchdog, RestoredFiles
-from clusterspec.drills.site import (
-    RestoreNamespace,
-    find_broken_container,
-    is_running,
-    list_container_statuses,
-)
+from clusterspec.drills.site import RestoreNamespace, find_broken_container, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import PVC_KIND
 from clusterspec.health.fields import get_labels, get_pod_template, is_ready
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.probes.waiting import Timeouts
 
 READER_CONTAINER, _GATE = "clusterspec-reader", "clusterspec-gate"

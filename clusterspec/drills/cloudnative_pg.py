@@ -34,11 +34,12 @@ from clusterspec.drills.model import (
     RestoreSource,
 )
 from clusterspec.drills.recovery_network import CLUSTER_LABEL, build_isolation_policy
-from clusterspec.drills.site import RestoreNamespace, list_container_statuses
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve

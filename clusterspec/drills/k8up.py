@@ -22,6 +22,7 @@ from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import get_containers, get_pod_template
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 
 _REPOSITORIES = {
     "azure": "azure:{container}:{path}",
@@ -314,10 +315,7 @@ def _path_of_dump(pod: JsonObject) -> str:
 
 
 def _mounts_pvc(pod: JsonObject, pvc: Ref) -> bool:
-    volumes = get_list(pod, "spec", "volumes")
-    return any(
-        get_mapping(volume, "persistentVolumeClaim").get("claimName") == pvc.name for volume in volumes
-    )
+    return pvc.name in list_pvc_names(get_mapping(pod, "spec"))
 
 
 def _first_owner(pod: JsonObject) -> str:

@@ -18,6 +18,7 @@ from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -301,11 +302,6 @@ class RestoreNamespace:
         return self.without_secrets(
             "\n".join(f"{event.get('reason')}: {event.get('message')}" for event in events)
         )
-
-
-def list_container_statuses(pod: JsonObject) -> list[JsonObject]:
-    """Return the statuses of a pod's containers, in the order in which they start."""
-    return [*get_list(pod, "status", "initContainerStatuses"), *get_list(pod, "status", "containerStatuses")]
 
 
 def is_running(container: str) -> Callable[[JsonObject], bool]:

@@ -13,9 +13,10 @@ from collections.abc import Collection, Sequence
 
 from clusterspec.drills import claims, rules
 from clusterspec.drills.model import ContainerRef, DiskWatchdog
-from clusterspec.drills.site import RestoreNamespace, list_container_statuses
+from clusterspec.drills.site import RestoreNamespace
 from clusterspec.findings.finding import Found
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.probes.outcomes import CannotObserve
 
 WATCHED_VOLUMES_DIR = "/clusterspec/watched"

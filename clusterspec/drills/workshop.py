@@ -14,10 +14,11 @@ from clusterspec.drills import access as accesses
 from clusterspec.drills import claims, pods, rules, watch
 from clusterspec.drills.access import StorageAccess
 from clusterspec.drills.model import CannotDrill, ContainerRef, DiskWatchdog, RestoredFiles, RestoreSource
-from clusterspec.drills.site import RestoreNamespace, Shell, is_running, list_container_statuses
+from clusterspec.drills.site import RestoreNamespace, Shell, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import get_pod_template
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.probes.outcomes import CannotObserve
 
 RESTORE_DIR = "/clusterspec/restored"

@@ -24,6 +24,7 @@ from clusterspec.health.scenarios import verdicts
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import argocd
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.gitops import commit_of
 from clusterspec.kube.rollouts import ROLLOUT_KINDS, RolloutStatus
 from clusterspec.probes.outcomes import CannotObserve
@@ -401,7 +402,7 @@ def _find_starting(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     for pod, workload in snapshot.derived(PodIndex).workload.items():
         terminations = (
             restarts.get_last_termination(status)
-            for status in restarts.list_container_statuses(snapshot.get(pod))
+            for status in list_container_statuses(snapshot.get(pod))
             if status.get("restartCount")
         )
         if workload.kind in ROLLOUT_KINDS and any(

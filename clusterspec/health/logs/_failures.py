@@ -10,8 +10,8 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.health.fields import is_ready, to_single_line
 from clusterspec.health.logs import _advice, _entries, crashes, lines
 from clusterspec.health.logs.causes import ContainerLog, read_final_log
-from clusterspec.health.pods.restarts import list_container_statuses
 from clusterspec.health.references import messages
+from clusterspec.kube._pods import list_container_statuses
 
 _MAX_NEIGHBORS = 2
 _NEIGHBOR_LINES = 2

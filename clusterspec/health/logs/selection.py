@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_creation_time, is_ready
@@ -10,6 +10,7 @@ from clusterspec.health.logs import k8up, reloads
 from clusterspec.health.logs.sources import Run
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.objects import ref_of
 
@@ -47,7 +48,7 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
         ):
             continue
         owner = next((owner.get("name") for owner in get_list(pod, "metadata", "ownerReferences")), None)
-        for status in filter(_has_failed, _statuses(pod)):
+        for status in filter(_has_failed, list_container_statuses(pod)):
             ref = ref_of(pod)
             chosen.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
     return [
@@ -67,14 +68,9 @@ def select_neighbors(snapshot: Snapshot, failing: Collection[Run]) -> list[Run]:
         run
         for pod in dict.fromkeys(run.pod for run in failing)
         if not is_ready(snapshot.get(pod))
-        for status in _statuses(snapshot.get(pod))
+        for status in list_container_statuses(snapshot.get(pod))
         if "waiting" not in get_mapping(status, "state") and (run := Run(pod, status["name"])) not in failing
     ]
-
-
-def _statuses(pod: JsonObject) -> Iterator[JsonObject]:
-    yield from get_list(pod, "status", "initContainerStatuses")
-    yield from get_list(pod, "status", "containerStatuses")
 
 
 def _has_failed(status: JsonObject) -> bool:

@@ -11,8 +11,9 @@ from collections.abc import Iterable, Sequence
 
 from clusterspec.health.fields import is_alive
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.pods.restarts import get_last_termination, list_container_statuses
+from clusterspec.health.pods.restarts import get_last_termination
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.objects import ref_of
 
 LOG_PATH_PATTERN = re.compile(

@@ -23,6 +23,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import pluralize
@@ -92,7 +93,7 @@ def _group_restarts_by_node(snapshot: Snapshot, nodes: set[Ref]) -> dict[Ref, li
         if (node := node_of(pod)).name and node in nodes and is_alive(pod):
             containers_by_node[node] += (
                 Container(snapshot, snapshot.derived(PodIndex).top(ref), ref, status, 0)
-                for status in restarts.list_container_statuses(pod)
+                for status in list_container_statuses(pod)
                 if status.get("restartCount") and restarts.get_last_termination(status).get("finishedAt")
             )
     return containers_by_node

@@ -33,6 +33,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import last_seen
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import pluralize
 
@@ -368,7 +369,5 @@ class Container(ContainerStatus):
 
     def _has_stopped_neighbor(self) -> bool:
         """Whether another container of the pod cannot run, which is then the more specific failure."""
-        states = (
-            get_mapping(status, "state", "waiting") for status in restarts.list_container_statuses(self.pod)
-        )
+        states = (get_mapping(status, "state", "waiting") for status in list_container_statuses(self.pod))
         return any((state.get("reason") or "") not in STARTING_REASONS for state in states)

@@ -8,7 +8,8 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import PodIndex, get_containers
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 
 OOM_KILLED_WITHIN_A_DAY = Rule(
     "OOMKilledWithinADay",
@@ -39,11 +40,7 @@ _WINDOW_SECONDS = 24 * 3600
 def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Iterator[Finding]:
     """Report workloads with a container whose last restart, within a day, followed an OOM kill."""
     for ref, pod in snapshot.of("Pod").items():
-        statuses = (
-            *get_list(pod, "status", "initContainerStatuses"),
-            *get_list(pod, "status", "containerStatuses"),
-        )
-        for status in statuses:
+        for status in list_container_statuses(pod):
             terminated = get_mapping(status, "lastState", "terminated")
             if (
                 terminated.get("reason") == "OOMKilled"

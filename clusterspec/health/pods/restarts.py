@@ -32,11 +32,6 @@ _STEADY_SECONDS = 120
 """A container that ran at least this long was not in a fast crash loop."""
 
 
-def list_container_statuses(pod: JsonObject) -> list[JsonObject]:
-    """Return the statuses of a pod's init containers, then those of its other containers."""
-    return [*get_list(pod, "status", "initContainerStatuses"), *get_list(pod, "status", "containerStatuses")]
-
-
 def get_last_termination(status: JsonObject) -> JsonObject:
     """Return a container's last terminated state; empty if it never terminated."""
     return get_mapping(status, "state", "terminated") or get_mapping(status, "lastState", "terminated")

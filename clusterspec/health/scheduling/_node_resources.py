@@ -9,7 +9,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_containers, get_pod_template
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.kube._pods import list_host_ports
 from clusterspec.kube.fields import occupies_node
 from clusterspec.text import join_with_and
 
@@ -29,13 +30,13 @@ class Shortage:
 
 def explain_taken_port(snapshot: Snapshot, workload: Ref, pod: Ref, nodes: Sequence[Ref]) -> Shortage | None:
     """Name the workloads that use one of a pod's host ports on these nodes; None if there are none."""
-    wanted = _list_host_ports(snapshot.get(pod))
+    wanted = list_host_ports(get_mapping(snapshot.get(pod), "spec"))
     holders = {
         snapshot.derived(PodIndex).top(ref): min(taken)
         for ref, other in snapshot.of("Pod").items()
         if occupies_node(other)
         and node_fit.node_of(other) in nodes
-        and (taken := wanted & _list_host_ports(other))
+        and (taken := wanted & list_host_ports(other["spec"]))
     }
     if not holders:
         return None
@@ -51,16 +52,6 @@ def explain_taken_port(snapshot: Snapshot, workload: Ref, pod: Ref, nodes: Seque
             fact, f"Give the LoadBalancer Service {service} another port, or use an Ingress instead."
         )
     return Shortage(fact, f"Use another host port, or run it on other nodes than {holder}.")
-
-
-def _list_host_ports(pod: JsonObject) -> set[str]:
-    key = "containerPort" if get_mapping(pod, "spec").get("hostNetwork") else "hostPort"
-    return {
-        f"{port[key]}/{port.get('protocol') or 'TCP'}"
-        for container in get_list(pod, "spec", "containers")
-        for port in get_list(container, "ports")
-        if port.get(key)
-    }
 
 
 def explain_missing_device(snapshot: Snapshot, pod: Ref, scheduler_message: str) -> Shortage | None:

@@ -14,6 +14,7 @@ from clusterspec.health.nodes.roles import (
 )
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.recovery.scheduler import explain_node_mismatch
@@ -40,10 +41,7 @@ def node_of(pod: JsonObject) -> Ref:
 
 def list_pvcs(namespace: str, spec: JsonObject) -> list[Ref]:
     """Return the PVCs among the volumes of a pod spec."""
-    names = (
-        get_mapping(volume, "persistentVolumeClaim").get("claimName") for volume in get_list(spec, "volumes")
-    )
-    return [Ref("PersistentVolumeClaim", namespace, name) for name in names if name]
+    return [Ref("PersistentVolumeClaim", namespace, name) for name in list_pvc_names(spec)]
 
 
 def get_bound_pv(snapshot: Snapshot, claim: Ref) -> Ref:

@@ -15,11 +15,12 @@ from clusterspec.health.scheduling import node_fit
 from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 from clusterspec.kube.fields import occupies_node
 from clusterspec.kube.objects import without_test_objects
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Pod, SimulatedCluster
-from clusterspec.probes.recovery.templates import Template, list_pvc_names
+from clusterspec.probes.recovery.templates import Template
 from clusterspec.text import join_with_and, pluralize
 
 NEXT_ROLLOUT_BLOCKED = Rule(

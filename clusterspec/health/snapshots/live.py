@@ -16,6 +16,7 @@ from clusterspec.health.pods.restarts import START_ERROR_REASONS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import ALL_NAMESPACES
 from clusterspec.probes.cluster import objects
@@ -169,8 +170,8 @@ def _list_kinds(
 
 def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
-    for status in (get_mapping(item, "status") for item in items if item["kind"] == "Pod"):
-        for container in (*get_list(status, "initContainerStatuses"), *get_list(status, "containerStatuses")):
+    for pod in (item for item in items if item["kind"] == "Pod"):
+        for container in list_container_statuses(pod):
             for termination in (
                 get_mapping(container, state, "terminated") for state in ("state", "lastState")
             ):

@@ -33,6 +33,7 @@ from clusterspec.health.workloads import schedules
 from clusterspec.health.workloads.availability import check_workload_pods
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import argocd, flux
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 
 JOB_FAILED = Rule(
@@ -253,8 +254,7 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
     failed = [
         container
         for pod in _list_owned_by_age(snapshot, job, "Pod")[-1:]
-        for field in ("initContainerStatuses", "containerStatuses")
-        for status in get_list(snapshot.get(pod), "status", field)
+        for status in list_container_statuses(snapshot.get(pod))
         if (container := Container(snapshot, ref, pod, status, 0)).ended.get("exitCode")
     ]
     if not failed:

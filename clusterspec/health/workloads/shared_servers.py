@@ -18,11 +18,11 @@ from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, RESOURCE_EXHAUSTE
 from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
-from clusterspec.health.pods.restarts import list_container_statuses
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import server_kinds
 from clusterspec.health.workloads.server_kinds import ServerKind
 from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube._pods import list_container_statuses
 
 CLIENTS_REFUSED = Rule(
     "ClientsRefused",

@@ -12,13 +12,14 @@ from collections.abc import Iterator, Mapping
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, list_pod_templates, list_pvc_names
+from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, list_pod_templates
 from clusterspec.probes.vantage import Vantage
 
 DISK_NEARLY_FULL = Rule(

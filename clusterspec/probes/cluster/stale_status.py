@@ -5,7 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject
+from clusterspec.kube._pods import list_start_times
 from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster import leadership
@@ -48,7 +49,7 @@ def ready_since(api: Api) -> dict[str, datetime]:
     """
     ready_times = (
         (
-            max([datetime.fromisoformat(ready["lastTransitionTime"]), *_get_start_times(pod)]),
+            max([datetime.fromisoformat(ready["lastTransitionTime"]), *list_start_times(pod)]),
             pod["metadata"]["namespace"],
         )
         for pod in api.list("the pods of all namespaces", "/api/v1/pods")
@@ -59,13 +60,5 @@ def ready_since(api: Api) -> dict[str, datetime]:
 
 def _is_stale(pod: JsonObject, power_cut_at: datetime) -> bool:
     return is_condition_true(pod, "Ready") and any(
-        started_at <= power_cut_at for started_at in _get_start_times(pod)
+        started_at <= power_cut_at for started_at in list_start_times(pod)
     )
-
-
-def _get_start_times(pod: JsonObject) -> list[datetime]:
-    running = (
-        get_mapping(container, "state", "running")
-        for container in get_list(pod, "status", "containerStatuses")
-    )
-    return [datetime.fromisoformat(state["startedAt"]) for state in running if state.get("startedAt")]

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -157,7 +158,7 @@ def find_unbound_pvcs(api: Api, selector: str = "") -> tuple[Claim, ...]:
     mounted_pvcs = {
         (get_mapping(item, "metadata")["namespace"], name)
         for item in api.list("the pods", "/api/v1/pods")
-        for name in _get_pvc_names(get_mapping(item, "spec"))
+        for name in list_pvc_names(get_mapping(item, "spec"))
     }
     return tuple(
         pvc
@@ -175,7 +176,8 @@ def list_mounted_pvcs(api: Api, namespace: str) -> Mapping[str, tuple[str, ...]]
     """Return the names of the PVCs that each pod of a namespace mounts, by the pod's name."""
     manifests = api.list(f"the pods of {namespace}", f"/api/v1/namespaces/{namespace}/pods")
     return {
-        get_mapping(item, "metadata")["name"]: _get_pvc_names(get_mapping(item, "spec")) for item in manifests
+        get_mapping(item, "metadata")["name"]: tuple(list_pvc_names(get_mapping(item, "spec")))
+        for item in manifests
     }
 
 
@@ -250,13 +252,5 @@ def _parse_deployment(item: JsonObject) -> Deployment:
         name=metadata["name"],
         replicas=spec.get("replicas", 1),
         strategy=get_mapping(spec, "strategy").get("type", "RollingUpdate"),
-        claims=_get_pvc_names(get_mapping(spec, "template", "spec")),
+        claims=tuple(list_pvc_names(get_mapping(spec, "template", "spec"))),
     )
-
-
-def _get_pvc_names(pod: JsonObject) -> tuple[str, ...]:
-    claims = (
-        get_mapping(pod_volume, "persistentVolumeClaim").get("claimName")
-        for pod_volume in get_list(pod, "volumes")
-    )
-    return tuple(str(name) for name in claims if name)

@@ -23,7 +23,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
-from clusterspec.kube._pods import is_pod_ready
+from clusterspec.kube._pods import is_pod_ready, list_pvc_names, resolve_target_port
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import _warnings
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -235,11 +235,12 @@ class Backend:
                 self.headers,
                 parse_unix_time(service["metadata"]["creationTimestamp"]),
                 namespace,
-                _list_pvc_names(pod),
+                tuple(list_pvc_names(get_mapping(pod, "spec"))),
                 self.public_host,
             )
             for pod in pods
-            if is_pod_ready(pod) and (port := _resolve_port(pod, ports[0].get("targetPort") or self.port))
+            if is_pod_ready(pod)
+            and (port := resolve_target_port(pod, ports[0].get("targetPort") or self.port))
         )
         if not servers:
             message = f"none of the {len(pods)} selected pods is ready on port {self.port}"
@@ -304,19 +305,3 @@ def format_duration(duration: float) -> str:
     return (
         f"{round(duration / float(durations.SECONDS_PER_UNIT[unit]), 1):g} {'min' if unit == 'm' else unit}"
     )
-
-
-def _resolve_port(pod: JsonObject, target: int | str) -> int | None:
-    ports = (
-        port for container in get_list(pod, "spec", "containers") for port in get_list(container, "ports")
-    )
-    numbers = (int(port["containerPort"]) for port in ports if port.get("name") == target)
-    return target if isinstance(target, int) else next(numbers, None)
-
-
-def _list_pvc_names(pod: JsonObject) -> tuple[str, ...]:
-    names = (
-        get_mapping(volume, "persistentVolumeClaim").get("claimName")
-        for volume in get_list(pod, "spec", "volumes")
-    )
-    return tuple(filter(None, names))

@@ -19,6 +19,7 @@ from clusterspec.findings.order import sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.fields import decode_data, namespace_of
 from clusterspec.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import rights, snapshots
@@ -96,11 +97,7 @@ def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Val
         owner = next((template.workload for template in templates if template.owns(pod)), None)
         if owner is None:
             continue
-        statuses = [
-            *get_list(pod, "status", "initContainerStatuses"),
-            *get_list(pod, "status", "containerStatuses"),
-        ]
-        by_name = {status["name"]: status for status in statuses}
+        by_name = {status["name"]: status for status in list_container_statuses(pod)}
         container_names_and_args = " ".join(
             f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"])
         )

@@ -13,12 +13,12 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_container_statuses, list_host_ports, list_pvc_names
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.kube.selectors import meets_requirement, selector_matches
-from clusterspec.probes.recovery.templates import list_pvc_names
 
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}
@@ -139,9 +139,9 @@ class SimulatedCluster:
         yield from explain_node_mismatch(pod.spec, node)
         for claim in pod.claims:
             yield from self._check_volume(pod.namespace, claim, node)
-        ports = _list_host_ports(pod.spec)
+        ports = list_host_ports(pod.spec)
         if ports and (
-            taken := ports & {port for other in self.pods[name] for port in _list_host_ports(other.spec)}
+            taken := ports & {port for other in self.pods[name] for port in list_host_ports(other.spec)}
         ):
             yield f"the host port {min(taken)} is taken"
         for term, domains in anti_affinity_terms:
@@ -273,17 +273,6 @@ def _matches_node_selector(node: JsonObject, selector: JsonObject) -> bool:
     )
 
 
-def _list_host_ports(spec: JsonObject) -> set[str]:
-    key = "containerPort" if spec.get("hostNetwork") else "hostPort"
-    ports = (
-        port
-        for container in get_list(spec, "containers")
-        for port in get_list(container, "ports")
-        if port.get(key)
-    )
-    return {f"{port[key]}/{port.get('protocol', 'TCP')}" for port in ports}
-
-
 def _sum_requests(pod: JsonObject) -> dict[str, float]:
     """Return a pod's requests: its containers and sidecars, or its largest init container if more, plus overhead."""
     spec = get_mapping(pod, "spec")
@@ -312,10 +301,7 @@ def _get_container_requests(pod: JsonObject, container: JsonObject) -> dict[str,
     counted = [
         {**get_mapping(container, "resources", "limits"), **get_mapping(container, "resources", "requests")}
     ]
-    for status in (
-        *get_list(pod, "status", "containerStatuses"),
-        *get_list(pod, "status", "initContainerStatuses"),
-    ):
+    for status in list_container_statuses(pod):
         if status.get("name") == container.get("name") and "resources" in status:
             state = [get_mapping(status, "resources", "requests"), get_mapping(status, "allocatedResources")]
             counted = state if infeasible_resize(pod) else [*counted, *state]

@@ -8,6 +8,7 @@ from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
+from clusterspec.kube._pods import list_pvc_names
 from clusterspec.kube.fields import labels_of, name_of, namespace_of
 from clusterspec.kube.objects import Objects, ref_of
 from clusterspec.kube.selectors import selector_matches
@@ -115,12 +116,6 @@ def list_pod_templates(objects: Objects) -> tuple[Template, ...]:
 def containers_of(spec: JsonObject) -> list[JsonObject]:
     """Return the init containers and the containers of a pod's specification."""
     return [*filter_mappings(spec.get("initContainers")), *filter_mappings(spec.get("containers"))]
-
-
-def list_pvc_names(spec: JsonObject) -> list[str]:
-    """Return the PersistentVolumeClaims that a pod's specification names."""
-    claims = (get_mapping(volume, "persistentVolumeClaim") for volume in get_list(spec, "volumes"))
-    return [claim["claimName"] for claim in claims if claim]
 
 
 def find_config_uses(spec: JsonObject, *, whole_volumes: bool = False) -> Iterator[Reading]:

@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_start_times
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.recovery.templates import list_secret_names
 
@@ -128,7 +129,8 @@ def list_pod_uses(api: Api) -> tuple[SecretUse, ...]:
     secret_uses: list[SecretUse] = []
     for item in api.list("the pods of all namespaces", "/api/v1/pods"):
         if get_mapping(item, "status").get("phase") == "Running":
-            metadata, started = get_mapping(item, "metadata"), _get_start_time(item)
+            # The oldest running container read its environment variables when it started.
+            metadata, started = get_mapping(item, "metadata"), min(list_start_times(item), default=None)
             used = sorted(list_secret_names(get_mapping(item, "spec"), optional=True))
             secret_uses += [
                 SecretUse(metadata["namespace"], metadata["name"], secret, started) for secret in used
@@ -162,16 +164,6 @@ def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
     return secret in watched_secrets or any(
         annotations.get(key) == "true" for key in (f"{_RELOADER}/auto", f"secret.{_RELOADER}/auto")
     )
-
-
-def _get_start_time(pod: JsonObject) -> datetime | None:
-    """Return when the oldest running container started, which is when its environment variables were read."""
-    running = [
-        get_mapping(status, "state", "running").get("startedAt")
-        for status in get_list(pod, "status", "containerStatuses")
-    ]
-    start_times = sorted(datetime.fromisoformat(timestamp) for timestamp in running if timestamp)
-    return start_times[0] if start_times else None
 
 
 def _parse_secret(item: JsonObject) -> SecretDigests:

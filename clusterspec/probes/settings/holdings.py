@@ -12,12 +12,12 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_names
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import ingress_paths
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import list_pvc_names
 from clusterspec.probes.settings.recorded import Settings, flatten_json
 
 DELETED = Rule(

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import is_pod_ready
+from clusterspec.kube._pods import is_pod_ready, list_pvc_names
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -139,11 +139,7 @@ def _parse_pod(pod: JsonObject, nfs_export_by_pvc: dict[str, str]) -> Running:
     containers, volumes = [*get_list(spec, "containers"), *sidecars], get_list(spec, "volumes")
     devices = [name for container in containers for name in get_mapping(container, "resources", "limits")]
     devices += [get_mapping(volume, "hostPath").get("path", "") for volume in volumes]
-    claims = [
-        f"claim {namespace}/{name}"
-        for volume in volumes
-        if (name := get_mapping(volume, "persistentVolumeClaim").get("claimName"))
-    ]
+    claims = [f"claim {namespace}/{name}" for name in list_pvc_names(spec)]
     # PVCs in two namespaces share files if their volumes are the same export.
     persistent = {
         *(nfs_export_by_pvc.get(claim) or claim for claim in claims),

@@ -8,7 +8,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.cluster.kubestate import events
@@ -168,7 +169,7 @@ def _parse_missing(message: str) -> Missing | None:
 
 def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
     namespace, pod = namespace_and_name(item)
-    for entry in _statuses(item):
+    for entry in list_container_statuses(item):
         state = get_mapping(entry, "state", "waiting")
         if state and state.get("reason") not in _STARTING_REASONS:
             message = state.get("message") or ""
@@ -181,11 +182,6 @@ def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
         )
 
 
-def _statuses(item: JsonObject) -> list[JsonObject]:
-    status = get_mapping(item, "status")
-    return [*get_list(status, "initContainerStatuses"), *get_list(status, "containerStatuses")]
-
-
 def _parse_containers(item: JsonObject) -> list[Container]:
     metadata = get_mapping(item, "metadata")
     return [
@@ -196,7 +192,7 @@ def _parse_containers(item: JsonObject) -> list[Container]:
             status.get("restartCount", 0),
             _describe_last_exit(status),
         )
-        for status in _statuses(item)
+        for status in list_container_statuses(item)
     ]
 
 
