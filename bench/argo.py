@@ -22,8 +22,8 @@ import yaml
 from clusterspec import health
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators.status_fields import KNOWN_STATE
-from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject
+from clusterspec.kube._status import parse_timestamp
 
 _COLOURS = ("red", "warning", "green")
 _EXPECTED = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}

@@ -7,22 +7,14 @@ import math
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshots.omissions import LeftOut
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.objects import Objects, qualify_kind
-
-
-def parse_timestamp(stamp: object) -> datetime | None:
-    """Parse a Kubernetes timestamp; return None for any other value."""
-    try:
-        parsed = datetime.fromisoformat(str(stamp))
-    except ValueError:
-        return None
-    return parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)
 
 
 def last_seen(event: JsonObject) -> str:

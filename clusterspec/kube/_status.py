@@ -1,8 +1,10 @@
-"""Reads conditions and timestamps in the status of any object. See also `kube.conditions`."""
+"""Reads the conditions and timestamps of any object, and the count of an Event. See also `kube.conditions`."""
 
 from __future__ import annotations
 
-from clusterspec.jsonobjects import JsonObject
+from datetime import UTC, datetime
+
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube.conditions import get_condition
 
 
@@ -16,3 +18,17 @@ def read_readiness(item: JsonObject) -> tuple[bool, str]:
     if not (ready := get_condition(item, "Ready")):
         return False, "no Ready condition"
     return ready.get("status") == "True", ": ".join(filter(None, (ready.get("reason"), ready.get("message"))))
+
+
+def parse_timestamp(stamp: object) -> datetime | None:
+    """Parse a Kubernetes timestamp; return None for any other value."""
+    try:
+        parsed = datetime.fromisoformat(str(stamp))
+    except ValueError:
+        return None
+    return parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)
+
+
+def count_occurrences(event: JsonObject) -> int:
+    """Return how often an Event has occurred."""
+    return mapping_or_empty(event, "series").get("count") or event.get("count") or 1

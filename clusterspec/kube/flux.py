@@ -14,7 +14,7 @@ from typing import Literal
 from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
-from clusterspec.kube._status import is_condition_true
+from clusterspec.kube._status import is_condition_true, parse_timestamp
 from clusterspec.kube.conditions import get_condition, is_observed, list_conditions
 from clusterspec.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage
 
@@ -160,7 +160,7 @@ class Resource:
     def reconciled(self) -> datetime | None:
         """When the last reconciliation ended; None while one is in progress."""
         return (
-            _parse_time(get_string(self.ready, "lastTransitionTime"))
+            parse_timestamp(self.ready.get("lastTransitionTime"))
             if self.ready.get("status") in {"True", "False"}
             else None
         )
@@ -231,7 +231,7 @@ class Source(Resource):
     @property
     def fetched(self) -> datetime | None:
         """When the artifact was last updated."""
-        return _parse_time(get_string(self.item, "status", "artifact", "lastUpdateTime"))
+        return parse_timestamp(get_string(self.item, "status", "artifact", "lastUpdateTime"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -332,7 +332,7 @@ class Kustomization(Resource):
             Reconciliation(
                 get_string(entry, "metadata", "revision"),
                 get_string(entry, "metadata", "originRevision") or get_string(entry, "metadata", "revision"),
-                _parse_time(get_string(entry, "lastReconciled")),
+                parse_timestamp(entry.get("lastReconciled")),
             )
             for entry in filter_mappings(mapping_or_empty(self.item, "status").get("history"))
         ]
@@ -463,7 +463,3 @@ def last_change_time(item: JsonObject) -> str:
 def get_string(holder: JsonObject, *keys: str) -> str:
     """Return the value at this key path as a string; "" if it is missing."""
     return str(mapping_or_empty(holder, *keys[:-1]).get(keys[-1]) or "")
-
-
-def _parse_time(timestamp: str) -> datetime | None:
-    return datetime.fromisoformat(timestamp) if timestamp else None

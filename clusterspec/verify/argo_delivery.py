@@ -8,9 +8,10 @@ from datetime import datetime
 
 from clusterspec.changes.checkout import GitFailed
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import argocd
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.gitops import AppliedObject, SyncStage, commit_of, normalize_repository_url
 from clusterspec.text import join_with_and
 from clusterspec.verify import argo_files, argo_sets, argo_times, flux_sources

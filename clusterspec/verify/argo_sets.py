@@ -13,9 +13,9 @@ from fnmatch import fnmatchcase
 
 from clusterspec.changes import globs
 from clusterspec.findings.ref import Ref
-from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.gitops import SyncStage
 from clusterspec.text import join_with_and

@@ -16,8 +16,8 @@ from clusterspec.health import Ref, Snapshot
 from clusterspec.health.gitops import ownership_conflicts
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.health.references.index import ReferenceIndex
-from clusterspec.health.snapshot import parse_timestamp
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.routes import matches_hostname
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.web.exchange import Endpoint

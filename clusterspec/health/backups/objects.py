@@ -21,8 +21,9 @@ from clusterspec.health.fields import (
 from clusterspec.health.operators import descriptions, overdue
 from clusterspec.health.operators.suspensions import is_suspended
 from clusterspec.health.scheduling.node_fit import list_pvcs
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import parse_timestamp
 
 _REDACTED = "[redacted"
 

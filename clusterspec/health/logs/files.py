@@ -11,8 +11,8 @@ from clusterspec.health.logs.lines import Line
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.logs.timestamps import parse_timestamp
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshot import parse_timestamp as parse_api_timestamp
 from clusterspec.jsonobjects import filter_mappings
+from clusterspec.kube._status import parse_timestamp as parse_api_timestamp
 from clusterspec.text import sanitize_text
 
 _KUBELET_TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)")

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from clusterspec.findings.rule import Rule
 from clusterspec.health.logs import _entries, levels, origins, signatures
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_SPACE_LEFT, REQUESTS_FAIL
-from clusterspec.health.snapshot import parse_timestamp
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.text import sanitize_text
 
 __all__ = [

@@ -29,9 +29,10 @@ from clusterspec.health.network.service_ports import ServicePortChecker
 from clusterspec.health.nodes import absent_pods
 from clusterspec.health.references import messages
 from clusterspec.health.references.index import ReferenceIndex
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 

@@ -12,7 +12,8 @@ from clusterspec.health.fields import WORKLOAD_KINDS, PodIndex, is_ready, quote_
 from clusterspec.health.operators import suspensions
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot, last_seen
-from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, filter_mappings
+from clusterspec.kube._status import count_occurrences
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.rollouts import RolloutStatus
 
@@ -76,10 +77,6 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             yield from _check_repeated_event(snapshot, ref)
 
 
-def _count(event: JsonObject) -> int:
-    return mapping_or_empty(event, "series").get("count") or event.get("count") or 1
-
-
 def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     for event in snapshot.events(ref)[:1]:
         since = str(event.get("firstTimestamp") or event.get("eventTime") or "")
@@ -88,7 +85,7 @@ def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
             yield Finding.of(
                 EVENT_REPEATS,
                 ref,
-                f"{_count(event)} times since {since}: {message}",
+                f"{count_occurrences(event)} times since {since}: {message}",
                 quote_event(ref, event),
                 reason=event["reason"],
                 because=messages.find_blamed_objects(snapshot, message, ref.namespace),
@@ -101,18 +98,18 @@ def _is_ongoing(snapshot: Snapshot, ref: Ref, event: JsonObject, since: str) -> 
     """Whether an Event has repeated for a while, and the pause since the last one is no longer than usual."""
     silent_seconds = snapshot.age(last_seen(event))
     span_seconds = snapshot.age(since) - silent_seconds
-    if _count(event) < _MIN_REPEATS or span_seconds < EVENT_REPEATS.grace:
+    if count_occurrences(event) < _MIN_REPEATS or span_seconds < EVENT_REPEATS.grace:
         return False
     # A later write to the object may have fixed the problem.
     writes = filter_mappings(snapshot.get(ref)["metadata"].get("managedFields"))
     unchanged = all(snapshot.age(write.get("time")) > silent_seconds for write in writes)
-    return unchanged and silent_seconds <= 2 * span_seconds / (_count(event) - 1)
+    return unchanged and silent_seconds <= 2 * span_seconds / (count_occurrences(event) - 1)
 
 
 def _check_failed_reloads(snapshot: Snapshot, pod: Ref) -> Iterator[Finding]:
     """Report recurring reload failures. Each may be a separate Event, because it names a temporary file."""
     events = [event for event in snapshot.events(pod) if "reload" in str(event.get("reason")).lower()]
-    if sum(map(_count, events)) < _MIN_REPEATS or not is_ready(snapshot.get(pod)):
+    if sum(map(count_occurrences, events)) < _MIN_REPEATS or not is_ready(snapshot.get(pod)):
         return
     since = min(
         str(event.get("firstTimestamp") or event.get("eventTime") or last_seen(event)) for event in events
@@ -142,7 +139,7 @@ def _check_failed_update(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a failing StatefulSet update. Retries back off, so outdated pods show that it still fails."""
     outdated = RolloutStatus(ref.kind, snapshot.get(ref)).old
     for event in snapshot.events(ref, "FailedUpdate", "FailedDelete")[:1]:
-        if outdated and _count(event) >= _MIN_REPEATS:
+        if outdated and count_occurrences(event) >= _MIN_REPEATS:
             yield Finding.of(
                 FAILED_UPDATE,
                 ref,

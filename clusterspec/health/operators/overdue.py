@@ -11,9 +11,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import PodIndex, get_creation_time, is_alive
 from clusterspec.health.operators import descriptions, reconciliation
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import schedules
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import parse_timestamp
 
 OVERDUE = Rule(
     "Overdue",

@@ -14,9 +14,10 @@ from typing import Any, cast
 
 from clusterspec.health.operators import descriptions
 from clusterspec.health.operators.failure_words import camel_case
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
+from clusterspec.kube._status import parse_timestamp
 
 SUMMARY_CONDITIONS = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""

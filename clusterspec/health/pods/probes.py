@@ -13,6 +13,7 @@ from clusterspec.health.pods import probe_commands
 from clusterspec.health.pods.restarts import SIGNAL_EXIT_CODES, get_run_seconds, seconds_between
 from clusterspec.health.snapshot import Snapshot, last_seen
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import count_occurrences
 
 READINESS_FLAPS = Rule(
     "ReadinessFlaps",
@@ -63,11 +64,6 @@ _VAULT_STATES = {"429": "a standby", "501": "not initialized", "503": "sealed"}
 _KILL_SLACK_SECONDS = 3
 _FLAPPING_FAILURES = 30
 _FLAPPING_QUIET_SECONDS = 3600
-
-
-def count_occurrences(event: JsonObject) -> int:
-    """Return how often an Event has occurred."""
-    return get_mapping(event, "series").get("count") or event.get("count") or 1
 
 
 @dataclass(frozen=True, slots=True)

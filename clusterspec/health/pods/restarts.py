@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import get_labels, get_owner, is_alive
 from clusterspec.health.scheduling.node_fit import node_of
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 
 SIGNAL_EXIT_CODES = (137, 143)

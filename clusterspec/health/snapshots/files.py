@@ -16,13 +16,14 @@ from clusterspec.health.fields import get_creation_time
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs.files import FileLogs
 from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen, parse_timestamp
+from clusterspec.health.snapshot import Log, Snapshot, UnreadLog, last_seen
 from clusterspec.health.snapshots import archives, dumps, field_types, stored_objects
 from clusterspec.health.snapshots.archives import MAX_BYTES, Unreadable
 from clusterspec.health.snapshots.documents import Partial
 from clusterspec.health.snapshots.omissions import LeftOut, Omissions, Omitted
 from clusterspec.health.snapshots.scrubbing import REDACTED, Scrubber
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import list_conditions
 from clusterspec.kube.objects import ALL_NAMESPACES, ref_of
 from clusterspec.redaction import shapes

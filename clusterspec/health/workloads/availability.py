@@ -23,7 +23,7 @@ from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.pods import starts
 from clusterspec.health.pods.containers import Container
 from clusterspec.health.pods.image_pulls import IMAGE_PULL_BACK_OFF
-from clusterspec.health.pods.probes import READINESS_PROBE_FAILED, count_occurrences
+from clusterspec.health.pods.probes import READINESS_PROBE_FAILED
 from clusterspec.health.pods.starts import (
     EVICTED,
     FAILED_ATTACH_VOLUME,
@@ -37,6 +37,7 @@ from clusterspec.health.workloads import idle, pod_revisions, rollouts, shared_s
 from clusterspec.health.workloads.stalled_rollouts import SCALED_TO_ZERO
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube._pods import list_container_statuses
+from clusterspec.kube._status import count_occurrences
 from clusterspec.kube.conditions import get_condition, list_conditions
 from clusterspec.kube.rollouts import RolloutStatus
 

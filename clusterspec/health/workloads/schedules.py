@@ -13,7 +13,8 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from cronsim import CronSim, CronSimError
 
 from clusterspec import durations
-from clusterspec.health.snapshot import Snapshot, parse_timestamp
+from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube._status import parse_timestamp
 
 _MACROS = {
     "@hourly": "0 * * * *",

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from cronsim import CronSim, CronSimError
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -132,14 +133,11 @@ def get_cron_job(api: Api, namespace: str, name: str) -> CronJob | None:
     manifest = api.get(f"CronJob {namespace}/{name}", path, optional=True)
     if manifest is None:
         return None
-    last_success, spec = (
-        get_mapping(manifest, "status").get("lastSuccessfulTime"),
-        get_mapping(manifest, "spec"),
-    )
+    spec = get_mapping(manifest, "spec")
     return CronJob(
         str(spec.get("schedule", "")),
         bool(spec.get("suspend")),
-        datetime.fromisoformat(last_success) if last_success else None,
+        parse_timestamp(get_mapping(manifest, "status").get("lastSuccessfulTime")),
     )
 
 

@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import is_condition_true
+from clusterspec.kube._status import is_condition_true, parse_timestamp
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.rollouts import RolloutStatus
 
@@ -285,7 +285,6 @@ def _parse_pod(item: JsonObject) -> Pod:
         for state in get_mapping(container, "state").values()
         if (reason := state.get("reason")) and reason != "Completed"
     }
-    started = status.get("startTime")
     return Pod(
         name=metadata["name"],
         namespace=metadata.get("namespace", ""),
@@ -294,7 +293,7 @@ def _parse_pod(item: JsonObject) -> Pod:
         ready=is_condition_true(item, "Ready"),
         restarts=sum(container.get("restartCount", 0) for container in containers),
         ip=status.get("podIP", ""),
-        started=datetime.fromisoformat(started) if started else None,
+        started=parse_timestamp(status.get("startTime")),
         reason=", ".join(sorted(state_reasons)) or status.get("reason", ""),
         terminating="deletionTimestamp" in metadata,
         sysctls=tuple(

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, cast
 
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._status import count_occurrences, parse_timestamp
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -94,12 +95,12 @@ def node_metrics(api: Api) -> tuple[NodeMetrics, ...]:
 
 
 def _parse_node_metrics(item: JsonObject) -> NodeMetrics:
-    usage, measured = item["usage"], item.get("timestamp")
+    usage = item["usage"]
     return NodeMetrics(
         name=item["metadata"]["name"],
         cpu_cores=float(_parse_quantity(usage["cpu"])),
         memory_bytes=int(_parse_quantity(usage["memory"])),
-        measured=datetime.fromisoformat(measured) if measured else None,
+        measured=parse_timestamp(item.get("timestamp")),
     )
 
 
@@ -123,6 +124,6 @@ def _parse_event(item: JsonObject) -> Event:
         reason=item.get("reason", ""),
         subject=f"{involved_object.get('kind', '')}/{involved_object.get('name', '')}",
         message=item.get("message", ""),
-        count=series.get("count") or item.get("count") or 1,
+        count=count_occurrences(item),
         last=datetime.fromisoformat(timestamp) if timestamp else _NEVER,
     )

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
 
+from clusterspec.kube._status import parse_timestamp
+
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
 
@@ -44,7 +46,4 @@ def get_leadership(api: Api, component: str, namespace: str = "kube-system") -> 
     if lease is None:
         return None
     spec = lease.get("spec", {})
-    renewed = spec.get("renewTime")
-    return Leadership(
-        str(spec.get("holderIdentity") or ""), datetime.fromisoformat(renewed) if renewed else None
-    )
+    return Leadership(str(spec.get("holderIdentity") or ""), parse_timestamp(spec.get("renewTime")))

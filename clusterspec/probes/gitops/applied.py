@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec._json_limits import load_json
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
@@ -69,7 +70,7 @@ def read_applied_objects(api: Api, namespace: str) -> dict[str, Applied]:
             "ConfigMap",
             config_map["metadata"]["name"],
             str(get_mapping(config_map, "data").get("text", "")),
-            _get_creation_time(config_map),
+            parse_timestamp(config_map["metadata"]["creationTimestamp"]),
         )
         for config_map in api.list(f"the ConfigMaps of {namespace}", f"{path}/configmaps")
         if config_map["metadata"]["name"] != "kube-root-ca.crt"
@@ -103,10 +104,6 @@ def _parse_message(event: dict[str, str | dict[str, str]]) -> Message:
     return Message(object_ref, str(event["severity"]), str(event["reason"]), str(event.get("message", "")))
 
 
-def _get_creation_time(item: dict[str, dict[str, str]]) -> datetime:
-    return datetime.fromisoformat(item["metadata"]["creationTimestamp"])
-
-
 def _get_ready_time(pod: JsonObject) -> datetime | None:
     ready = get_condition(pod, "Ready")
-    return datetime.fromisoformat(ready["lastTransitionTime"]) if ready.get("status") == "True" else None
+    return parse_timestamp(ready["lastTransitionTime"]) if ready.get("status") == "True" else None

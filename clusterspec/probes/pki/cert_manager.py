@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import read_readiness
+from clusterspec.kube._status import parse_timestamp, read_readiness
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates
@@ -278,8 +278,8 @@ def _parse_certificate(item: JsonObject) -> CertificateResource:
         ready=ready,
         reason=reason,
         revision=status.get("revision", 0),
-        not_after=_parse_time(status.get("notAfter")),
-        renewal=_parse_time(status.get("renewalTime")),
+        not_after=parse_timestamp(status.get("notAfter")),
+        renewal=parse_timestamp(status.get("renewalTime")),
     )
 
 
@@ -325,7 +325,3 @@ def _parse_challenge(item: JsonObject) -> IssuanceStep:
         state=status.get("state", ""),
         reason=status.get("reason", ""),
     )
-
-
-def _parse_time(text: str | None) -> datetime | None:
-    return datetime.fromisoformat(text) if text else None

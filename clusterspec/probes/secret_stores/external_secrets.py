@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.durations import extract_timedelta
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import read_readiness
+from clusterspec.kube._status import parse_timestamp, read_readiness
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -185,7 +185,6 @@ def _parse_store(kind: str, item: JsonObject) -> Store:
 def _parse_external_secret(item: JsonObject) -> ExternalSecret:
     metadata, spec = get_mapping(item, "metadata"), get_mapping(item, "spec")
     ready, reason = read_readiness(item)
-    synced = get_mapping(item, "status").get("refreshTime")
     store = get_mapping(spec, "secretStoreRef")
     return ExternalSecret(
         namespace=metadata["namespace"],
@@ -197,7 +196,7 @@ def _parse_external_secret(item: JsonObject) -> ExternalSecret:
         sources=tuple(_resolve_template_sources(get_mapping(spec, "target", "template"), spec)),
         generators=tuple(_generators(spec)),
         refresh=_parse_refresh_interval(spec),
-        synced=datetime.fromisoformat(synced) if synced else None,
+        synced=parse_timestamp(get_mapping(item, "status").get("refreshTime")),
         reads_store=any({"remoteRef", "extract", "find"} & entry.keys() for entry in _entries(spec)),
     )
 

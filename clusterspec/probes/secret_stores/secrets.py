@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import list_start_times
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.recovery.templates import list_secret_names
 
@@ -169,12 +170,11 @@ def _is_reloaded(annotations: Mapping[str, str], secret: str) -> bool:
 def _parse_secret(item: JsonObject) -> SecretDigests:
     metadata = get_mapping(item, "metadata")
     owners = get_list(metadata, "ownerReferences")
-    created = metadata.get("creationTimestamp")
     values = {key: b64decode(value or "") for key, value in get_mapping(item, "data").items()}
     return SecretDigests(
         namespace=metadata.get("namespace", ""),
         name=metadata["name"],
         digests={key: short_sha256(value) if value else "" for key, value in values.items()},
         owner=f"{owners[0]['kind']}/{owners[0]['name']}" if owners else "",
-        created=datetime.fromisoformat(created) if created else None,
+        created=parse_timestamp(metadata.get("creationTimestamp")),
     )
