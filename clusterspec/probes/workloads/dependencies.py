@@ -18,7 +18,9 @@ from graphlib import CycleError, TopologicalSorter
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
+from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of, name_of, namespace_and_name, namespace_of
 from clusterspec.probes.recovery.templates import list_secret_names
 
 if TYPE_CHECKING:
@@ -101,16 +103,13 @@ def _list_workload_edges(workloads: list[tuple[str, JsonObject]]) -> Edges:
         for secret in sorted(
             list_secret_names(get_mapping(item, "spec", "template", "spec"), optional=False)
         ):
-            yield _format_name(kind, item), f"Secret {get_mapping(item, 'metadata')['namespace']}/{secret}"
+            yield _format_name(kind, item), f"Secret {namespace_of(item)}/{secret}"
 
 
 def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
     for kind, (group, plural, field) in _FLUX_KINDS.items():
         for item in _list_custom_resources(api, group, plural):
-            namespace, name = (
-                get_mapping(item, "metadata")["namespace"],
-                get_mapping(item, "metadata")["name"],
-            )
+            namespace, name = namespace_and_name(item)
             references = get_list(item, "spec", *field)
             secrets = [
                 reference["name"]
@@ -120,7 +119,7 @@ def _list_flux_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges
             yield from ((_format_name(kind, item), f"Secret {namespace}/{secret}") for secret in secrets)
             labels = {f"{group}/namespace": namespace, f"{group}/name": name}.items()
             for workload_kind, workload in workloads if secrets else ():
-                if labels <= get_mapping(workload, "metadata", "labels").items():
+                if labels <= labels_of(workload).items():
                     yield _format_name(workload_kind, workload), _format_name(kind, item)
 
 
@@ -131,18 +130,18 @@ def _list_creator_edges(
         operators = [
             _format_name(workload_kind, item)
             for workload_kind, item in workloads
-            if get_mapping(item, "metadata")["namespace"] == namespaces.get(service)
-            and re.fullmatch(_OPERATOR.format(service), get_mapping(item, "metadata")["name"])
+            if namespace_of(item) == namespaces.get(service)
+            and re.fullmatch(_OPERATOR.format(service), name_of(item))
         ]
         for item in _list_custom_resources(api, group, plural):
-            creator, namespace = _format_name(kind, item), get_mapping(item, "metadata")["namespace"]
+            creator, namespace = _format_name(kind, item), namespace_of(item)
             yield f"Secret {namespace}/{_get_target_secret(kind, item)}", creator
             yield from ((creator, operator) for operator in operators)
             yield from ((creator, source) for source in _get_issuer_or_store(kind, item))
 
 
 def _get_target_secret(kind: str, item: JsonObject) -> str:
-    name = str(get_mapping(item, "metadata")["name"])
+    name = name_of(item)
     names = {
         "Certificate": get_mapping(item, "spec").get("secretName"),
         "ExternalSecret": get_mapping(item, "spec", "target").get("name"),
@@ -151,7 +150,7 @@ def _get_target_secret(kind: str, item: JsonObject) -> str:
 
 
 def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
-    namespace, spec = get_mapping(item, "metadata")["namespace"], get_mapping(item, "spec")
+    namespace, spec = namespace_of(item), get_mapping(item, "spec")
     reference = get_mapping(
         spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, "")
     )
@@ -163,8 +162,7 @@ def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
 
 def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edges:
     services = {
-        (get_mapping(service, "metadata")["namespace"], get_mapping(service, "metadata")["name"]): service
-        for service in api.list("the services", "/api/v1/services")
+        namespace_and_name(service): service for service in api.list("the services", "/api/v1/services")
     }
     for kind, plural in (("ClusterSecretStore", "clustersecretstores"), ("SecretStore", "secretstores")):
         for item in _list_custom_resources(api, "external-secrets.io", plural):
@@ -181,13 +179,10 @@ def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edge
 
 def _list_backends(service: JsonObject, workloads: list[tuple[str, JsonObject]]) -> Iterator[str]:
     """Yield the workloads that a Service selects."""
-    selector, namespace = (
-        get_mapping(service, "spec", "selector").items(),
-        get_mapping(service, "metadata")["namespace"],
-    )
+    selector, namespace = get_mapping(service, "spec", "selector").items(), namespace_of(service)
     for kind, item in workloads:
         labels = get_mapping(item, "spec", "template", "metadata", "labels").items()
-        if selector and get_mapping(item, "metadata")["namespace"] == namespace and selector <= labels:
+        if selector and namespace_of(item) == namespace and selector <= labels:
             yield _format_name(kind, item)
 
 
@@ -208,11 +203,8 @@ def _find_secret_references(value: Any) -> Iterator[str]:
 
 def _list_issuer_edges(api: Api) -> Edges:
     certificate_secrets = [
-        (
-            get_mapping(certificate, "metadata")["namespace"],
-            get_mapping(certificate, "spec").get("secretName"),
-        )
-        for certificate in _certificates(api)
+        (namespace_of(certificate), get_mapping(certificate, "spec").get("secretName"))
+        for certificate in _list_custom_resources(api, "cert-manager.io", "certificates")
     ]
     for item in _list_custom_resources(api, "cert-manager.io", "clusterissuers"):
         secret = get_mapping(item, "spec", "ca").get("secretName")
@@ -220,10 +212,6 @@ def _list_issuer_edges(api: Api) -> Edges:
         # Certificate that writes the Secret.
         for namespace in (namespace for namespace, name in certificate_secrets if secret and name == secret):
             yield _format_name("ClusterIssuer", item), f"Secret {namespace}/{secret}"
-
-
-def _certificates(api: Api) -> list[JsonObject]:
-    return _list_custom_resources(api, "cert-manager.io", "certificates")
 
 
 def _list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject]:
@@ -234,9 +222,4 @@ def _list_custom_resources(api: Api, group: str, plural: str) -> list[JsonObject
 
 
 def _format_name(kind: str, item: JsonObject) -> str:
-    metadata = get_mapping(item, "metadata")
-    return (
-        f"{kind} {metadata['namespace']}/{metadata['name']}"
-        if metadata.get("namespace")
-        else f"{kind} {metadata['name']}"
-    )
+    return str(Ref(kind, *namespace_and_name(item)))

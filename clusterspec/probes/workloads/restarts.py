@@ -183,15 +183,9 @@ def _find_waiting(item: JsonObject) -> Iterator[Waiting]:
 
 
 def _parse_containers(item: JsonObject) -> list[Container]:
-    metadata = get_mapping(item, "metadata")
+    namespace, pod = namespace_and_name(item)
     return [
-        Container(
-            metadata["namespace"],
-            metadata["name"],
-            status["name"],
-            status.get("restartCount", 0),
-            _describe_last_exit(status),
-        )
+        Container(namespace, pod, status["name"], status.get("restartCount", 0), _describe_last_exit(status))
         for status in list_container_statuses(item)
     ]
 

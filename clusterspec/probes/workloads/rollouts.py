@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -150,13 +151,8 @@ def list_pdbs(api: Api, selector: str = "") -> tuple[Budget, ...]:
 
 def parse_budget(item: JsonObject) -> Budget:
     """Parse a PodDisruptionBudget."""
-    metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
-    return Budget(
-        metadata["namespace"],
-        metadata["name"],
-        status.get("expectedPods", 0),
-        status.get("desiredHealthy", 0),
-    )
+    status = get_mapping(item, "status")
+    return Budget(*namespace_and_name(item), status.get("expectedPods", 0), status.get("desiredHealthy", 0))
 
 
 def list_api_services(api: Api) -> tuple[ApiService, ...]:
@@ -173,10 +169,8 @@ def _list_workloads(api: Api, selector: str) -> Iterable[tuple[str, JsonObject]]
 
 def parse_rollout(kind: str, item: JsonObject) -> Rollout:
     """Parse a Deployment, a DaemonSet or a StatefulSet."""
-    metadata, status = get_mapping(item, "metadata"), RolloutStatus(kind, item)
-    return Rollout(
-        kind, metadata["namespace"], metadata["name"], status.desired, status.old, status.is_paused
-    )
+    status = RolloutStatus(kind, item)
+    return Rollout(kind, *namespace_and_name(item), status.desired, status.old, status.is_paused)
 
 
 def _dry_run_pod(api: Api, kind: str, item: JsonObject) -> NextPod:
