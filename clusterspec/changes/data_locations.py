@@ -18,9 +18,10 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import host_paths, inline_volumes
 from clusterspec.health.backups.model import PVC_KIND
 from clusterspec.health.backups.objects import is_made_by_a_tool, text_at, uid_of
-from clusterspec.health.fields import get_labels, get_owner, get_pod_template
+from clusterspec.health.fields import get_owner, get_pod_template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 _TEMPORARY_OWNERS = frozenset({"Pod", "Job", "Workflow", "PipelineRun", "TaskRun"})
 _SECTION = re.compile(r"\s*\[+([\w.-]{1,60})\]+\s*")
@@ -74,7 +75,7 @@ def read_bound_volume(snapshot: Snapshot, ref: Ref) -> BoundVolume | None:
         name,
         uid_of(volume),
         text_at(volume, "spec.persistentVolumeReclaimPolicy"),
-        uid_of(snapshot.get(parent)) if parent and "cnpg.io/cluster" in get_labels(pvc) else "",
+        uid_of(snapshot.get(parent)) if parent and "cnpg.io/cluster" in labels_of(pvc) else "",
     )
 
 

@@ -10,19 +10,15 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import (
-    get_containers,
-    get_labels,
-    get_owner,
-    get_pod_template,
-    matches_label_selector,
-)
+from clusterspec.health.fields import get_containers, get_owner, get_pod_template
 from clusterspec.health.ingress import routes
 from clusterspec.health.network.services import Service
 from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 
 CONTROLLER_KINDS = ("Deployment", "StatefulSet", "DaemonSet")
 _BUILT_IN_API_GROUP = re.compile(r"|apps|batch|policy|autoscaling|(?!gateway\.|snapshot\.)[a-z.]+\.k8s\.io")
@@ -111,7 +107,7 @@ class Dependencies:
             yield from snapshot.of(kind, ref.namespace)
         for kind, field in (("NetworkPolicy", "podSelector"), ("CiliumNetworkPolicy", "endpointSelector")):
             for policy, item in snapshot.of(kind, ref.namespace).items():
-                if matches_label_selector(mapping_or_empty(item, "spec", field), get_labels(pod)):
+                if selector_matches(mapping_or_empty(item, "spec", field), labels_of(pod)):
                     yield policy
 
     def _find_attachments(self, ref: Ref) -> Iterator[Ref]:
@@ -131,8 +127,8 @@ class Dependencies:
                     for other in self._custom_resources[group]
                     if other.kind.lower().endswith(match[1].lower())
                     and (spans_namespaces or other.namespace == ref.namespace)
-                    and matches_label_selector(
-                        mapping_or_empty(item, "spec", field), get_labels(self._snapshot.get(other))
+                    and selector_matches(
+                        mapping_or_empty(item, "spec", field), labels_of(self._snapshot.get(other))
                     )
                 )
 

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster, is_ipv4
-from clusterspec.health.nodes import roles
+from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.inventory import CONTROLPLANE, WORKER
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import get_condition
@@ -264,11 +264,6 @@ def _list_ipv4_ranges(pool: JsonObject) -> list[str]:
             explicit_range = f"{IPv4Address(first)}-{IPv4Address(last)}" if dash else ""
             ipv4_ranges.append(explicit_range or str(IPv4Network(first, strict=False)))
     return ipv4_ranges
-
-
-def is_control_plane(node: JsonObject) -> bool:
-    """Return whether a Node has the role of the control plane."""
-    return roles.is_control_plane(node)
 
 
 def get_internal_ip(node: JsonObject) -> str:

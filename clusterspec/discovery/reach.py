@@ -21,6 +21,7 @@ from clusterspec import extras
 from clusterspec.discovery import gitops, networks
 from clusterspec.discovery.fact import Fact
 from clusterspec.discovery.known import DiscoveredCluster
+from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.inventory.reach import EndpointName, Program
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube._status import is_condition_true
@@ -107,7 +108,7 @@ def _list_probes(
     nodes = _ready_nodes(known)
     node_addresses, control_plane_addresses = (
         _addresses(nodes),
-        _addresses(filter(networks.is_control_plane, nodes)),
+        _addresses(filter(is_control_plane, nodes)),
     )
     vips = {fact.key: [str(fact.value)] for fact in networks.discover_vips(known)}
     direct: dict[EndpointName, tuple[Callable[[str], bool], list[str]]] = {
@@ -157,7 +158,7 @@ def _has_kubelet_status(workstation: Workstation, nodes: Iterable[str], statuses
 
 def _ready_nodes(known: DiscoveredCluster) -> list[JsonObject]:
     ready = (node for node in known.snapshot.all("Node") if is_condition_true(node, "Ready"))
-    return sorted(ready, key=lambda node: not networks.is_control_plane(node))[:_MAX_NODES]
+    return sorted(ready, key=lambda node: not is_control_plane(node))[:_MAX_NODES]
 
 
 def parse_git_server(url: str) -> tuple[str, int] | None:

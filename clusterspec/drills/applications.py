@@ -16,10 +16,11 @@ from clusterspec.drills.model import ContainerRef, DiskWatchdog, RestoredFiles
 from clusterspec.drills.site import RestoreNamespace, find_broken_container, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import PVC_KIND
-from clusterspec.health.fields import get_labels, get_pod_template, is_ready
+from clusterspec.health.fields import get_pod_template, is_ready
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import list_container_statuses
+from clusterspec.kube.fields import labels_of
 from clusterspec.probes.waiting import Timeouts
 
 READER_CONTAINER, _GATE = "clusterspec-reader", "clusterspec-gate"
@@ -240,9 +241,7 @@ def start(
         port["containerPort"] for container in spec["containers"] for port in get_list(container, "ports")
     ]
     address = get_mapping(site.pod(name), "status").get("podIP", "")
-    names = tuple(
-        list_service_hostnames(snapshot, workload.namespace, get_labels(get_pod_template(manifest)))
-    )
+    names = tuple(list_service_hostnames(snapshot, workload.namespace, labels_of(get_pod_template(manifest))))
     return RestoredApplication(
         workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated
     )

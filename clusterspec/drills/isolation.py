@@ -14,9 +14,11 @@ from clusterspec.drills.model import CannotDrill, ContainerRef
 from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import format_name
-from clusterspec.health.fields import get_labels, is_ready, matches_label_selector
+from clusterspec.health.fields import is_ready
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.ports import KUBELET_PORT
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.text import join_with_and
 
@@ -145,9 +147,9 @@ def _foreign_policies(site: RestoreNamespace, pod: JsonObject) -> list[str]:
         for policy in site.api.list(
             "the restore test's policies", f"/apis/networking.k8s.io/v1/{namespace_path}/networkpolicies"
         )
-        if pods.ROLE_LABEL not in get_labels(policy)
+        if pods.ROLE_LABEL not in labels_of(policy)
         and _has_allow_rules(get_mapping(policy, "spec"))
-        and matches_label_selector(get_mapping(policy, "spec", "podSelector"), get_labels(pod))
+        and selector_matches(get_mapping(policy, "spec", "podSelector"), labels_of(pod))
     ]
     groups = {group["name"] for group in get_list(site.api.get("the API's groups", "/apis") or {}, "groups")}
     for group, version, plural in _CNI_POLICY_RESOURCES:

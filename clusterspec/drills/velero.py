@@ -18,8 +18,8 @@ from clusterspec.drills.site import RestoreNamespace
 from clusterspec.drills.workshop import RestorePods
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import uid_of
-from clusterspec.health.fields import get_labels
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.probes.outcomes import CannotObserve
 
 _VERSION, _KIND = "velero.io/v1", "PodVolumeRestore"
@@ -167,7 +167,7 @@ def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> Jso
 def _get_backup_name(upload: JsonObject) -> str:
     """Return an upload's Backup name. Owner references are preferred because labels truncate long names."""
     owners = (owner["name"] for owner in get_list(upload, "metadata", "ownerReferences"))
-    return next(owners, get_labels(upload).get("velero.io/backup-name", ""))
+    return next(owners, labels_of(upload).get("velero.io/backup-name", ""))
 
 
 def _build_source_fields(

@@ -10,10 +10,11 @@ from clusterspec.findings.finding import Evidence
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
-from clusterspec.kube import selectors
 from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import shorten_error
 
 WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController")
@@ -48,16 +49,6 @@ def _format_reason_and_message(record: JsonObject) -> str:
 def get_creation_time(item: JsonObject) -> str:
     """Return when an object was created."""
     return get_mapping(item, "metadata").get("creationTimestamp") or ""
-
-
-def get_labels(item: JsonObject) -> Mapping[str, str]:
-    """Return the labels of an object or a template."""
-    return mapping_or_empty(item, "metadata", "labels")
-
-
-def matches_label_selector(selector: JsonObject, object_labels: Mapping[str, str]) -> bool:
-    """Whether a LabelSelector, or a term of a node's affinity, matches these labels."""
-    return selectors.selector_matches(selector, object_labels)
 
 
 def get_pod_template(item: JsonObject) -> JsonObject:
@@ -127,7 +118,7 @@ class PodIndex:
             self.of[self.workload[ref]].append(ref)
         for ref, item in snapshot.objects.items():
             if ref.kind in {"Pod", "CronJob", "Job"} or (ref.kind in WORKLOAD_KINDS and self.top(ref) == ref):
-                for pair in get_labels(get_pod_template(item)).items():
+                for pair in labels_of(get_pod_template(item)).items():
                     self._labelled[ref.namespace, *pair].append(ref)
 
     def top(self, ref: Ref) -> Ref:
@@ -143,7 +134,7 @@ class PodIndex:
         if owner_ref in snapshot.objects:
             return self.top(owner_ref) if owner_ref.kind != ref.kind else ref
         # A ReplicaSet's name is its Deployment's name plus a hash.
-        own_labels = get_labels(snapshot.get(ref))
+        own_labels = labels_of(snapshot.get(ref))
         name, _, suffix = owner_ref.name.rpartition("-")
         deployment = Ref("Deployment", ref.namespace, name)
         name_matches = (
@@ -152,9 +143,7 @@ class PodIndex:
         selector = get_mapping(snapshot.get(deployment), "spec", "selector")
         return (
             deployment
-            if name_matches
-            and deployment in snapshot.objects
-            and matches_label_selector(selector, own_labels)
+            if name_matches and deployment in snapshot.objects and selector_matches(selector, own_labels)
             else ref
         )
 
@@ -165,7 +154,7 @@ class PodIndex:
         return [
             ref
             for ref in candidates
-            if wanted.items() <= get_labels(get_pod_template(self._snapshot.get(ref))).items()
+            if wanted.items() <= labels_of(get_pod_template(self._snapshot.get(ref))).items()
         ]
 
     def alive(self, workload: Ref) -> Iterator[tuple[Ref, JsonObject]]:
@@ -187,8 +176,8 @@ def is_scratch(snapshot: Snapshot, ref: Ref) -> bool:
             break
         item = snapshot.get(current)
         pvc_namespace = mapping_or_empty(item, "spec", "claimRef").get("namespace", "")
-        namespace_labels = get_labels(snapshot.get(Ref("Namespace", "", current.namespace)))
-        is_managed = "clusterspec" in {get_labels(item).get(_MANAGED_BY), namespace_labels.get(_MANAGED_BY)}
+        namespace_labels = labels_of(snapshot.get(Ref("Namespace", "", current.namespace)))
+        is_managed = "clusterspec" in {labels_of(item).get(_MANAGED_BY), namespace_labels.get(_MANAGED_BY)}
         if is_managed or SCRATCH_NAME_PATTERN.search(f"{current.namespace} {current.name} {pvc_namespace}"):
             return True
         current = get_owner(snapshot, current)

@@ -6,7 +6,7 @@ import re
 from base64 import b64decode
 from collections.abc import Mapping
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
 
 SCRATCH_NAME_PATTERN = re.compile(r"clusterspec-(?:[0-9a-f]{8}-)?[0-9a-f]{4,6}-\w+x\d")
 """Matches the generated part of the names of temporary objects that test scenarios create."""
@@ -37,7 +37,7 @@ def namespace_of(item: JsonObject) -> str:
 
 def labels_of(item: JsonObject) -> Mapping[str, str]:
     """Return the labels of an object or of a template."""
-    return get_mapping(item, "metadata", "labels")
+    return mapping_or_empty(item, "metadata", "labels")
 
 
 def namespace_and_name(item: JsonObject) -> tuple[str, str]:

@@ -7,11 +7,12 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import PodIndex, get_labels, is_ready, matches_label_selector
+from clusterspec.health.fields import PodIndex, is_ready
 from clusterspec.health.references.index import WEBHOOK_KINDS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.fields import occupies_node
+from clusterspec.kube.fields import labels_of, occupies_node
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
 WEBHOOK_STOPS_PODS = Rule(
@@ -116,13 +117,13 @@ def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
             snapshot.derived(PodIndex).top(ref),
         )
         in_namespace = not namespace_selector or (
-            namespace and matches_label_selector(namespace_selector, get_labels(namespace))
+            namespace and selector_matches(namespace_selector, labels_of(namespace))
         )
         is_recreated_after_drain = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
         if (
             is_recreated_after_drain
             and in_namespace
-            and matches_label_selector(get_mapping(webhook, "objectSelector"), get_labels(pod))
+            and selector_matches(get_mapping(webhook, "objectSelector"), labels_of(pod))
         ):
             return f"pod of {workload}"
     return ""
@@ -156,14 +157,13 @@ def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[
     )
     # The namespace's labels are unknown if the snapshot lacks the Namespace object.
     if not selector or (
-        namespace_selector
-        and not (namespace and matches_label_selector(namespace_selector, get_labels(namespace)))
+        namespace_selector and not (namespace and selector_matches(namespace_selector, labels_of(namespace)))
     ):
         return []
     return [
         ref
         for ref, pod in snapshot.of("Pod", service.namespace).items()
         if occupies_node(pod)
-        and matches_label_selector({"matchLabels": selector}, get_labels(pod))
-        and matches_label_selector(get_mapping(webhook, "objectSelector"), get_labels(pod))
+        and selector_matches({"matchLabels": selector}, labels_of(pod))
+        and selector_matches(get_mapping(webhook, "objectSelector"), labels_of(pod))
     ]

@@ -14,10 +14,11 @@ from typing import NamedTuple
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import get_by_kind, text_at, time_at, uid_of
 from clusterspec.health.backups.velero import uploaded_bytes
-from clusterspec.health.fields import get_creation_time, get_labels, get_pod_template, is_alive
+from clusterspec.health.fields import get_creation_time, get_pod_template, is_alive
 from clusterspec.health.scheduling.node_fit import get_bound_pv, list_pvcs
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.text import format_size
 
@@ -91,9 +92,9 @@ def was_restored_empty(snapshot: Snapshot, claim: Ref) -> bool:
 def has_a_source(item: JsonObject) -> bool:
     """Whether a PVC was created from a snapshot, by a volume populator, or by a Velero restore."""
     spec = mapping_or_empty(item, "spec")
-    return bool(
-        spec.get("dataSource") or spec.get("dataSourceRef")
-    ) or "velero.io/restore-name" in get_labels(item)
+    return bool(spec.get("dataSource") or spec.get("dataSourceRef")) or "velero.io/restore-name" in labels_of(
+        item
+    )
 
 
 def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
@@ -172,7 +173,7 @@ def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
     for kind in ("PodVolumeBackup", "DataUpload") if uid else ():
         for ref, item in get_by_kind(snapshot, ("velero.io", kind)).items():
             if (
-                get_labels(item).get("velero.io/pvc-uid") == uid
+                labels_of(item).get("velero.io/pvc-uid") == uid
                 and text_at(item, "status.phase") == "Completed"
             ):
                 yield _Look(

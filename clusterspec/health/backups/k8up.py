@@ -28,21 +28,15 @@ from clusterspec.health.backups.objects import (
     time_at,
 )
 from clusterspec.health.backups.tools import K8UP_FILTER, group_kind
-from clusterspec.health.fields import (
-    PodIndex,
-    get_containers,
-    get_creation_time,
-    get_labels,
-    get_owner,
-    get_pod_template,
-    matches_label_selector,
-)
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_owner, get_pod_template
 from clusterspec.health.logs import k8up as k8up_logs
 from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.health.workloads.jobs import BACKUP_INCOMPLETE
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import pluralize
 
 _GROUP = "k8up.io"
@@ -94,7 +88,7 @@ def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterat
         if (
             is_wanted
             and is_bound
-            and any(matches_label_selector(selector, get_labels(pvc)) for selector in selectors)
+            and any(selector_matches(selector, labels_of(pvc)) for selector in selectors)
         ):
             yield ref
 

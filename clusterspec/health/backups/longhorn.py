@@ -25,11 +25,11 @@ from clusterspec.health.backups.objects import (
     time_at,
     uid_of,
 )
-from clusterspec.health.fields import get_labels
 from clusterspec.health.operators import overdue
 from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 _GROUP = "longhorn.io"
 _BACKUP, _TARGET = (_GROUP, "Backup"), (_GROUP, "BackupTarget")
@@ -106,7 +106,7 @@ def _selects(job: Ref, job_item: JsonObject, volume: JsonObject) -> bool:
     """Whether a RecurringJob selects a volume. Longhorn itself adds the "default" group label."""
     groups = (f"recurring-job-group.longhorn.io/{group}" for group in texts_at(job_item, "spec.groups"))
     return any(
-        get_labels(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
+        labels_of(volume).get(key) == "enabled" for key in (f"recurring-job.longhorn.io/{job.name}", *groups)
     )
 
 

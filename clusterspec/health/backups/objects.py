@@ -10,20 +10,14 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import tools
 from clusterspec.health.backups.model import PVC_KIND, Backup, Copied, Needed, Run
 from clusterspec.health.backups.tools import GroupKind
-from clusterspec.health.fields import (
-    PodIndex,
-    get_creation_time,
-    get_labels,
-    get_owner,
-    get_pod_template,
-    is_alive,
-)
+from clusterspec.health.fields import PodIndex, get_creation_time, get_owner, get_pod_template, is_alive
 from clusterspec.health.operators import descriptions, overdue
 from clusterspec.health.operators.suspensions import is_suspended
 from clusterspec.health.scheduling.node_fit import list_pvcs
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube._status import parse_timestamp
+from clusterspec.kube.fields import labels_of
 
 _REDACTED = "[redacted"
 
@@ -103,7 +97,7 @@ def group_by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str
     index = defaultdict[tuple[str, str], list[Ref]](list)
     for ref, item in get_by_kind(snapshot, kind).items():
         parent = get_owner(snapshot, ref)
-        name = get_labels(item).get(get_tool_entry(item).plan_label) or (parent.name if parent else "")
+        name = labels_of(item).get(get_tool_entry(item).plan_label) or (parent.name if parent else "")
         index[ref.namespace, name].append(ref)
     return index
 

@@ -21,10 +21,11 @@ from clusterspec.health.backups.objects import (
     text_at,
     texts_at,
 )
-from clusterspec.health.fields import get_labels, matches_label_selector
 from clusterspec.health.logs.lines import OMITTED_DATA_PATTERN
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 
 CONTINUOUS_SCHEDULE = "continuously"
 """The schedule of a backup that starts again as soon as it finishes."""
@@ -145,9 +146,7 @@ def _policy_named_by(ref: Ref, item: JsonObject) -> tuple[str, str]:
 def _triggers_policy(schedule: Ref, item: JsonObject, policy: Ref, policy_item: JsonObject) -> bool:
     if isinstance(mapping_or_empty(item, "spec").get("policySelector"), dict):
         selector = mapping_or_empty(item, "spec", "policySelector")
-        return schedule.namespace == policy.namespace and matches_label_selector(
-            selector, get_labels(policy_item)
-        )
+        return schedule.namespace == policy.namespace and selector_matches(selector, labels_of(policy_item))
     return _policy_named_by(schedule, item) == (policy.namespace, policy.name)
 
 
@@ -159,14 +158,14 @@ def _select_kopiur_pvcs(snapshot: Snapshot, policy: Ref, source: JsonObject) -> 
         ref
         for namespace in (namespaces if "pvcSelector" in source else ())
         for ref, pvc in snapshot.of(PVC_KIND, namespace).items()
-        if matches_label_selector(mapping_or_empty(source, "pvcSelector", "labelSelector"), get_labels(pvc))
+        if selector_matches(mapping_or_empty(source, "pvcSelector", "labelSelector"), labels_of(pvc))
     ]
 
 
 def _read_volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, item in get_by_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
         name = text_at(item, "spec.source.persistentVolumeClaimName")
-        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in get_labels(item)
+        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels_of(item)
         if name and not is_part_of_another:
             pvc = Ref(PVC_KIND, ref.namespace, name)
             backup = build_backup(snapshot, ref, [pvc], runs=[ref])

@@ -20,11 +20,11 @@ from clusterspec.health.backups.objects import (
     texts_at,
     time_at,
 )
-from clusterspec.health.fields import get_labels
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads import idle
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import labels_of
 
 _GROUP = "postgresql.cnpg.io"
 CLUSTER_KIND = (_GROUP, "Cluster")
@@ -37,9 +37,7 @@ _SKIPS_WAL = "cnpg.io/skipWalArchiving"
 def list_pvcs(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
     """Return the PVCs of a database's instances."""
     in_namespace = snapshot.of(PVC_KIND, cluster.namespace)
-    return [
-        ref for ref, pvc in in_namespace.items() if get_labels(pvc).get("cnpg.io/cluster") == cluster.name
-    ]
+    return [ref for ref, pvc in in_namespace.items() if labels_of(pvc).get("cnpg.io/cluster") == cluster.name]
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:

@@ -15,7 +15,7 @@ from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import PVC_KIND, Backup, LeftOut, Run
 from clusterspec.health.backups.objects import PvcUsers
 from clusterspec.health.backups.tools import BACKS_UP_ANNOTATION
-from clusterspec.health.fields import PodIndex, get_creation_time, get_labels, get_pod_template
+from clusterspec.health.fields import PodIndex, get_creation_time, get_pod_template
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.overdue import OVERDUE
 from clusterspec.health.references.index import ReferenceIndex
@@ -24,6 +24,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.workloads.schedules import longest_gap_seconds
 from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.fields import labels_of
 from clusterspec.text import ensure_full_stop, format_duration, join_with_and
 
 BACKUP_HANGS = Rule(
@@ -338,7 +339,7 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
     ]
     if with_old := [pvcs for pvcs in earlier if old in pvcs]:
         return not any(new in pvcs for pvcs in with_old)
-    workload_labels, pvc_labels = get_labels(snapshot.get(workload)), get_labels(snapshot.get(old))
+    workload_labels, pvc_labels = labels_of(snapshot.get(workload)), labels_of(snapshot.get(old))
     belongs_to_workload = workload.name in {old.name, plan.name} or any(
         key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
     )

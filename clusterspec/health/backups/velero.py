@@ -32,10 +32,11 @@ from clusterspec.health.backups.objects import (
     time_at,
     uid_of,
 )
-from clusterspec.health.fields import get_creation_time, get_labels, get_owner
+from clusterspec.health.fields import get_creation_time, get_owner
 from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
@@ -221,7 +222,7 @@ def _read_upload_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
         ):
             # pvsToProvision in pkg/restore/restore.go
             doubt = f"{run.object} excludes the PersistentVolume, so a restored PVC gets no new volume; test a restore"
-        uid = get_labels(upload).get("velero.io/pvc-uid", "")
+        uid = labels_of(upload).get("velero.io/pvc-uid", "")
         record = replace(_build_evidence(snapshot, run, pvc), uid=uid, store=location)
         password = Ref("Secret", run.object.namespace, "velero-repo-credentials")
         yield replace(
@@ -266,7 +267,7 @@ def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]
 def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
     parent = get_owner(snapshot, upload)
-    return upload.namespace, parent.name if parent else get_labels(snapshot.get(upload)).get(
+    return upload.namespace, parent.name if parent else labels_of(snapshot.get(upload)).get(
         "velero.io/backup-name", ""
     )
 
@@ -288,7 +289,7 @@ def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, 
         for run in list_runs(snapshot, get_by_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
             source_pvc = Ref(PVC_KIND, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
-            uid = get_labels(item).get("velero.io/pvc-uid")
+            uid = labels_of(item).get("velero.io/pvc-uid")
             if pvc := by_uid.get(uid) if uid else source_pvc:
                 uploads_by_run[_run_of(snapshot, run.object)].append((pvc, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):

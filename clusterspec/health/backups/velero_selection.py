@@ -11,14 +11,11 @@ from fnmatch import fnmatchcase
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.objects import PvcUsers, is_redacted, text_at, texts_at
 from clusterspec.health.backups.tools import VELERO_VOLUME_ANNOTATIONS
-from clusterspec.health.fields import (
-    get_desired_replicas,
-    get_labels,
-    get_pod_template,
-    matches_label_selector,
-)
+from clusterspec.health.fields import get_desired_replicas, get_pod_template
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 
 _PVC_ALIASES = ("persistentvolumeclaims", "persistentvolumeclaim", "pvc")
 _POD_ALIASES = ("pods", "pod", "po")
@@ -71,13 +68,13 @@ def _has_resource(spec: JsonObject, names: Sequence[str]) -> bool:
 
 def is_excluded(item: JsonObject) -> bool:
     """Whether an object has the label that keeps it out of every backup."""
-    return get_labels(item).get("velero.io/exclude-from-backup") == "true"
+    return labels_of(item).get("velero.io/exclude-from-backup") == "true"
 
 
 def _matches(spec: JsonObject, item: JsonObject) -> bool:
     selectors = filter_mappings(spec.get("orLabelSelectors")) or [mapping_or_empty(spec, "labelSelector")]
     return not is_excluded(item) and any(
-        matches_label_selector(selector, get_labels(item)) for selector in selectors
+        selector_matches(selector, labels_of(item)) for selector in selectors
     )
 
 

@@ -13,14 +13,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.findings.path import Symptom
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import (
-    PodIndex,
-    get_containers,
-    get_labels,
-    get_pod_template,
-    is_ready,
-    matches_label_selector,
-)
+from clusterspec.health.fields import PodIndex, get_containers, get_pod_template, is_ready
 from clusterspec.health.gitops.appliers import list_applied_objects
 from clusterspec.health.ingress.routes import find_controller_services, find_routes_for_host
 from clusterspec.health.network.service_names import resolve_service
@@ -30,6 +23,7 @@ from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.references.model import SUPPLIER_ROLES, Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import (
     declared_listeners,
@@ -38,6 +32,7 @@ from clusterspec.kube.routes import (
     list_status_addresses,
     matches_hostname,
 )
+from clusterspec.kube.selectors import selector_matches
 
 __all__ = [
     "Edge",
@@ -139,9 +134,7 @@ def _list_object_edges(snapshot: Snapshot, ref: Ref, request: Request) -> Iterat
     )
     if ref == request.start and get_pod_template(item):
         for pdb, declared in snapshot.of("PodDisruptionBudget", ref.namespace).items():
-            if matches_label_selector(
-                get_mapping(declared, "spec", "selector"), get_labels(get_pod_template(item))
-            ):
+            if selector_matches(get_mapping(declared, "spec", "selector"), labels_of(get_pod_template(item))):
                 yield Edge(pdb, firm=False)
 
 

@@ -9,10 +9,11 @@ from ipaddress import ip_network
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_labels, matches_label_selector
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 
 Middlewares = Mapping[Ref, JsonObject]
 """Traefik middlewares and their specs, including members of chains."""
@@ -198,7 +199,7 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
     return by_name or any(
         selectable
         and selector.get("kind") == target.kind
-        and matches_label_selector(selector, get_labels(snapshot.get(target)))
+        and selector_matches(selector, labels_of(snapshot.get(target)))
         for selector in filter_mappings(spec.get("targetSelectors"))
     )
 

@@ -13,13 +13,14 @@ from datetime import UTC, datetime
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_labels, is_scratch
+from clusterspec.health.fields import is_scratch
 from clusterspec.health.ingress import authentication, listeners
 from clusterspec.health.ingress.authentication import Guard
 from clusterspec.health.ingress.listeners import Listener
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import routes
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import Backend, PathMatchType, RouteRule
 
 ROUTE_KINDS = ("Ingress", "HTTPRoute", "GRPCRoute", "TLSRoute", "IngressRoute")
@@ -186,7 +187,7 @@ def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:
     by_host = defaultdict[str, list[Path]](list)
     for route, item in sorted(entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
         is_terminating = "deletionTimestamp" in mapping_or_empty(item, "metadata")
-        if is_terminating or _ACME_SOLVER_LABEL in get_labels(item) or is_scratch(snapshot, route):
+        if is_terminating or _ACME_SOLVER_LABEL in labels_of(item) or is_scratch(snapshot, route):
             continue
         for host, path in list_route_paths(snapshot, route):
             if _HOST_NAME.fullmatch(name := host.lower().rstrip(".")):

@@ -8,12 +8,13 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_containers, get_labels, matches_label_selector
+from clusterspec.health.fields import get_containers
 from clusterspec.health.ingress.routes import find_controller_services
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import routes
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import (
     is_named_by,
     iter_parent_refs,
@@ -21,6 +22,7 @@ from clusterspec.kube.routes import (
     matches_gateway_hostname,
     matches_hostname,
 )
+from clusterspec.kube.selectors import selector_matches
 
 HTTP_PORT, HTTPS_PORT = 80, 443
 _TRAEFIK = "traefik.ingress.kubernetes.io/router."
@@ -83,7 +85,7 @@ def get_traefik_listener(snapshot: Snapshot, route: Ref) -> Listener:
     traefik_addresses = {
         tuple(list_status_addresses(service))
         for service in snapshot.of("Service").values()
-        if get_labels(service).get("app.kubernetes.io/name") == "traefik" and list_status_addresses(service)
+        if labels_of(service).get("app.kubernetes.io/name") == "traefik" and list_status_addresses(service)
     }
     addresses = traefik_addresses.pop() if len(traefik_addresses) == 1 else ()
     tls = routes.list_tls_entries(item)
@@ -172,11 +174,11 @@ def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: Jso
     if source == "Same" and route.namespace != parent.namespace:
         return f"only accepts routes from namespace {parent.namespace}"
     namespace = snapshot.get(Ref("Namespace", "", route.namespace))
-    own_labels = {"kubernetes.io/metadata.name": route.namespace, **get_labels(namespace)}
+    own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels_of(namespace)}
     if (
         source == "Selector"
         and namespace
-        and not matches_label_selector(mapping_or_empty(allowed, "namespaces", "selector"), own_labels)
+        and not selector_matches(mapping_or_empty(allowed, "namespaces", "selector"), own_labels)
     ):
         return f"does not select the namespace {route.namespace}"
     return ""

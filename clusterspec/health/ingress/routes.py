@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import get_labels
 from clusterspec.health.references.index import ROUTE_KINDS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import (
     declared_listeners,
     gateway_rules,
@@ -69,12 +69,12 @@ def find_controller_services(snapshot: Snapshot, route: Ref) -> list[Ref]:
         if {*list_status_addresses(exposed[service])} & {*list_status_addresses(item)}
     ]:
         return same_address
-    class_labels = get_labels(snapshot.get(Ref("IngressClass", "", get_spec_ingress_class(item))))
+    class_labels = labels_of(snapshot.get(Ref("IngressClass", "", get_spec_ingress_class(item))))
     chart_labels = {key: class_labels[key] for key in _CHART_LABELS if key in class_labels}
     return [
         service
         for service in exposed
-        if chart_labels and chart_labels.items() <= get_labels(exposed[service]).items()
+        if chart_labels and chart_labels.items() <= labels_of(exposed[service]).items()
     ]
 
 

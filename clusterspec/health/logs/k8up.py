@@ -10,9 +10,10 @@ import re
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import PodIndex, get_creation_time, get_labels, get_owner
+from clusterspec.health.fields import PodIndex, get_creation_time, get_owner
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 LOG_TAIL_PARAMS = {"tailLines": 2000, "limitBytes": 2_000_000}
 """A long tail, because one Job backs up all PVCs of a node and each error has a stack trace."""
@@ -32,7 +33,7 @@ def _last_pods(snapshot: Snapshot) -> set[Ref]:
     backup_by_pod = {
         ref: backup
         for ref, pod in snapshot.of("Pod").items()
-        if "k8upjob" in get_labels(pod)
+        if "k8upjob" in labels_of(pod)
         and mapping_or_empty(pod, "status").get("phase") == "Succeeded"
         and (backup := snapshot.derived(PodIndex).top(ref)).kind.partition(".")[0] == "Backup"
     }

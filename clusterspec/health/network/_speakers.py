@@ -8,18 +8,12 @@ from collections.abc import Collection, Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import (
-    PodIndex,
-    get_containers,
-    get_creation_time,
-    get_labels,
-    get_pod_template,
-    is_ready,
-)
+from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_pod_template, is_ready
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import list_status_addresses
 from clusterspec.text import join_with_and
 
@@ -93,4 +87,4 @@ def _index_speakers(snapshot: Snapshot) -> dict[Ref, JsonObject]:
 def _is_excluded(node: JsonObject, speaker: JsonObject) -> bool:
     words = " ".join(map(str, (*(speaker.get("command") or ()), *(speaker.get("args") or ()))))
     ignores_label = _IGNORE_FLAG.search(words) or _EARLY_VERSION.search(str(speaker.get("image")))
-    return _EXCLUDED in get_labels(node) and not ignores_label
+    return _EXCLUDED in labels_of(node) and not ignores_label

@@ -10,9 +10,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
     get_creation_time,
-    get_labels,
     is_ready,
-    matches_label_selector,
     quote_condition,
     quote_event,
     to_single_line,
@@ -23,7 +21,9 @@ from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import list_conditions
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import list_status_addresses
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
 __all__ = [
@@ -144,7 +144,7 @@ def _find_balancer_workloads(snapshot: Snapshot, service: Ref) -> list[Ref]:
         for kind in ("DaemonSet", "Deployment", "StatefulSet")
         for ref, item in snapshot.of(kind).items()
         for entry in descriptions.find_matching_entries(snapshot, item)
-        if [get_labels(item).get(key) for key in entry.balances] == [service.namespace, service.name]
+        if [labels_of(item).get(key) for key in entry.balances] == [service.namespace, service.name]
     ]
 
 
@@ -228,7 +228,7 @@ def _select_nodes(snapshot: Snapshot, advertisements: Mapping[Ref, JsonObject]) 
         for ref, node in snapshot.of("Node").items()
         for spec in advertisements.values()
         if any(
-            matches_label_selector(selector, get_labels(node))
+            selector_matches(selector, labels_of(node))
             for selector in get_list(spec, "nodeSelectors") or [{}]
         )
     }
@@ -265,5 +265,5 @@ def _is_for_pool(advertisement: JsonObject, pool: Ref, item: JsonObject) -> bool
     return (
         not (names or selectors)
         or pool.name in (names or ())
-        or any(matches_label_selector(selector, get_labels(item)) for selector in selectors)
+        or any(selector_matches(selector, labels_of(item)) for selector in selectors)
     )

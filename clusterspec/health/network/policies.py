@@ -11,10 +11,12 @@ from ipaddress import ip_address, ip_network
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import PodIndex, get_containers, get_labels, matches_label_selector
+from clusterspec.health.fields import PodIndex, get_containers
 from clusterspec.health.network.services import Service
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
 BLOCKS_TRAFFIC = Rule(
@@ -71,7 +73,7 @@ def _get_policy_rules(snapshot: Snapshot, pod: JsonObject, direction: str) -> di
         policy: get_list(spec, direction.lower())
         for policy, item in snapshot.of("NetworkPolicy", pod["metadata"]["namespace"]).items()
         if direction in ((spec := get_mapping(item, "spec")).get("policyTypes") or ["Ingress"])
-        and matches_label_selector(get_mapping(spec, "podSelector"), get_labels(pod))
+        and selector_matches(get_mapping(spec, "podSelector"), labels_of(pod))
     }
 
 
@@ -92,13 +94,13 @@ def _matches_peer(snapshot: Snapshot, policy: Ref, peer: JsonObject, pod: JsonOb
         )
     namespace = pod["metadata"]["namespace"]
     if "namespaceSelector" in peer:
-        own_labels = get_labels(snapshot.get(Ref("Namespace", "", namespace)))
-        in_namespace = matches_label_selector(
+        own_labels = labels_of(snapshot.get(Ref("Namespace", "", namespace)))
+        in_namespace = selector_matches(
             peer["namespaceSelector"] or {}, {"kubernetes.io/metadata.name": namespace, **own_labels}
         )
     else:
         in_namespace = namespace == policy.namespace
-    return in_namespace and matches_label_selector(get_mapping(peer, "podSelector"), get_labels(pod))
+    return in_namespace and selector_matches(get_mapping(peer, "podSelector"), labels_of(pod))
 
 
 def _is_within(address: str, networks: Sequence[str]) -> bool:

@@ -15,13 +15,14 @@ from collections.abc import Callable, Iterator, Mapping
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import PodIndex, get_containers, get_labels, is_ready
+from clusterspec.health.fields import PodIndex, get_containers, is_ready
 from clusterspec.health.logs.listen_ports import find_announcement
 from clusterspec.health.network.addresses import extract_listen_ports
 from clusterspec.health.network.rules import SELECTOR_TOO_WIDE
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.objects import ref_of
 from clusterspec.text import join_with_and
 
@@ -316,7 +317,7 @@ class ServicePortChecker:
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
             spec = get_mapping(service, "spec")
             selector = get_mapping(spec, "selector")
-            selects = selector and selector.items() <= get_labels(pod).items()
+            selects = selector and selector.items() <= labels_of(pod).items()
             is_relevant = ref == self._ref or spec.get("clusterIP") != "None"
             if (
                 selects

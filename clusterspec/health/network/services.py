@@ -17,7 +17,6 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import (
     PodIndex,
     get_desired_replicas,
-    get_labels,
     get_pod_template,
     is_alive,
     is_ready,
@@ -34,6 +33,7 @@ from clusterspec.health.workloads import idle
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import labels_of
 from clusterspec.text import join_with_and
 
 NO_READY_ENDPOINTS = Rule(
@@ -100,7 +100,7 @@ def _index_endpoint_slices(snapshot: Snapshot) -> Mapping[Ref, list[JsonObject]]
     slices_by_service = defaultdict[Ref, list[JsonObject]](list)
     for ref, item in snapshot.of("EndpointSlice").items():
         slices_by_service[
-            Ref("Service", ref.namespace, get_labels(item).get("kubernetes.io/service-name", ""))
+            Ref("Service", ref.namespace, labels_of(item).get("kubernetes.io/service-name", ""))
         ].append(item)
     return slices_by_service
 
@@ -286,7 +286,7 @@ class Service:
 
     def _report_outdated_labels(self, pod: Ref) -> Finding:
         workload = self.snapshot.derived(PodIndex).top(pod)
-        selector, pod_labels = get_mapping(self.spec, "selector"), get_labels(self.snapshot.get(pod))
+        selector, pod_labels = get_mapping(self.spec, "selector"), labels_of(self.snapshot.get(pod))
         differing = (
             f"{key}={pod_labels[key]} instead of {value}" if key in pod_labels else f"no label {key}"
             for key, value in selector.items()
@@ -319,7 +319,7 @@ class Service:
 
         All components of a release share some labels, so only application and component labels tell them apart.
         """
-        selector, pod_labels = get_mapping(self.spec, "selector"), get_labels(self.snapshot.get(pod))
+        selector, pod_labels = get_mapping(self.spec, "selector"), labels_of(self.snapshot.get(pod))
         similarities = [
             difflib.SequenceMatcher(None, selector[key], pod_labels[key]).ratio() >= _MIN_SIMILARITY
             for key in selector.keys() & pod_labels.keys()
@@ -359,7 +359,7 @@ class Service:
             False,
         )
         if nearest := self._nearest_pod():
-            pod_labels, workload = get_labels(snapshot.get(nearest)), snapshot.derived(PodIndex).top(nearest)
+            pod_labels, workload = labels_of(snapshot.get(nearest)), snapshot.derived(PodIndex).top(nearest)
             differing = [key for key in selector if pod_labels.get(key) != selector[key]]
             relevant_labels = {key: pod_labels[key] for key in differing if key in pod_labels} or {
                 key: value for key, value in pod_labels.items() if "hash" not in key
@@ -369,7 +369,7 @@ class Service:
                 [workload],
             )
             # An operator gives these labels to a primary or a standby, and there may be no standby.
-            template_labels = get_labels(get_pod_template(snapshot.get(workload)))
+            template_labels = labels_of(get_pod_template(snapshot.get(workload)))
             selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
         owned = get_list(snapshot.get(self.ref), "metadata", "ownerReferences")
         optional = (

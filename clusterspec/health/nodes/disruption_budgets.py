@@ -11,18 +11,13 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import (
-    PodIndex,
-    get_labels,
-    get_owner,
-    is_alive,
-    is_ready,
-    matches_label_selector,
-)
+from clusterspec.health.fields import PodIndex, get_owner, is_alive, is_ready
 from clusterspec.health.nodes import lifted_budgets
 from clusterspec.health.operators import descriptions
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.probes.workloads.rollouts import parse_budget
 
 BLOCKS_EVICTION = Rule(
@@ -89,7 +84,7 @@ def _find_protected_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
         ref
         for ref, pod in snapshot.of("Pod", pdb.namespace).items()
         if spec.get("selector") is not None
-        and matches_label_selector(spec["selector"], get_labels(pod))
+        and selector_matches(spec["selector"], labels_of(pod))
         and is_alive(pod)
         and mapping_or_empty(pod, "status").get("phase") != "Pending"
         and (is_ready(pod) or not can_evict_unready)

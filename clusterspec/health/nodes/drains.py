@@ -12,13 +12,15 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import CORDONED
-from clusterspec.health.fields import PodIndex, get_labels, is_alive, matches_label_selector
+from clusterspec.health.fields import PodIndex, is_alive
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.disruption_budgets import BLOCKS_EVICTION
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube.fields import labels_of
+from clusterspec.kube.selectors import selector_matches
 
 BUDGETS_OVERLAP = Rule(
     "BudgetsOverlap",
@@ -87,7 +89,7 @@ def _list_covered_pods(snapshot: Snapshot, pdb: Ref) -> list[Ref]:
         for ref in candidates
         if ref.kind == "Pod"
         and is_alive(snapshot.get(ref))
-        and matches_label_selector(selector, get_labels(snapshot.get(ref)))
+        and selector_matches(selector, labels_of(snapshot.get(ref)))
     ]
 
 

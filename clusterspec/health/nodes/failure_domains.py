@@ -12,12 +12,13 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import data, longhorn, stores
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.objects import PvcUsers
-from clusterspec.health.fields import PodIndex, get_labels, is_ready, is_scratch
+from clusterspec.health.fields import PodIndex, is_ready, is_scratch
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.health.scheduling.node_fit import find_volume_nodes, get_bound_pv, list_pvcs, node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.objects import Objects, without_test_objects
 from clusterspec.probes.recovery.scheduler import Pod, SimulatedCluster
 from clusterspec.text import join_with_and
@@ -94,8 +95,8 @@ def group_nodes_by_label(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]
     """Return the nodes by their value of a label."""
     nodes_by_value = defaultdict[str, list[Ref]](list)
     for ref, node in sorted(snapshot.of("Node").items()):
-        if label in get_labels(node):
-            nodes_by_value[get_labels(node)[label]].append(ref)
+        if label in labels_of(node):
+            nodes_by_value[labels_of(node)[label]].append(ref)
     return dict(sorted(nodes_by_value.items()))
 
 

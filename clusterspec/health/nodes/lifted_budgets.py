@@ -14,10 +14,11 @@ from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import get_labels, get_owner, get_pod_template, is_alive, is_ready
+from clusterspec.health.fields import get_owner, get_pod_template, is_alive, is_ready
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 _LONGHORN = "longhorn.io"
 _RECONCILIATION = "cnpg.io/reconciliationLoop"
@@ -76,7 +77,7 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
         reason = f"reconciliation of {cluster} is disabled, so its primary cannot switch over"
         yield Obstacle(reason, f"Remove its annotation {_RECONCILIATION}.", cluster)
     roles = {
-        ref: get_labels(pod).get("cnpg.io/instanceRole")
+        ref: labels_of(pod).get("cnpg.io/instanceRole")
         for ref, pod in pods.items()
         if ref.namespace == cluster.namespace and get_owner(snapshot, ref) == cluster
     }
@@ -137,7 +138,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
         for ref, pod in snapshot.of("Pod").items()
         if node_fit.node_of(pod) == node_ref and is_alive(pod)
     }
-    managers = {ref: pod for ref, pod in on_node.items() if get_labels(pod).get("app") == "longhorn-manager"}
+    managers = {ref: pod for ref, pod in on_node.items() if labels_of(pod).get("app") == "longhorn-manager"}
     yield from _check_operator_ready(managers, "Longhorn's manager")
     volumes = _list_longhorn_objects(snapshot, "Volume", namespace)
     yield from _check_daemon_set_volumes(snapshot, on_node, {ref.name for ref in volumes})

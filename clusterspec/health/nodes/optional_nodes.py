@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.fields import labels_of
 
 if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
@@ -43,10 +44,9 @@ def _matches(selector: str, name: str, node: JsonObject) -> bool:
     kind, colon, rest = selector.partition(":")
     if not colon:
         return fnmatchcase(name, selector)
-    from clusterspec.health.fields import get_labels
 
     key, equals, value = rest.partition("=")
-    pairs: list[Mapping[str, str]] = [get_labels(node)]
+    pairs: list[Mapping[str, str]] = [labels_of(node)]
     if kind == "taint":
         pairs = [{taint["key"]: taint.get("value") or ""} for taint in get_list(node, "spec", "taints")]
     return any(key in pair and (not equals or pair[key] == value) for pair in pairs)

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import PodIndex, get_labels
+from clusterspec.health.fields import PodIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 
 _ROLE = r"(?:control-?plane|master)"
 _STANDARD_ROLE_MARKER = re.compile(
@@ -66,7 +67,7 @@ def _find_reserved_nodes(snapshot: Snapshot) -> frozenset[Ref]:
 
 def _list_labels_and_taints(node: JsonObject) -> list[str]:
     taints = ((taint["key"], taint.get("value")) for taint in get_list(node, "spec", "taints"))
-    return [f"{key}={value or ''}" for key, value in (*get_labels(node).items(), *taints)]
+    return [f"{key}={value or ''}" for key, value in (*labels_of(node).items(), *taints)]
 
 
 def advice_on_cordon(snapshot: Snapshot, node: Ref) -> str:

@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import durations, userfiles
-from clusterspec.health.fields import get_labels
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 BUILTIN_OPERATORS_FILE = Path(__file__).with_name("operators.toml")
 MEANINGS = ("problem", "warning", "idle", "transient")
@@ -104,7 +104,7 @@ class Entry:
         return (
             all(_matches_any(values_at(item, path), patterns) for path, patterns in self.when.items())
             and all(
-                _matches_any([get_labels(item).get(key)], patterns) for key, patterns in self.labels.items()
+                _matches_any([labels_of(item).get(key)], patterns) for key, patterns in self.labels.items()
             )
             and all(
                 _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Hashable
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_creation_time, get_labels, get_owner
+from clusterspec.health.fields import get_creation_time, get_owner
 from clusterspec.health.operators import overdue
 from clusterspec.health.operators.polarity import has_failed_reason
 from clusterspec.health.operators.status_parts import CurrentStatus, Part
@@ -15,6 +15,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition, list_conditions
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.flux import get_flux_owner
 
 # Kinds: Backup, PipelineRun, CertificateRequest, VirtualMachineInstanceMigration, DataUpload
@@ -115,7 +116,7 @@ def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
 
 
 def _schedule_label(item: JsonObject) -> str:
-    return next((value for key, value in get_labels(item).items() if _SCHEDULE_LABEL.search(key)), "")
+    return next((value for key, value in labels_of(item).items() if _SCHEDULE_LABEL.search(key)), "")
 
 
 def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
@@ -129,7 +130,7 @@ def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
     # One schedule may back up several volumes. Each volume has its own series of runs.
     source = str(
         mapping_or_empty(item, "spec", "source").get("persistentVolumeClaimName")
-        or get_labels(item).get("backup-volume")
+        or labels_of(item).get("backup-volume")
     )
     return (ref.kind, ref.namespace, series_name, source) if series_name else None
 

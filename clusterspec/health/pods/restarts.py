@@ -7,12 +7,13 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_labels, get_owner, is_alive
+from clusterspec.health.fields import get_owner, is_alive
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import labels_of
 
 SIGNAL_EXIT_CODES = (137, 143)
 """The exit codes of SIGKILL and SIGTERM."""
@@ -114,7 +115,7 @@ def identify_replica_group(snapshot: Snapshot, pod: Ref) -> Ref:
     controller = get_owner(snapshot, pod)
     if controller is None or controller.kind == "Node":
         return pod
-    template_hash = get_labels(snapshot.get(pod)).get("pod-template-hash")
+    template_hash = labels_of(snapshot.get(pod)).get("pod-template-hash")
     return Ref(controller.kind, pod.namespace, controller.name.removesuffix(f"-{template_hash}"))
 
 

@@ -8,10 +8,12 @@ from collections.abc import Iterator
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import get_creation_time, get_labels, matches_label_selector
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.objects import qualify_kind
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
 TARGET_NOT_FOUND = Rule(
@@ -73,7 +75,7 @@ def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: li
     kinds = list(dict.fromkeys(str(selector.get("kind")) for selector in selectors))
     is_known = bool(kinds) and all(snapshot.knows(kind, policy.namespace) for kind in kinds)
     selected = (
-        matches_label_selector(selector, get_labels(item))
+        selector_matches(selector, labels_of(item))
         for selector in selectors
         for item in snapshot.of(
             str(selector.get("kind")), None if "namespaces" in selector else policy.namespace

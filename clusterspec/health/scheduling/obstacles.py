@@ -9,12 +9,12 @@ from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import get_labels
 from clusterspec.health.nodes import roles
 from clusterspec.health.scheduling import _node_resources, node_fit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.fields import labels_of
 from clusterspec.text import join_with_and
 
 VOLUME_NODE_CONFLICT = Rule(
@@ -332,7 +332,7 @@ class _Nodes:
         return _UNKNOWN if workers else _NO_WORKER, facts
 
     def _describe_unmatched_labels(self) -> str:
-        present = {pair for node in self._snapshot.of("Node").values() for pair in get_labels(node).items()}
+        present = {pair for node in self._snapshot.of("Node").values() for pair in labels_of(node).items()}
         selector_labels = get_mapping(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
         return (

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.fields import PodIndex, get_labels, to_single_line
+from clusterspec.health.fields import PodIndex, to_single_line
 from clusterspec.health.nodes import roles
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.scheduling import node_fit
@@ -16,7 +16,7 @@ from clusterspec.health.scheduling.pod_templates import pod_templates
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import list_pvc_names
-from clusterspec.kube.fields import occupies_node
+from clusterspec.kube.fields import labels_of, occupies_node
 from clusterspec.kube.objects import without_test_objects
 from clusterspec.probes.recovery import scheduler
 from clusterspec.probes.recovery.scheduler import Pod, SimulatedCluster
@@ -269,7 +269,7 @@ def check_node_loss(snapshot: Snapshot) -> Iterator[Finding]:
 def _check_spread(workload: Ref, template: Template, running_pods: Sequence[JsonObject]) -> Iterator[Finding]:
     nodes, replicas = Counter(pod["spec"]["nodeName"] for pod in running_pods), template.replicas
     # High availability is expected of workloads with several replicas, and of the cluster DNS.
-    if not nodes or (replicas <= 1 and get_labels(template.pod).get("k8s-app") != "kube-dns"):
+    if not nodes or (replicas <= 1 and labels_of(template.pod).get("k8s-app") != "kube-dns"):
         return
     node, pod_count = nodes.most_common(1)[0]
     if len(nodes) == 1:

@@ -6,10 +6,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.fields import get_labels, matches_label_selector
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube.fields import labels_of
 from clusterspec.kube.quantities import parse_quantity
+from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
 
@@ -69,7 +70,7 @@ def _describe_mismatches(pvc_spec: JsonObject, volume: JsonObject) -> Iterator[s
     spec, selector = get_mapping(volume, "spec"), get_mapping(pvc_spec, "selector")
     if not _has_same_class(pvc_spec, volume):
         yield f"has the class {spec.get('storageClassName') or '(none)'}"
-    if not matches_label_selector(selector, get_labels(volume)):
+    if not selector_matches(selector, labels_of(volume)):
         terms = [f"{key}={value}" for key, value in get_mapping(selector, "matchLabels").items()]
         terms += (str(expression.get("key")) for expression in get_list(selector, "matchExpressions"))
         yield f"lacks the labels of the PVC's selector ({', '.join(terms)})"

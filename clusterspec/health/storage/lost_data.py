@@ -10,17 +10,12 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.backups import emptiness
 from clusterspec.health.backups.objects import PvcUsers, is_made_by_a_tool, uid_of
 from clusterspec.health.backups.tools import group_kind
-from clusterspec.health.fields import (
-    get_creation_time,
-    get_desired_replicas,
-    get_labels,
-    get_owner,
-    is_scratch,
-)
+from clusterspec.health.fields import get_creation_time, get_desired_replicas, get_owner, is_scratch
 from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.binding import get_bound_pvc
 from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.kube.fields import labels_of
 
 VOLUME_DATA_GONE = Rule(
     "VolumeDataGone",
@@ -133,7 +128,7 @@ def _is_temporary(snapshot: Snapshot, pvc: Ref) -> bool:
 
 def _has_peers(snapshot: Snapshot, pvc: Ref) -> bool:
     workloads = snapshot.derived(PvcUsers).workloads.get(pvc, ())
-    return "cnpg.io/cluster" in get_labels(snapshot.get(pvc)) or any(
+    return "cnpg.io/cluster" in labels_of(snapshot.get(pvc)) or any(
         workload.kind == "StatefulSet" and get_desired_replicas(workload, snapshot.get(workload)) > 1
         for workload in workloads
     )

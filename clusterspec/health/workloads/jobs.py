@@ -17,7 +17,6 @@ from clusterspec.health.fields import (
     PodIndex,
     get_containers,
     get_creation_time,
-    get_labels,
     quote_condition,
     quote_event,
     to_single_line,
@@ -35,6 +34,7 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import argocd, flux
 from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
+from clusterspec.kube.fields import labels_of
 
 JOB_FAILED = Rule(
     "JobFailed",
@@ -182,7 +182,7 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         for other, later in snapshot.of("Job", ref.namespace).items()
     ):
         return False
-    metadata_keys = {*get_labels(job), *get_mapping(job, "metadata", "annotations")}
+    metadata_keys = {*labels_of(job), *get_mapping(job, "metadata", "annotations")}
     # An operator may copy the labels of its own resource to the Jobs that it makes.
     from_git = (
         metadata_keys & _GITOPS_METADATA_KEYS
