@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
 from clusterspec.kube._status import is_condition_true
 
 
@@ -30,6 +30,23 @@ def list_pvc_names(spec: JsonObject) -> list[str]:
     """Return the names of the PVCs among the volumes of a pod spec."""
     sources = (get_mapping(volume, "persistentVolumeClaim") for volume in get_list(spec, "volumes"))
     return [name for source in sources if (name := source.get("claimName"))]
+
+
+def list_pvc_mounts(pod: JsonObject, pvc_name: str, *container_fields: str) -> list[JsonObject]:
+    """Return the volumeMounts of a PVC in these fields of a pod or a template, such as "initContainers"."""
+    spec = mapping_or_empty(pod, "spec")
+    names = [
+        volume.get("name")
+        for volume in filter_mappings(spec.get("volumes"))
+        if mapping_or_empty(volume, "persistentVolumeClaim").get("claimName") == pvc_name
+    ]
+    return [
+        mount
+        for field in container_fields
+        for container in filter_mappings(spec.get(field))
+        for mount in filter_mappings(container.get("volumeMounts"))
+        if mount.get("name") in names
+    ]
 
 
 def list_host_ports(spec: JsonObject) -> set[str]:

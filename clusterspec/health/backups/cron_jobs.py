@@ -32,6 +32,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.persistence import mounts_database_volume
 from clusterspec.health.workloads import jobs
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._pods import list_pvc_mounts
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
 
@@ -219,18 +220,8 @@ def _find_incomplete_jobs(snapshot: Snapshot) -> set[Ref | None]:
 
 def _list_mounted_folders(manifest: JsonObject, pvc: Ref) -> set[PurePosixPath]:
     """Return the folders of a PVC that the containers of a workload mount."""
-    pod = get_pod_template(manifest)
-    volumes = [
-        volume.get("name")
-        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
-        if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
-    ]
-    return {
-        PurePosixPath(text_at(mount, "subPath", "subPathExpr"))
-        for container in get_containers(pod)
-        for mount in filter_mappings(container.get("volumeMounts"))
-        if mount.get("name") in volumes
-    }
+    mounts = list_pvc_mounts(get_pod_template(manifest), pvc.name, "containers", "initContainers")
+    return {PurePosixPath(text_at(mount, "subPath", "subPathExpr")) for mount in mounts}
 
 
 def _describe_mounted_part(snapshot: Snapshot, job: JsonObject, pvc: Ref) -> str:

@@ -17,7 +17,8 @@ from clusterspec.health.backups.velero import uploaded_bytes
 from clusterspec.health.fields import get_creation_time, get_pod_template, is_alive
 from clusterspec.health.scheduling.node_fit import get_bound_pv, list_pvcs
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._pods import list_pvc_mounts
 from clusterspec.kube.fields import labels_of
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.text import format_size
@@ -109,7 +110,7 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
     are_original_pods = all(
         is_alive(pod)
         and snapshot.age(since) - snapshot.age(get_creation_time(pod)) <= _SAME_DEPLOYMENT_SECONDS
-        and not _list_mounts(pod, claim, "initContainers")
+        and not list_pvc_mounts(pod, claim.name, "initContainers")
         for pod in pods
     )
     jobs = [
@@ -148,25 +149,9 @@ def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]
     for item in snapshot.of(kind, claim.namespace).values():
         pod = get_pod_template(item)
         if claim in list_pvcs(claim.namespace, mapping_or_empty(pod, "spec")):
-            mounts = _list_mounts(pod, claim, "initContainers", "containers")
+            mounts = list_pvc_mounts(pod, claim.name, "initContainers", "containers")
             writers += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
     return writers
-
-
-def _list_mounts(pod: JsonObject, claim: Ref, *lists: str) -> list[JsonObject]:
-    spec = mapping_or_empty(pod, "spec")
-    names = [
-        volume.get("name")
-        for volume in filter_mappings(spec.get("volumes"))
-        if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
-    ]
-    containers = (container for key in lists for container in filter_mappings(spec.get(key)))
-    return [
-        mount
-        for container in containers
-        for mount in filter_mappings(container.get("volumeMounts"))
-        if mount.get("name") in names
-    ]
 
 
 def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
