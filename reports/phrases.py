@@ -1,6 +1,6 @@
 """Replaces generic phrases in Gherkin text with one cluster's values, for ``specification.html``.
 
-For example, "the planned issuer" becomes the name of the issuer in the inventory. ``phrases.toml`` maps each phrase
+For example, "the issuer in the inventory" becomes the name of that issuer. ``phrases.toml`` maps each phrase
 to a template. All values come from the run record, which contains no secrets. A phrase stays unchanged if the
 record lacks its value.
 """
@@ -27,7 +27,8 @@ SKIPPED_NODE_REASON = "optional, and away"
 EVERY_FEATURE = "steps"
 """The table in ``phrases.toml`` that applies to the steps of every feature."""
 
-_PLATFORM_STEP_PREFIX = "on the roadmap's platform, "
+_PLATFORM_STEP_PREFIX = re.compile(r"\Aon the (?:reference|roadmap's) platform, ")
+"""Begins a platform-specific step. Older saved runs contain the second form."""
 _PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
 _KEY = re.compile(r"\{([a-z_]+(?:\.[\w-]+)+)\}")
 """Matches an inventory key written directly in a feature, such as {cluster.domain}."""
@@ -90,10 +91,10 @@ class PhraseFiller:
     def step(self, scenario: Scenario, step: Step) -> TextSegments:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
         original, shipped = step.text, scenario.feature_file in _list_shipped_features()
-        if shipped and self._settings and original.startswith(_PLATFORM_STEP_PREFIX):
+        if shipped and self._settings and _PLATFORM_STEP_PREFIX.match(original):
             if not self.conventions:
                 return ()
-            original = original.removeprefix(_PLATFORM_STEP_PREFIX)
+            original = _PLATFORM_STEP_PREFIX.sub("", original)
         local_values = {
             **self._nodes_of(scenario),
             "wait": _format_common_limit(step),

@@ -9,8 +9,8 @@ Feature: Destroying the platform removes everything except layer 00
   Scenario: A rebuild creates a new cluster
     Given a ConfigMap that the operator created
     When the platform is destroyed
-    Then only layer 00 is left of it on this machine
+    Then nothing of the platform is left on this machine, except layer 00
     When the platform is bootstrapped from scratch
-    Then it is another cluster, without the ConfigMap
+    Then the cluster has a new ID, and does not have the ConfigMap
     And every SealedSecret of the old cluster is decrypted to the same values
     And layer 00 is unchanged

@@ -1,5 +1,7 @@
 @bootstrap @requires:rebuild
 Feature: The bootstrap starts everything after its dependencies
+  A unit is one step of the bootstrap, such as the installation of Vault.
+
   When this fails, containers crash until their Secrets exist, or units wait for each other.
   Not covered: the order after a node's restart.
 

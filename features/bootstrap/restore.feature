@@ -13,6 +13,6 @@ Feature: A user's account and repository are restored after a rebuild
     And neither the new identity provider nor the new Gitea knows the user
     When the old cluster's newest backups of the identity provider and of Gitea are restored
     And another bootstrap gives the restored identity provider the new client secrets, and both backups run again
-    Then the identity provider has the user with the same subject, and Gitea the account
+    Then the identity provider has the user with the same OIDC subject, and Gitea has the user's account
     And the user signs in to Gitea with the same password
     And the user's clone of the private repository has the same commit

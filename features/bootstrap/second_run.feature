@@ -2,6 +2,7 @@
 @needs:node.services @needs:nodes @needs:probe
 Feature: A second bootstrap changes nothing
   Outside the lab, this feature runs only with `rebuild.repeatable`, since a second apply may harm running nodes.
+  Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
 
   When this fails, the second run has rotated a credential, replaced an object or restarted a service.
   Not covered: in-memory container state, Leases, Events, CronJobs.
@@ -10,7 +11,7 @@ Feature: A second bootstrap changes nothing
   Scenario: A second bootstrap leaves the platform unchanged
     Given the state of the platform
     When the platform is bootstrapped again
-    Then every unit of the plan is ready
+    Then every bootstrap unit is ready
     And no object was created, changed, replaced or deleted
-    And no service of a node was restarted
+    And no system service on a node was restarted
     And layer 00 is unchanged

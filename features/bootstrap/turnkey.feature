@@ -1,6 +1,7 @@
 @bootstrap @requires:rebuild
 Feature: One command bootstraps the platform from scratch
   The bootstrap deploys the workloads and, on a cluster with Flux, every object that Flux applies.
+  A unit is one step of the bootstrap, and a layer is a group of units.
 
   When this fails, the report's timeline ends at the failed unit.
   Not covered: the time for downloads and compilation; Talos service restarts, which Talos does not count.
@@ -14,7 +15,7 @@ Feature: One command bootstraps the platform from scratch
 
   @id:units-converge-without-help
   Scenario: Bootstrap from scratch succeeds
-    Then every unit of the plan was ready at the first attempt
+    Then every bootstrap unit was ready at the first attempt
     And every node is Ready
     And everything that the bootstrap deploys is Ready
 
@@ -31,7 +32,7 @@ Feature: One command bootstraps the platform from scratch
   @id:bootstrap-without-crash
   @needs:node.services @needs:nodes @needs:probe
   Scenario: Nothing crashes during the bootstrap
-    Then no service of a node has died
+    Then no system service on a node has restarted or is unhealthy
     And no container has restarted
 
   @id:bootstrap-within-time @requires:units

@@ -6,7 +6,7 @@ Feature: The cluster's own certificates do not expire soon
 
   @id:cluster-certificates-valid
   Scenario Outline: The certificates of <owner> do not expire soon
-    Then the certificates of <owner> are valid for the planned days
+    Then the certificates of <owner> are valid for the number of days in the inventory
 
     @needs:control-planes=1 @needs:reach=api-servers
     Examples:

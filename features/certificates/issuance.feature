@@ -24,7 +24,7 @@ Feature: Every website has a certificate from the selected ACME environment
     @id:certificate-names-website @readonly @smoke
     @needs:vips.ingress
     Scenario: Every certificate is valid for its website
-      Then every certificate names its host and is valid for the planned days
+      Then every certificate names its host and is valid for the number of days in the inventory
 
     @id:staging-root-trusted-inside-only @readonly
     @needs:acme.staging.roots @needs:services.cert-manager
@@ -38,12 +38,12 @@ Feature: Every website has a certificate from the selected ACME environment
     Scenario: Every Certificate is issued
       Then every issuer is Ready
       And every Certificate is Ready, from an existing issuer of its namespace or the cluster
-      And on the roadmap's platform, every website with TLS has a Certificate from the planned issuer
+      And on the reference platform, every website with TLS has a Certificate from the issuer in the inventory
 
     @id:issuer-asks-environment @readonly
     @needs:acme
     Scenario: The issuer uses the selected ACME environment
-      Then the planned issuer has the chosen environment's directory URL
+      Then the issuer in the inventory has the chosen environment's directory URL
 
     @id:dns01-only @readonly
     @needs:cluster.domain @needs:conventions @needs:product=cert-manager
@@ -55,5 +55,5 @@ Feature: Every website has a certificate from the selected ACME environment
     @needs:acme @needs:conventions @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
     Scenario: A wildcard certificate serves a website
       When cert-manager issues a certificate for exactly one wildcard name
-      And a website has a host name below it
+      And a website has a hostname that matches the wildcard
       Then the ingress VIP serves that website with the wildcard certificate

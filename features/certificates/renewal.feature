@@ -13,7 +13,7 @@ Feature: cert-manager renews certificates before they expire
   @needs:acme @needs:conventions @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
   Scenario: A certificate that is due for renewal is renewed and served
     Given an ACME environment without rate limits
-    And a website whose certificate is due 30 seconds after issuance
-    When the ingress VIP serves its first certificate
+    And a website whose certificate is due for renewal 30 seconds after issuance
+    When the ingress VIP serves the website's first certificate
     Then cert-manager issues a new certificate for the same names
     And the ingress VIP serves the new certificate

@@ -8,15 +8,15 @@ Feature: The issuer can be switched between staging and production
 
   @id:switch-registers-account
   Scenario: A copy of the issuer registers an account after switching to the other ACME environment
-    Given a Ready copy of the planned issuer
+    Given a Ready copy of the issuer in the inventory
     When the copy is switched to the other environment
-    Then it is Ready with an account of that environment
+    Then the copy is Ready, with an ACME account in that environment
 
   @id:switch-issues-certificate
   @needs:dns @needs:ingress @needs:probe @needs:vips.ingress
   Scenario: A copy of the issuer issues a certificate after switching to the other ACME environment
     Given the other environment is staging, or has no rate limits
-    And a Ready copy of the planned issuer
+    And a Ready copy of the issuer in the inventory
     When the copy is switched to the other environment
-    Then it is Ready with an account of that environment
-    And a website that names the copy serves a chain of that environment
+    Then the copy is Ready, with an ACME account in that environment
+    And a website that uses the copy as its issuer serves a certificate from that environment

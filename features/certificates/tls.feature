@@ -1,16 +1,16 @@
 @conformance @readonly @thorough
 @needs:acme @needs:program=testssl @needs:vantages.vps.address
 Feature: testssl.sh finds no weakness in the websites' TLS
-  testssl.sh scans the website whose certificate expires first. The scan also cross-checks our TLS probe.
+  testssl.sh scans the website whose certificate expires first. The scan also cross-checks clusterspec's TLS probe.
 
-  When this fails, future browsers may reject the websites, or our probe is wrong.
+  When this fails, future browsers may reject the websites, or that probe is wrong.
   Not covered: other websites, findings below MEDIUM, HTTP headers, compression, expiry.
 
   @id:testssl-clean
   Scenario: testssl.sh reports only known findings
     Given the websites of the cluster
     When testssl.sh scans the website whose certificate expires first
-    Then it reports the same certificate as our own probe
-    And it reports no other findings of severity MEDIUM or above than these:
+    Then the scan reports the same certificate as clusterspec's TLS probe
+    And it reports no findings of severity MEDIUM or above, except these:
       | finding         | because                                            |
       | cert_revocation | a private CA may name neither CRL nor OCSP  |

@@ -8,4 +8,4 @@ Feature: GitOps does not manage the CNI
   @id:cni-not-owned-by-gitops
   Scenario: No CNI object has a GitOps tracking label or annotation
     Given the CNI objects in the cluster
-    Then at least one exists, and GitOps tracks none of them by a label or annotation
+    Then at least one CNI object exists, and none has a GitOps tracking label or annotation

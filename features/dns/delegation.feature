@@ -1,28 +1,30 @@
 @conformance
 @needs:cluster.domain @needs:vips.dns
 Feature: The parent zone delegates the domain to the VPS
+  The primary name server runs in the cluster. The VPS is a public server that runs the secondary.
+
   When this fails, some resolvers find no website, and DNS-01 challenges fail.
-  Not covered: DNSSEC, IPv6, a second machine.
+  Not covered: DNSSEC, IPv6, a public name server on a second machine.
 
   @id:parent-delegates @readonly
   @needs:dns.parent_server @needs:services.test-app @needs:vantages.vps.address
   Scenario: The parent zone delegates the domain with glue records
-    Then the parent's referral has exactly the planned name servers, with the VPS' address as glue
+    Then the parent's referral has exactly the name servers in the inventory, with the VPS' address as glue
 
   @id:ns-records-agree @readonly
   @needs:dns.parent_server @needs:vantages.vps.address
   Scenario: All NS records agree
-    Then the parent, the primary and the VPS name exactly the planned name servers
+    Then the NS records at the parent, the primary and the VPS list exactly the name servers in the inventory
 
   @id:name-servers-have-addresses @readonly
   @needs:dns @needs:vantages.vps.address
   Scenario: Every name server has an A record
-    Then the primary and the VPS have the VPS' address for every planned name server
+    Then the primary and the VPS have the VPS' address for every name server in the inventory
 
   @id:name-servers-authoritative @readonly @smoke
   @needs:dns.parent_server @needs:vantages.vps.address
   Scenario Outline: Name servers are authoritative over <protocol>
-    Then every planned name server returns an authoritative SOA over <protocol>
+    Then every name server in the inventory returns an authoritative SOA over <protocol>
 
     @needs:udp=internet
     Examples:
@@ -36,7 +38,7 @@ Feature: The parent zone delegates the domain to the VPS
   @id:soa-mname-exists @readonly
   @needs:dns @needs:vantages.vps.address
   Scenario: The SOA names a name server from the inventory
-    Then the SOA has a planned name server, and a mailbox in the parent's domain
+    Then the SOA has a name server from the inventory, and a mailbox in the parent's domain
 
   @id:answer-fits-size @readonly
   @needs:dns @needs:udp=internet @needs:vantages.vps.address
@@ -57,7 +59,7 @@ Feature: The parent zone delegates the domain to the VPS
   @id:test-website-resolves-from-root @readonly @smoke
   @needs:node.resolvers @needs:services.test-app @needs:vantages.vps.address
   Scenario: A public resolver resolves the test website to the VPS
-    Then a public resolver returns the VPS' address for it
+    Then a public resolver returns the VPS' address for the test website
 
   @id:zonemaster-clean @readonly
   @needs:dns.parent_server @needs:program=zonemaster-cli @needs:vantages.vps.address

@@ -1,5 +1,6 @@
 @needs:dns @needs:vantages.vps.address @needs:vips.dns
 Feature: external-dns publishes exactly the hosts of Ingresses
+  The primary name server runs in the cluster. The VPS is a public server that runs the secondary.
   Each host has an A record with the VPS' address and an ownership TXT record.
 
   When this fails, websites do not resolve, or records that external-dns does not own are lost.
@@ -16,10 +17,10 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   Scenario: Deleting an Ingress deletes only its records
     Given no wildcard answers for unknown names of the domain
     And two Ingresses with A records at the primary and the VPS
-    When the first is deleted
+    When the first Ingress is deleted
     Then the primary deletes its records in time
     And within the refresh interval the VPS answers NXDOMAIN
-    And the second keeps its A record at both
+    And the second Ingress keeps its A record at the primary and the VPS
 
   @id:ingress-hosts-have-records @conformance
   @needs:services.powerdns
@@ -33,14 +34,14 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   @id:no-orphan-records @conformance
   @needs:services.powerdns
   Scenario: No ownership TXT record outlives its Ingress
-    Then every ownership TXT record has the planned owner id and an existing Ingress host
+    Then every ownership TXT record has the owner ID from the inventory and belongs to an existing Ingress host
 
   @id:foreign-name-untouched @disruptive @touches:powerdns
   @needs:ingress @needs:services.powerdns
   Scenario: external-dns does not change records that it does not own
     Given every workload of the platform has all its pods
     And no wildcard answers for unknown names of the domain
-    And an Ingress that also requests the first name server's name
+    And an Ingress with its own host, and with the first name server's hostname as a second host
     When the primary has the Ingress' own A record
     Then external-dns has neither changed nor claimed the name server's records
     When the Ingress and its own A record are deleted

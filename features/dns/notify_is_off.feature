@@ -1,6 +1,7 @@
 @conformance
 @needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns
 Feature: PowerDNS sends no NOTIFY
+  The primary name server runs in the cluster. The VPS is a public server that runs the secondary.
   The VPS rejects NOTIFY from any address other than the DNS VIP.
 
   When this fails, PowerDNS does not start, or the VPS logs rejections.
@@ -15,7 +16,7 @@ Feature: PowerDNS sends no NOTIFY
   Scenario: No NOTIFY reaches the VPS
     Given a capture of the VPS' DNS packets
     When a new Ingress has its A record at the primary
-    And PowerDNS' interval for NOTIFY has passed
+    And the interval in which PowerDNS would send a NOTIFY has passed
     Then the capture has DNS packets but no NOTIFY
 
   @id:vps-counts-no-notify
@@ -23,5 +24,5 @@ Feature: PowerDNS sends no NOTIFY
   Scenario: The VPS counts no NOTIFY
     Given the VPS' DNS counters
     When a new Ingress has its A record at the VPS
-    And PowerDNS' interval for NOTIFY has passed
+    And the interval in which PowerDNS would send a NOTIFY has passed
     Then the VPS has counted queries but no NOTIFY

@@ -1,6 +1,8 @@
 @conformance
 @needs:vips.dns
 Feature: PowerDNS is the domain's primary name server
+  PowerDNS runs in the cluster, behind the DNS VIP. The VPS is a public server that runs the secondary name server.
+
   When this fails, new DNS records are not published and no certificates are issued.
   Not covered: DNSSEC, IPv6, its database.
 
@@ -44,12 +46,12 @@ Feature: PowerDNS is the domain's primary name server
   @needs:workers=1
   Scenario: A copy of the cluster DNS resolves the domain without a public resolver
     Given a copy of the cluster DNS that reaches no public resolver
-    Then it resolves the test website, and only the DNS VIP has answered it
+    Then the copy resolves the test website, and only the DNS VIP has answered its queries
 
   @id:dns-vip-on-every-node @readonly
   @needs:cluster.domain @needs:conventions @needs:services.powerdns @needs:vantages.vps.address
   Scenario: The DNS VIP's Services use externalTrafficPolicy Cluster and expose port 53
-    Then its Services have externalTrafficPolicy "Cluster" and port 53 over UDP and TCP
+    Then the LoadBalancer Services of PowerDNS have externalTrafficPolicy "Cluster" and port 53 over UDP and TCP
 
   @id:powerdns-mtu-probing
   @needs:conventions @needs:services.powerdns
@@ -65,7 +67,7 @@ Feature: PowerDNS is the domain's primary name server
   @id:axfr-allowed-networks
   @needs:conventions @needs:dns @needs:services.powerdns
   Scenario: The AXFR allowlist of PowerDNS matches the inventory
-    Then PowerDNS allows an AXFR to exactly the planned networks
+    Then PowerDNS allows an AXFR to exactly the networks in the inventory
 
   @id:unsigned-update-refused @readonly
   @needs:cluster.domain @needs:probe @needs:vantages.vps.address

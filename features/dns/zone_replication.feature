@@ -1,5 +1,6 @@
 @needs:cluster.domain @needs:conventions @needs:vantages.vps.address @needs:vips.dns
 Feature: The VPS serves the zone as a secondary
+  The primary name server runs in the cluster. The VPS is a public server that runs the secondary.
   The VPS transfers the zone (AXFR) after each refresh interval.
 
   When this fails, new hostnames are not public and get no certificate; once the zone expires, no hostname resolves.
@@ -9,7 +10,7 @@ Feature: The VPS serves the zone as a secondary
   @needs:probe @needs:services.powerdns
   Scenario Outline: AXFR reaches <client>
     When <client> requests an AXFR from the DNS VIP
-    Then it receives exactly the records in PowerDNS
+    Then the AXFR contains exactly the records in PowerDNS
 
     Examples:
       | client                    |
@@ -29,13 +30,13 @@ Feature: The VPS serves the zone as a secondary
   @needs:dns @needs:services.powerdns
   Scenario: The VPS serves every record
     When the VPS has the primary's serial
-    Then it serves every record in PowerDNS
+    Then the VPS serves every record in PowerDNS
 
   @id:soa-timers @conformance @readonly
   @needs:dns
   Scenario: The SOA timers match the inventory
-    Then the primary and the VPS have the planned refresh and retry
-    And the SOA's expire and minimum are within the planned limits
+    Then the primary and the VPS have the SOA refresh and retry intervals in the inventory
+    And the SOA's expire and minimum are within the limits in the inventory
 
   @id:axfr-from-vps-refused @conformance @readonly
   @needs:probe
@@ -67,7 +68,7 @@ Feature: The VPS serves the zone as a secondary
   Scenario: AXFR reaches the VPS after 100 hostnames are added
     When 100 new names have A records at the primary
     And the VPS requests an AXFR from the DNS VIP
-    Then it receives exactly the records in PowerDNS
+    Then the AXFR contains exactly the records in PowerDNS
     And within the refresh interval the VPS serves them
 
   @id:axfr-large-zone @disruptive @touches:powerdns
@@ -89,4 +90,4 @@ Feature: The VPS serves the zone as a secondary
     When PowerDNS is restarted to clear its cached path MTU
     Then an AXFR gives the VPS exactly these records
     When the AXFR is repeated with TCP MTU probing disabled
-    Then it stalls for the VPS, but completes for the operator's workstation
+    Then the AXFR stalls for the VPS, but completes for the operator's workstation

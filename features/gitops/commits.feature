@@ -19,7 +19,7 @@ Feature: Commits reach the cluster
   @id:dependant-waits
   @needs:probe
   Scenario: A Kustomization waits for its dependency
-    Given a Kustomization with a ConfigMap, which depends on one with a slow pod
+    Given a Kustomization with a ConfigMap depends on a Kustomization with a slow-starting pod
     When that pod becomes ready
     Then the ConfigMap is created afterwards
 

@@ -1,7 +1,7 @@
 @conformance
 @needs:gitops
 Feature: Flux applies the platform's Git repository
-  When this fails, commits change nothing, or only a part of the platform.
+  When this fails, commits are not applied, or are applied to only a part of the platform.
   Not covered: the manifests themselves (decisions/repository).
 
   @id:flux-ready
@@ -20,7 +20,7 @@ Feature: Flux applies the platform's Git repository
 
   @id:custom-resources-ready
   Scenario: Custom resources that Flux applies are Ready
-    Then every custom resource that Flux applies is ready by its own condition
+    Then every custom resource that Flux applies reports in its status conditions that it is ready
 
   @id:latest-commit-applied
   @needs:git-login

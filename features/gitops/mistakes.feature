@@ -1,7 +1,7 @@
 @conformance
 @needs:git-login
 Feature: Flux reports mistakes in Git
-  When this fails, a mistake looks like success.
+  When this fails, a broken commit looks as if it had been applied.
   Not covered: HelmReleases.
 
   @id:mistake-reported
@@ -29,6 +29,6 @@ Feature: Flux reports mistakes in Git
   @id:mistake-alerts
   @needs:probe
   Scenario: An Alert reaches its provider
-    Given an Alert to a new website
+    Given a Flux Alert that notifies a test webhook
     When a Kustomization with an unknown path fails
-    Then the website receives its reason
+    Then the webhook receives a notification with the reason for the failure

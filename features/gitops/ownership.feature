@@ -2,7 +2,7 @@
 @needs:gitops
 Feature: Every object is defined in Git exactly once
   When this fails, a rebuilt cluster lacks an object, or two Kustomizations overwrite each other.
-  Not covered: what Terraform applies, the CNI's Helm release, and programs that use another tool's name.
+  Not covered: what Terraform applies, the CNI's Helm release, and clients that use another tool's field manager name.
 
   @id:single-owner
   Scenario: No object is applied by two Kustomizations

@@ -9,7 +9,7 @@ Feature: A test account can sign in with any identity provider
   @id:test-account-arrives
   Scenario: The test account signs in to the websites that use its identity provider
     Given the test account
-    When it signs in to every website of its provider, each in a new browser window
-    Then it arrives at each of them
-    And the cookies of its sessions open nothing once they are altered
-    And its provider redirects to no foreign address now that it is signed in
+    When the account signs in to every website of its identity provider, each in a new browser window
+    Then the login to each of these websites succeeds
+    And altered session cookies give access to no website
+    And the provider redirects to no unregistered redirect URI, even while the account is signed in

@@ -7,9 +7,9 @@ Feature: Logins work and cannot be forged, with any provider
 
   @id:logins-reach-provider
   Scenario: Every login redirects to an identity provider that accepts the request
-    When a visitor without a cookie follows the login of every website
+    When an anonymous client follows the login redirects of every website
     Then every website and every provider answers
-    And each login is at a public HTTPS address, and its provider does not reject it
+    And each login page has a public HTTPS URL, and its provider does not reject the authorization request
 
   @id:provider-serves-keys
   Scenario: Every identity provider serves its OIDC discovery document and signing keys
@@ -17,19 +17,19 @@ Feature: Logins work and cannot be forged, with any provider
 
     When the discovery document and the keys of every provider are requested
     Then every provider answers
-    And each document is complete, and sends browsers to a public HTTPS address
-    And each provider serves a key that verifies its tokens, and no secret one
+    And each discovery document is complete, and sends browsers to a public HTTPS URL
+    And each provider publishes a key that can verify its tokens, and no private or symmetric key
 
   @id:foreign-redirect-refused
   Scenario: No identity provider redirects to an unregistered redirect URI
     RFC 9700, section 4.1. As a control, the same request is sent with the client's own redirect URI.
 
-    When the request of every login is repeated with foreign redirect URIs
-    Then no provider redirects to one of them
+    When the authorization request of every login is repeated with unregistered redirect URIs
+    Then no provider redirects to an unregistered URI
 
   @id:forged-identity-refused
   Scenario: No website accepts a forged cookie, token or identity header
     As a control, the same request without the forgery must require a login.
 
-    When every website that asks for a login gets a made-up cookie, an unsigned token and identity headers
-    Then none of them opens it
+    When a forged cookie, an unsigned token and identity headers are sent to every website that requires a login
+    Then none of these requests bypasses the login

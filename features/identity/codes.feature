@@ -9,7 +9,7 @@ Feature: An authorization code is bound to its client, single-use and short-live
     RFC 7636, section 4.6.
 
     Given a user in the allowed group
-    When codes for <party> are exchanged with another, no and the right code_verifier
+    When codes for <party> are exchanged with a wrong code_verifier, with none, and with the right one
     Then only the right code_verifier succeeds, and the others fail with invalid_grant
 
     @each:relying-party

@@ -25,7 +25,7 @@ Feature: Applications and the identity provider reject forged logins
     RFC 9700, section 2.1.
 
     When a login to <party> names a redirect URI with another host, another path, no TLS or a longer path
-    Then the provider rejects each of them and does not redirect
+    Then the provider rejects each of these URIs and does not redirect
 
     @each:relying-party
     Examples:

@@ -9,9 +9,9 @@ Feature: The identity provider follows OpenID Connect for every relying party
     OpenID Connect Discovery 1.0, sections 3 and 4.3; RFC 8414, section 2.
 
     When the discovery document of every relying party's issuer is requested
-    Then each has the required metadata
-    And each names the requested issuer
-    And each supports authorization codes, and PKCE with S256
+    Then each document has the required metadata
+    And each document names the requested issuer
+    And each issuer supports authorization codes, and PKCE with S256
 
   @id:provider-public-host-only @readonly
   @needs:conventions
@@ -28,8 +28,8 @@ Feature: The identity provider follows OpenID Connect for every relying party
     Given a user in the allowed group
     When the user's code for <party> is exchanged
     Then the provider publishes signing keys, and none is symmetric
-    And one of them signed the ID token with RS256
-    And the ID token names the issuer, only this client, and the user
+    And the ID token has an RS256 signature from one of these keys
+    And the ID token has the right issuer, this client as its only audience, and the user as its subject
 
     @each:relying-party
     Examples:
@@ -56,8 +56,8 @@ Feature: The identity provider follows OpenID Connect for every relying party
   Scenario Outline: ID tokens for <party> have valid timestamps
     Given a user in the allowed group
     When the user's code for <party> is exchanged
-    Then the ID token was issued at most 30 seconds from now
-    And it has not expired, and has no time in the future
+    Then the ID token's issue time is at most 30 seconds off the workstation's clock
+    And the ID token has not expired, and its iat, nbf and auth_time are not in the future
 
     @each:relying-party
     Examples:

@@ -23,7 +23,7 @@ Feature: A login starts at the public identity provider
     RFC 6749, section 10.12.
 
     When two anonymous clients start a login to <party>
-    Then their states differ, and have at least 16 characters
+    Then the two state parameters differ, and have at least 16 characters
 
     @each:relying-party
     Examples:

@@ -49,7 +49,7 @@ Feature: Users sign in to every application with SSO
   @needs:admin-group=<party>
   Scenario Outline: Joining the admin group of <party> grants admin permissions at the next login
     Given a new user of <party>
-    And the user has signed in without admin rights
+    And the user has signed in without admin permissions
     When the user joins the admin group and signs in with a new browser
     Then the user is an administrator of <party>
     And the account record of <party> matches the user
@@ -62,7 +62,7 @@ Feature: Users sign in to every application with SSO
   @id:sso-sign-out
   Scenario Outline: Signing out of <party> and the identity provider ends both sessions
     Given a new user of <party>
-    And the user has signed in without admin rights
+    And the user has signed in without admin permissions
     When the user signs out of <party> and of the identity provider
     Then <party> rejects the old session, and the identity provider asks for the password
 

@@ -26,4 +26,4 @@ Feature: Cilium connects every node, pod and Service
   @needs:cni.cilium.replaces_kube_proxy @needs:program=kubectl @needs:reach=pods
   Scenario: No kube-proxy runs, and every Cilium agent lists every Service address
     Then no kube-proxy runs, and every agent replaces it
-    And every agent translates every cluster IP and load balancer address
+    And every agent lists every cluster IP and load balancer address as a Service frontend

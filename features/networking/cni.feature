@@ -1,6 +1,8 @@
 @conformance
 @needs:probe
 Feature: Pods reach each other on every node
+  An echo pod is a test pod that responds to HTTP requests with its own name.
+
   When this fails, applications time out between some nodes only.
   Not covered: egress, IPv6.
 
@@ -56,5 +58,5 @@ Feature: Pods reach each other on every node
   @needs:acme @needs:nodes @needs:services.coredns
   Scenario: Cluster DNS resolves public names
     Then cluster DNS resolves the ACME directory's host on every node
-    When a pod that says its own name is started on every node of the inventory
-    Then each pod resolves that host by its search list, and no wildcard answers for it
+    When an echo pod is started on every node of the inventory
+    Then each pod resolves that host with its own DNS search list, and gets no answer from a wildcard record

@@ -6,12 +6,12 @@ Feature: One ingress controller serves every website
   @id:ingress-replicas-spread
   @needs:conventions @needs:services.ingress @needs:worker-per-ingress-replica
   Scenario: Ingress pods run on different nodes
-    Then the ingress controller has all planned pods, each on another node
+    Then the ingress controller has the number of ready pods in the inventory, each on a different node
 
   @id:ingress-class-default
   @needs:conventions @needs:ingress @needs:product=ingress
   Scenario: The default IngressClass matches the inventory, and every referenced IngressClass exists
-    Then only the planned IngressClass is a default
+    Then the IngressClass in the inventory is the only default
     And every Ingress has an existing IngressClass
 
   @id:ingress-answers-at-vip
@@ -58,4 +58,4 @@ Feature: One ingress controller serves every website
   @id:ingress-without-address-filter
   @needs:conventions @needs:product=ingress
   Scenario: No Ingress filters clients by address
-    Then no Ingress has a list of client addresses, which the VPS replaces by its own
+    Then no Ingress filters by client IP address, because the VPS replaces that address with its own

@@ -1,6 +1,6 @@
 @conformance
 Feature: Pods listen on the target ports of their Services
-  When this fails, a pod is ready, and its clients are refused.
+  When this fails, a pod is ready, but connections to it are refused.
   Not covered: UDP; headless Services; pods with a RuntimeClass; an unused port on a Service that has a working port.
 
   @id:services-have-listeners @needs:probe

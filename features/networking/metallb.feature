@@ -5,7 +5,7 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
 
   @id:pools-as-planned @conformance @readonly
   Scenario: Address pools match the inventory
-    Then MetalLB has exactly the planned pools and ranges
+    Then MetalLB has exactly the pools and ranges in the inventory
 
   @id:pool-assignment @conformance @readonly
   Scenario Outline: <pool> is configured to assign addresses <when>
@@ -21,13 +21,13 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
   Scenario: A LoadBalancer Service gets a reachable address
     When a LoadBalancer Service is created
     Then it has an address of the auto-assigned pool
-    And every pod answers the operator's workstation and the VPS there
+    And every pod of the Service answers the operator's workstation and the VPS at that address
 
   @id:reserved-address-on-request @conformance
   @needs:ingress-pool @needs:nodes @needs:probe @needs:shared-pool
   Scenario: Reserved addresses are assigned on request only
     When a LoadBalancer Service is created
-    And another one requests the ingress pool
+    And a second Service requests the ingress pool
     Then only Services that requested the ingress pool have its addresses
 
   @id:pool-exhausted @disruptive @touches:services-pool
@@ -44,5 +44,5 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
     Given every node of the inventory is Ready
     And a LoadBalancer Service answers the operator's workstation
     When the node that announces its address is powered off
-    Then it answers again in time
+    Then the Service answers again in time
     And another node announces its address

@@ -6,7 +6,7 @@ Feature: NetworkPolicies are enforced
 
   @id:policy-denies
   Scenario: A deny-all policy blocks a client that could connect before
-    Given a server on the last worker answers a client and another pod
+    Given a server pod on the last worker answers a client pod and another pod
     When a NetworkPolicy denies all connections to the server
     Then the server answers neither
     When that NetworkPolicy is deleted
@@ -14,6 +14,6 @@ Feature: NetworkPolicies are enforced
 
   @id:policy-admits-only-its-client
   Scenario: An allow policy admits only the selected client
-    Given a server on the last worker answers a client and another pod
+    Given a server pod on the last worker answers a client pod and another pod
     When a NetworkPolicy allows connections to the server from the client
     Then the server answers only the client

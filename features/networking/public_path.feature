@@ -1,6 +1,8 @@
 @conformance
 @needs:internet
 Feature: An Ingress makes a website public
+  The VPS is the public server in front of the cluster. It runs the secondary name server; the primary is in the cluster.
+
   When this fails, new websites are unreachable.
   Not covered: IPv6, other resolvers' caches.
 
@@ -11,8 +13,8 @@ Feature: An Ingress makes a website public
     Then the primary resolves the host to the VPS in time
     And within the zone's refresh interval the VPS resolves it too
     And cert-manager issues its certificate
-    And it answers the public internet with a trusted certificate
-    And the report has the seconds of each hop
+    And the website answers the public internet with a trusted certificate
+    And the report records how long each stage took
 
   @id:removed-website-gone
   @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.dns
@@ -35,18 +37,18 @@ Feature: An Ingress makes a website public
   @id:large-uploads-accepted @readonly
   @needs:acme @needs:uploads
   Scenario: Websites accept a request that announces a large upload
-    Then every host with a planned upload size accepts such a request from the public internet
+    Then every host with an upload size in the inventory accepts a request for that size from the public internet
 
   @id:only-planned-hosts-public
   @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address @needs:vips.dns @needs:vips.ingress
   Scenario: Only the websites in the inventory are public
     Given the websites of the cluster
-    Then of all Ingress hosts and all names of the zone, only the planned ones answer the public internet
+    Then of all Ingress hosts and all names in the zone, only those in the inventory answer the public internet
 
   @id:login-where-planned @readonly
   @needs:logins @needs:vantages.vps.address
   Scenario: Websites require a login, except at public paths
     Given the websites of the cluster
-    When an anonymous client requests those that need a login, through the VPS
-    Then each of them answers
-    And it serves only its public paths without a login
+    When an anonymous client requests each website that needs a login, through the VPS
+    Then each of these websites answers
+    And only their public paths are served without a login

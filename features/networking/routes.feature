@@ -1,6 +1,8 @@
 @conformance @readonly
 @needs:vantages.vps
 Feature: The VPS reaches the VIPs through the tailnet, and the API VIP is not public
+  The tailnet is the Tailscale network that connects the VPS, a public server, to the cluster.
+
   When this fails, public websites are down, or the cluster is open to the internet.
   Not covered: the tailnet's nodes and keys, and route failover, which have features of their own.
 

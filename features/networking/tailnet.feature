@@ -1,10 +1,11 @@
 @conformance @readonly
 @needs:tailnet @needs:nodes @needs:routes @needs:vantages.vps.tailnet_address
 Feature: The tailnet carries the route to the VIPs
+  The tailnet is the Tailscale network that connects the VPS, a public server, to the cluster.
   Every control-plane node advertises the route; the control server lets one of them serve it.
 
   When this fails, public websites are down, or will be after the next restart of a node.
-  Not covered: what the tailnet's policy forbids, the owner's other devices, Tailscale's own control server.
+  Not covered: what the tailnet's policy forbids, other devices in the tailnet, Tailscale's own control server.
 
   @id:tailnet-one-node-per-machine @needs:credentials.headscale-api
   Scenario: The tailnet has one node for each machine
@@ -34,12 +35,12 @@ Feature: The tailnet carries the route to the VIPs
 
   @id:tailnet-paths-direct @needs:credentials.headscale-api @needs:tailnet.direct
   Scenario: The VPS reaches the routers without a relay
-    Then every control-plane node answers a ping of the VPS on a direct path
+    Then every control-plane node answers a ping from the VPS without a relay
 
   @id:tailnet-keys-valid @needs:credentials.headscale-api
   Scenario: No key expires soon
-    Then the node keys and the API key are valid for the planned days
+    Then the node keys and the API key are valid for the number of days in the inventory
 
   @id:tailnet-certificate-valid
   Scenario: The control server's certificate does not expire soon
-    Then the VPS trusts the certificate of the control server, which is valid for the planned days
+    Then the VPS trusts the certificate of the control server, which is valid for the number of days in the inventory

@@ -2,6 +2,8 @@
 @needs:tailnet @needs:credentials.headscale-api @needs:nodes @needs:routes @needs:vantages.vps.tailnet_address
 @needs:vips.api @needs:vips.dns @needs:vips.ingress
 Feature: The route survives the loss of a router and of the control server
+  A subnet router is a control-plane node that forwards the VPS' traffic from the tailnet to the cluster's VIPs.
+
   When this fails, one machine takes all public websites down.
   Not covered: open connections, the loss of both at once.
 
@@ -10,13 +12,13 @@ Feature: The route survives the loss of a router and of the control server
 
   @id:tailnet-route-handed-over @needs:control-planes=2
   Scenario: Another router takes over a withdrawn route
-    When the approval of the serving router is withdrawn
+    When the route approval of the active subnet router is withdrawn
     Then the VPS reaches a VIP through another router in time
 
   @id:tailnet-router-lost @requires:power @needs:control-planes=3
   Scenario: Another subnet router takes over when the active one fails
     Given every node of the inventory is Ready
-    When the serving router is powered off
+    When the active subnet router is powered off
     Then the VPS reaches a VIP through another router in time
     When the router is powered on again
     Then every node of the inventory is Ready again

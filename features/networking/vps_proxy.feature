@@ -1,6 +1,8 @@
 @conformance
 @needs:internet
 Feature: The VPS forwards TLS by SNI without terminating it
+  The VPS is the public server in front of the cluster.
+
   When this fails, the VPS can read TLS traffic, or forwards unknown hosts.
   Not covered: VPS administration.
 
@@ -29,19 +31,19 @@ Feature: The VPS forwards TLS by SNI without terminating it
   @id:vps-own-sites @readonly
   @needs:vantages.vps.address @needs:vips.ingress @needs:vps.own_sites
   Scenario: The VPS serves its own websites
-    Then only the VPS presents certificates for its websites
+    Then the VPS presents certificates for its own websites, and the cluster does not
 
   @id:vps-http-not-forwarded
   @needs:acme @needs:cluster.domain @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.ingress
   Scenario: The VPS does not forward plain HTTP
     Given a new website answers plain HTTP at the ingress VIP
     When a public client requests it over HTTP at the VPS
-    Then the VPS answers, and not as the ingress VIP does
+    Then the VPS answers, and its response differs from the response of the ingress VIP
 
   @id:vps-own-certificates-valid @readonly
   @needs:acme @needs:vantages.vps.address @needs:vps
   Scenario: The VPS' own certificates do not expire soon
-    Then the certificates of the VPS' own websites are valid for the planned days
+    Then the certificates of the VPS' own websites are valid for the number of days in the inventory
 
   @id:idle-connection-kept @readonly
   @needs:acme @needs:services.test-app.host @needs:vantages.vps.address

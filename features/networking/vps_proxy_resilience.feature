@@ -15,7 +15,7 @@ Feature: Websites recover from lost pods, nodes and routes
   Scenario: Websites recover from a lost ingress pod
     When an ingress pod is killed
     Then every website recovers from the lost pod in time
-    And all ingress pods run again, each on another node
+    And all ingress pods run again, each on a different node
 
   @id:ingress-node-lost @requires:power
   @needs:workers=2

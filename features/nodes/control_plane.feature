@@ -6,7 +6,7 @@ Feature: The control plane is complete and rejects anonymous requests
   @id:etcd-members-healthy @readonly @next-node
   @needs:etcd
   Scenario: etcd is healthy
-    Then every control-plane node has a healthy voting etcd member, and all name one leader
+    Then every control-plane node has a healthy voting etcd member, and all members agree on one leader
 
   @id:api-answers @readonly
   Scenario Outline: The API is ready at <where>
@@ -64,11 +64,11 @@ Feature: The control plane is complete and rejects anonymous requests
   @needs:workers=1
   Scenario: A kubelet can change only its own node
     When a worker's kubelet tries to annotate every node
-    Then only its own node is allowed; the others are answered "403 Forbidden"
+    Then it may annotate only its own node; the other requests get "403 Forbidden"
 
   @id:no-rights-no-secrets
   Scenario: A ServiceAccount without permissions cannot read Secrets
-    When a service account without rights lists all Secrets
+    When a ServiceAccount without permissions lists all Secrets
     Then the answer is "403 Forbidden", but the operator may list them
 
   @id:kubelet-read-only-port
@@ -81,4 +81,4 @@ Feature: The control plane is complete and rejects anonymous requests
   Scenario: Every bootstrap token expires
     The token in the Talos machine configuration cannot expire, so it is ignored.
 
-    Then every token that lets a node join has an expiration
+    Then every bootstrap token has an expiration time

@@ -1,7 +1,7 @@
 @conformance @readonly
 @needs:etcd
 Feature: etcd has the expected members and requires client certificates
-  When this fails, etcd loses its quorum earlier than planned, or any client reads every Secret.
+  When this fails, etcd tolerates fewer node failures than expected, or any client can read every Secret.
   Not covered: peer connections, defragmentation.
 
   @id:etcd-members-planned @next-node
@@ -11,4 +11,4 @@ Feature: etcd has the expected members and requires client certificates
   @id:etcd-client-certificate
   @needs:reach=etcd
   Scenario: etcd rejects clients without a certificate
-    Then no member answers a client without a certificate, but each answers the operator
+    Then every member answers a client with the operator's certificate, and none answers without a certificate

@@ -35,7 +35,7 @@ Feature: The control plane survives the loss of one control-plane node
   @needs:workers=1
   Scenario Outline: The <nth> worker is NotReady while off
     When the <nth> worker is powered off
-    Then it alone becomes NotReady in time
+    Then only that worker becomes NotReady in time
     When the power returns
     Then every node of the inventory is Ready again
 

@@ -8,9 +8,9 @@ Feature: Nodes have the expected sysctls, clocks and services
   @needs:conventions @needs:probe
   Scenario: Kubelets allow TCP MTU probing and only the unsafe sysctls in the inventory
     When on every node one pod sets net.ipv4.tcp_mtu_probing=1, and another net.core.somaxconn=1024
-    Then the first runs with this value
-    But the other fails with SysctlForbidden
-    And every kubelet allows exactly the planned unsafe sysctls
+    Then the first pod runs with its sysctl set
+    But the second pod fails with SysctlForbidden
+    And every kubelet allows exactly the unsafe sysctls in the inventory
 
   @id:node-clocks
   @needs:reach=node-proxy
@@ -25,4 +25,4 @@ Feature: Nodes have the expected sysctls, clocks and services
   @id:node-single-ipv4
   @needs:conventions @needs:probe @needs:vips.api
   Scenario: No node has a second IPv4 address on its primary interface, except the API VIP
-    Then the interface of every node has only its planned IPv4 address, besides the API VIP
+    Then the interface of every node has only its IPv4 address in the inventory, besides the API VIP

@@ -5,36 +5,36 @@ Feature: The cluster's nodes match the inventory
 
   @id:nodes-ready @readonly @health @smoke
   @needs:nodes
-  Scenario: All planned nodes are Ready
+  Scenario: All nodes in the inventory are Ready
     Then exactly the nodes of the inventory exist and stay Ready
 
   @id:ready-node-starts-pods
   @needs:nodes @needs:probe
   Scenario: Every Ready node starts pods
-    When a pod that says its own name is started on every node of the inventory
-    Then every pod says its own name
+    When an echo pod is started on every node of the inventory
+    Then the hostname command in every pod prints the pod's name
 
   @id:nodes-have-addresses @readonly
   @needs:nodes
   Scenario: Every node's InternalIP matches the inventory
-    Then every node has the planned InternalIP
-    And on the roadmap's platform, no node has a second IPv4 InternalIP
+    Then every node has the InternalIP in the inventory
+    And on the reference platform, no node has a second IPv4 InternalIP
 
   @id:node-card-single-ipv4
   @needs:conventions @needs:nodes @needs:probe @needs:vips.api
   Scenario: Every node's primary interface has its expected IPv4 address, and one also has the API VIP
-    Then every network card has only its planned address, and one the API VIP too
+    Then every node's interface has only its address in the inventory, and one of them also has the API VIP
 
   @id:nodes-have-roles @readonly
   @needs:conventions @needs:nodes
   Scenario: Only control-plane nodes have a NoSchedule taint
-    Then only control-plane nodes have that role and its NoSchedule taint
+    Then only control-plane nodes have the control-plane role and its NoSchedule taint
 
   @id:nodes-have-version @readonly
   @needs:cluster.kubernetes_version @needs:nodes
   Scenario: The API server runs the expected Kubernetes version, and every kubelet is compatible
-    Then the API has the planned version, and every kubelet one that this API supports
-    And on the roadmap's platform, every kubelet has the planned version too
+    Then the API server runs the version in the inventory, and every kubelet is within the supported version skew
+    And on the reference platform, every kubelet also runs the version in the inventory
 
   @id:nodes-have-pod-network @readonly
   @needs:cluster.pod_network @needs:nodes

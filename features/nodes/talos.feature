@@ -5,7 +5,7 @@ Feature: Talos is healthy, matches the inventory and rejects anonymous clients
 
   @id:talos-answers @conformance @readonly
   Scenario: The Talos API responds on every node
-    Then every node tells talosctl its version
+    Then talosctl can read the version of every node
 
   @id:talos-health @conformance @readonly
   @needs:control-planes=1
@@ -21,7 +21,7 @@ Feature: Talos is healthy, matches the inventory and rejects anonymous clients
 
   @id:talos-conditions-met @conformance @readonly
   Scenario: No node has an unmet condition
-    Then no node waits for its time, its network, a service, a static pod or its Node
+    Then no node is waiting for time synchronization, its network, a service, a static pod or Node readiness
 
   @id:talos-no-diagnostics @conformance @readonly
   Scenario: No node has a diagnostic
@@ -30,21 +30,21 @@ Feature: Talos is healthy, matches the inventory and rejects anonymous clients
   @id:talos-version @conformance @readonly
   @needs:talos
   Scenario: Every node runs the expected Talos version
-    Then every node has the planned version of Talos
+    Then every node runs the Talos version in the inventory
 
   @id:talos-extensions @conformance @readonly
   @needs:talos
   Scenario: Every node has the expected system extensions
-    Then every node has exactly the system extensions that are planned for its role
+    Then every node has exactly the system extensions in the inventory for its role
 
   @id:talos-needs-certificate @conformance @readonly
   @needs:reach=talos
   Scenario: Talos' API refuses a client without a certificate
-    Then every node asks a client without a certificate for one, but answers the operator at the same address
+    Then the Talos API on every node requires a client certificate, and accepts the operator's certificate
 
   @id:talos-worker-reboots @disruptive @requires:reboot
   @needs:workers=1
   Scenario: A worker keeps its address after a reboot through the Talos API
     Given every node of the inventory is Ready
     When the last worker is rebooted through Talos' API
-    Then it is Ready after a new boot, at its planned address, and Talos runs there without an unmet condition
+    Then the worker is Ready after a new boot, has its address in the inventory, and Talos reports no unmet condition

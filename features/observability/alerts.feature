@@ -8,17 +8,17 @@ Feature: Alerts are delivered
   @needs:alerts.test_receiver @needs:metrics @needs:probe
   Scenario: The receiver is notified when the alert for a failing pod fires and resolves
     Given alerts about the scenario's pods reach the test receiver and nobody else
-    When a pod fails again and again
+    When a pod crashes repeatedly
     Then its alert fires
-    And the receiver is told that it is firing
+    And the receiver is notified that the alert is firing
     When the pod is deleted
-    Then its alert ends
-    And the receiver is told that it is resolved
+    Then its alert stops firing
+    And the receiver is notified that the alert is resolved
 
   @id:watchdog-fires
   @needs:metrics
   Scenario: The Watchdog fires
-    Then the alert that always fires is active in Alertmanager
+    Then the always-firing Watchdog alert is active in Alertmanager
 
   @id:alerts-routed
   @needs:metrics
@@ -28,17 +28,17 @@ Feature: Alerts are delivered
   @id:warnings-sent
   @needs:metrics
   Scenario: No warning is muted permanently
-    Then every warning that has a route to somebody would be sent at some hour of the week
+    Then every warning alert that is routed to a receiver would be sent at some hour of the week
 
   @id:notifications-delivered
   @needs:metrics
   Scenario: Alertmanager's counters show no ongoing notification failures
-    Then the last notifications by every integration were delivered
+    Then the latest notifications of every Alertmanager integration were delivered
 
   @id:notifications-steady
   @needs:metrics
   Scenario: The available history shows no stop or surge in notifications
-    Then notifications that never paused for a week go on, and none are sent at five times their earlier rate
+    Then no integration that sent notifications all week has stopped, and none sends at five times its earlier rate
 
   @id:no-critical-alert
   @needs:metrics
@@ -51,4 +51,4 @@ Feature: Alerts are delivered
 
   @id:alertmanager-reloaded
   Scenario: The last configuration reload of every Alertmanager succeeded
-    Then the last reload of every Alertmanager succeeded, and each knows the others
+    Then the last reload of every Alertmanager succeeded, and each replica sees all its peers

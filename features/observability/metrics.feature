@@ -7,12 +7,12 @@ Feature: Metrics are collected and retained
   @id:nodes-exported
   @needs:nodes
   Scenario: Every node has its exporters up
-    Then every job for nodes has a target on every node of the inventory, which is up
+    Then every node-level scrape job has a target that is up on every node of the inventory
 
   @id:node-series-stored
   @needs:nodes
   Scenario: The metrics of every node are stored
-    Then every job for nodes stores samples, and every node has its processor, memory, disk and network metrics
+    Then every node-level scrape job stores samples, and every node has CPU, memory, disk and network metrics
 
   @id:rules-have-series
   Scenario: No metric that an alert uses is dropped or stored under another job
@@ -20,7 +20,7 @@ Feature: Metrics are collected and retained
 
   @id:series-steady
   Scenario: The available history shows no lost series and no surge in cardinality
-    Then every pod, job and metric of an alert that had series still has them, and no job has ten times as many
+    Then no pod, scrape job or metric used by an alert has lost its series, and no job's series have grown tenfold
 
   @id:targets-up
   Scenario: No target is down
@@ -32,15 +32,15 @@ Feature: Metrics are collected and retained
 
   @id:samples-fresh
   Scenario: Every scrape job has a recent sample
-    Then every job has a sample of its last three scrapes
+    Then every scrape job has a sample from its last three scrape intervals
 
   @id:metrics-kept
   Scenario: The Prometheus retention setting is sufficient, and no loss of history is evident so far
-    Then Prometheus has the promised retention, and a sample as old as its retention or its own age
+    Then Prometheus has the required retention setting, and samples as far back as its age and that retention allow
 
   @id:metrics-have-room
   Scenario: The projected samples for the retention period fit Prometheus' storage
-    Then the samples of its retention fit into Prometheus' size limit and its volume
+    Then the projected samples for the retention period fit Prometheus' size limit and its volume
 
   @id:rules-evaluate
   Scenario: Rules evaluate without error

@@ -12,5 +12,5 @@ Feature: kubectl top works
   @id:pod-metrics
   @needs:probe
   Scenario: A new pod has metrics
-    When a pod that says its own name is started on every node of the inventory
+    When an echo pod is started on every node of the inventory
     Then the Metrics API has the memory use of these pods

@@ -7,4 +7,4 @@ Feature: Traces are collected
   @id:span-found
   Scenario: A complete trace can be retrieved by its ID
     When a pod sends a trace of three spans by OTLP
-    Then the store has each span with its parent, name, duration and attribute
+    Then the trace store has each span with its parent, name, duration and attribute

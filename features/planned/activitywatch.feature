@@ -11,4 +11,4 @@ Feature: ActivityWatch stores its user's events
     When the user signs in to ActivityWatch
     And the user stores an event
     Then the user reads it back
-    And a stranger does not get it
+    And an anonymous client cannot read the event

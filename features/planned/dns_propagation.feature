@@ -10,17 +10,17 @@ Feature: New host names become public sooner
   @needs:dns.direct_zone
   Scenario: A new hostname in the zone that is updated at the VPS becomes public in time
     Given the public internet does not reach the API of the VPS' name server
-    When an Ingress is created in the zone that is written at the VPS
-    Then its name is public in time
+    When an Ingress is created in the zone that is updated directly at the VPS
+    Then a public resolver returns the VPS' address for its hostname in time
 
   @id:planned-parent-answers
   @needs:dns.hosted_zone @needs:dns.parent_server
   Scenario: A new hostname in the zone at the parent's DNS provider becomes public in time
-    When an Ingress is created in the zone that is written at the provider
-    Then its name is public in time
+    When an Ingress is created in the zone that is hosted at the parent's DNS provider
+    Then a public resolver returns the VPS' address for its hostname in time
 
   @id:planned-short-refresh
   @needs:dns.short_refresh_zone
   Scenario: A new hostname in a zone with a short SOA refresh becomes public in time
     When an Ingress is created in a zone that the VPS refreshes within 10 minutes
-    Then its name is public in time
+    Then a public resolver returns the VPS' address for its hostname in time

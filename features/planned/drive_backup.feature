@@ -1,7 +1,7 @@
 @planned
 Feature: Google Drive is copied to a volume
   When this fails, a file that is deleted from Google Drive cannot be recovered.
-  Not covered: Google's own documents. The backup is a CronJob with rclone, whose account may write one small file.
+  Not covered: native Google formats, such as Docs. The backup is a CronJob with rclone, whose account may write one small file.
 
   @id:planned-drive-backup
   @disruptive

@@ -7,8 +7,8 @@ Feature: Nodes support gVisor, and the hypervisor has no orphaned volumes
   @needs:probe
   Scenario: A gVisor pod does not run on its node's kernel
     Given a RuntimeClass for gVisor
-    When a pod of this class runs
-    Then its kernel is not that of its node
+    When a pod with this RuntimeClass runs
+    Then the pod reports a different kernel release than its node
 
   @id:planned-no-orphaned-volume
   Scenario: Every volume on the hypervisor belongs to a PersistentVolume

@@ -7,6 +7,6 @@ Feature: The VPS routes all its services by SNI
   @needs:acme @needs:dns @needs:internet @needs:services.test-app.host @needs:vantages.vps.address @needs:vps.own_sites
   Scenario: The VPS serves all TLS on one port, including Headscale
     Given the VPS runs Headscale
-    Then on port 443 of the VPS, one of its own names is Headscale's
-    And the test website answers the public internet there too
+    Then Headscale answers on port 443 of the VPS, at one of the VPS' own hostnames
+    And the test website answers the public internet on the same port
     And no other port of the VPS offers TLS to the public internet

@@ -5,7 +5,7 @@ Feature: The registry caches images from every mirrored registry
   Not covered: the cache's hit rate; registries that `registry.mirrored` does not name.
 
   Background:
-    Given several upstream registries, and of each an image that neither the cache nor a node has
+    Given one image from each of several upstream registries, which neither the cache nor a node has
 
   @id:planned-proxy-project
   Scenario: An image from each upstream registry is pulled through the cache

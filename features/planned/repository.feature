@@ -1,13 +1,13 @@
 @planned
 Feature: The repository automates ownership checks, tailnet keys and linting
-  When this fails, two Kustomizations overwrite each other, every plan creates a key, or providers are not declared.
-  Not covered: two owners of which one is Terraform or Helm; whether a developer has installed the hooks.
+  When this fails, two Kustomizations overwrite each other, every Terraform plan creates a key, or providers are not declared.
+  Not covered: an object whose second owner is Terraform or Helm; whether a developer has installed the hooks.
 
   @id:planned-ownership-hook @disruptive @touches:checkout
   @needs:program=git @needs:repository.install_hooks
   Scenario: The hook refuses a commit that gives an object two owners
     Given a copy of the repository with its hooks
-    And they accept a commit of two Kustomizations, each with a ConfigMap of its own
+    And the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own
     When a commit gives both ConfigMaps the same name
     Then the hooks refuse it
 
@@ -16,9 +16,9 @@ Feature: The repository automates ownership checks, tailnet keys and linting
   Scenario: A second Terraform plan creates no tailnet key
     Given the Terraform blocks of the repository that create a key for the tailnet
     And the tailnet has keys
-    When the operator plans again
-    Then the tailnet has no further key
-    And the plan would create none
+    When the operator runs the Terraform plan again
+    Then the tailnet has no new key
+    And applying the plan would create no key
 
   @id:planned-tflint-rules
   @needs:repository.tflint

@@ -9,7 +9,7 @@ Feature: ExternalSecrets come from Vault, and a database password can be rotated
   Scenario: Vault is the source of every runtime Secret
     Given the ExternalSecrets of the platform
     Then each of them has all its values from Vault, and none from a generator
-    And they provide every Secret that is not a certificate, sealed, or from the bootstrap or an operator
+    And they provide every Secret, except certificates, SealedSecrets and those from the bootstrap or an operator
 
   @id:planned-secrets-refreshed-daily
   Scenario: Every ExternalSecret is Ready and has a refresh interval of at most one day

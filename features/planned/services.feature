@@ -6,7 +6,7 @@ Feature: The planned services respond, and redirect public logins to the identit
   @id:planned-service
   Scenario Outline: <service> (<what for>) responds to an HTTP check inside its pod
     Given the ready pods of <service>
-    Then inside its pod <service> answers as itself
+    Then inside its pod <service> returns a response that identifies the product
 
     Examples:
       | service       | what for           |

@@ -7,6 +7,6 @@ Feature: Pods on several nodes share a volume
   @id:planned-shared-volume
   Scenario: Pods on two workers see each other's writes
     Given a StorageClass for shared volumes
-    When pods on two workers mount one volume of it
+    When pods on two workers mount the same volume of this StorageClass
     And each of them writes a file
     Then in time each of them reads both files

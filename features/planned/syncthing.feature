@@ -11,5 +11,5 @@ Feature: Syncthing stores files from other devices
     When a laptop on the internet shares a folder with a file
     Then Syncthing has the file in time
     When the laptop is switched off, and Syncthing's pod is killed
-    Then its next pod knows the folder in time
+    Then Syncthing's new pod has the shared folder in time
     And another laptop gets the file from it in time

@@ -13,7 +13,7 @@ Feature: A commit publishes a website
   @id:planned-website-follows-git
   @needs:git-login @needs:gitops.website_branch
   Scenario: A commit changes the website of the parent domain
-    When a commit adds a comment to its front page
+    When a commit adds an HTML comment to the website's front page
     Then the public internet gets the page with that comment in time
 
   @id:planned-https-transformer
@@ -21,5 +21,5 @@ Feature: A commit publishes a website
   @needs:probe @needs:workers=1
   Scenario: One line gives an application HTTPS
     Given an application in Git that has a Service and no Ingress
-    When a commit adds the line with the platform's component to its kustomization
+    When a commit adds the platform's HTTPS component to the application's kustomization, in one line
     Then the application answers the public internet with a trusted certificate in time

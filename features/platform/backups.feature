@@ -2,7 +2,7 @@
 @needs:backups @needs:probe
 Feature: etcd and Vault are backed up every night
   When this fails, the loss of two control-plane nodes loses everything outside Git.
-  Not covered: off-site copies. Snapshots on network storage cannot be inspected, so the result is then unsupported at best.
+  Not covered: off-site copies. Snapshots on network storage cannot be inspected, so the scenario can then fail but not pass.
 
   @id:snapshot-age
   Scenario Outline: <store> has a non-empty snapshot from the last 25 hours
@@ -10,7 +10,7 @@ Feature: etcd and Vault are backed up every night
     Then it last succeeded within 25 hours and is not suspended
     And its next run is within 25 hours
     When its volume is located on a node
-    Then its node has a non-empty snapshot of the last 25 hours
+    Then that node has a non-empty snapshot from the last 25 hours
 
     Examples:
       | store |

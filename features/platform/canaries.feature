@@ -1,7 +1,7 @@
 @conformance @canary
 @needs:cluster.canaries
 Feature: Applications keep their existing data
-  Each scenario stores a small item once, and requires that item in every later run.
+  Each scenario stores a small item, the canary, once, and requires that item in every later run.
 
   When this fails, an application may accept new data, but has lost its old data or cannot find it.
   Not covered: a partial loss that spares the canary; data that is older than the canary.

@@ -2,7 +2,7 @@
 @needs:acme @needs:conventions @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
 @needs:probe
 Feature: The platform recovers from a power failure without intervention
-  When this fails, two services wait for each other.
+  When this fails, services wait for each other after a power failure, and the platform stays down.
   Not covered: the VPS' power, damaged disks, a registry cache without its upstream.
 
   Background:
@@ -22,7 +22,7 @@ Feature: The platform recovers from a power failure without intervention
   Scenario: The platform recovers when the nodes start before the internet connection
     When the router is off
     And all nodes lose power, and it returns
-    Then these have new, ready pods in time: coredns, metallb, ingress, powerdns, vault, identity
+    Then these services have new, ready pods in time: coredns, metallb, ingress, powerdns, vault, identity
     When the router is on again
     Then the user signs in to every application in time
     And every workload has new, ready pods in time

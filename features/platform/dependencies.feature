@@ -9,4 +9,4 @@ Feature: Workloads have no circular startup dependencies
   Scenario: Dependencies through Secrets have no cycle
     Given the Secrets that each workload needs to start, and their sources
     Then every application with single sign-on depends on Vault
-    And no dependency leads back to itself
+    And the dependencies form no cycle

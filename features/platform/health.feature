@@ -14,7 +14,7 @@ Feature: Objects of every kind are healthy
 
   @id:jobs-succeeded
   Scenario: The last Job of every CronJob succeeded
-    Then no last Job has failed, and every CronJob starts its Jobs
+    Then no CronJob's latest Job has failed, and every CronJob starts its Jobs
 
   @id:nothing-terminating
   Scenario: Nothing is stuck Terminating

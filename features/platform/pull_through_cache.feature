@@ -15,5 +15,5 @@ Feature: Nodes pull images through the registry cache
   @id:mirrors-have-fallback
   @needs:services.registry.host
   Scenario: Every mirror configuration lists the cache first and the upstream registry last
-    Then every node has a mirror for each planned registry
+    Then every node has a mirror for each mirrored registry in the inventory
     And each mirror tries the cache first and the upstream registry last

@@ -9,4 +9,4 @@ Feature: Only its owner can access a private repository
     Given a user has pushed a commit to a new private repository
     Then the Git server shows the commit, and the address to which it was pushed
     And the user commits and reads a file with "#" in its name, on a branch with "/", and downloads an archive
-    But neither a visitor nor another user gets the repository
+    But neither an anonymous client nor another user can read the repository

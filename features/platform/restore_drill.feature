@@ -14,8 +14,8 @@ Feature: Snapshots of etcd and Vault can be restored
     When a snapshot of etcd is taken
     And the ConfigMap is changed
     And a new etcd restores the newest snapshot
-    Then it is at the snapshot's revision
-    And it has the original ConfigMap
+    Then the new etcd is at the snapshot's revision
+    And the new etcd has the ConfigMap as it was before the change
 
   @id:vault-restore @touches:vault
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
@@ -24,5 +24,5 @@ Feature: Snapshots of etcd and Vault can be restored
     When a snapshot of Vault is taken
     And the secret in Vault is changed
     And a new Vault server restores the newest snapshot
-    Then it is unsealed
-    And it has the original secret
+    Then the new Vault server is unsealed
+    And the new Vault server has the secret as it was before the change

@@ -1,6 +1,6 @@
 @conformance
 Feature: Firecrawl reads websites
-  When this fails, Firecrawl's pods may be Ready, but its clients get errors or wait in vain.
+  When this fails, Firecrawl's pods may be Ready, but its clients get errors or time out.
   Not covered: crawls, searches, pages that need JavaScript, API keys.
 
   @id:firecrawl-scrapes

@@ -9,12 +9,12 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
 
   @id:rollouts-finished @readonly
   Scenario: No rollout is stuck or paused
-    Then every pod has the latest version of its workload
+    Then every pod runs the current revision of its workload
     And no Deployment is paused
 
   @id:workloads-have-pods @readonly
   Scenario: No workload is scaled to 0
-    Then every Deployment and StatefulSet has replicas, except the planned ones
+    Then every Deployment and StatefulSet has replicas, except the idle workloads in the inventory
 
   @id:next-pods-admitted
   Scenario: The API server would admit a new pod for every workload

@@ -6,12 +6,12 @@ Feature: Volumes are mounted and backed up
 
   @id:backups-work @readonly @health @smoke
   Scenario: No backup is failing or overdue
-    Then every backup is recent, has its source and its destination, and none is gone
+    Then every backup is recent, its source and destination exist, and no data has lost its scheduled backup
 
   @id:claims-mounted @needs:probe
   Scenario: Every PVC in use is mounted, and is writable unless declared read-only
-    Then every container has the volume of its claim, and can write to it unless it asks not to
+    Then every container has its PVCs mounted, and each mount is writable unless it is declared read-only
 
   @id:pools-left @needs:probe
   Scenario: Thin-provisioned storage pools have free space
-    Then no thin pool of LVM and no disk of Longhorn is nearly full
+    Then no LVM thin pool and no Longhorn disk is nearly full

@@ -17,13 +17,13 @@ Feature: Common routes to anonymous or excessive access are closed
 
   @id:nothing-granted-to-all @readonly @health @smoke
   Scenario: RBAC grants no sensitive permissions to anonymous users or to all pods
-    Then no binding lets an anonymous client see objects, or any pod change objects or read Secrets
+    Then no RBAC binding lets an anonymous client read objects, or any pod change objects or read Secrets
 
   @id:no-pod-administers @readonly @needs:gitops @needs:conventions
   Scenario: Only Flux and kube-system pods have cluster-admin permissions
-    Then only pods of Flux and of kube-system have the rights of cluster-admin
+    Then only Flux and kube-system pods have cluster-admin permissions
 
   @id:vault-roles-bound
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: No Vault role admits every account, and the default policy exposes no secret
-    Then no role of Vault admits every account, and its default policy opens no secret
+    Then no Vault role admits every account, and the default policy grants access to no secret

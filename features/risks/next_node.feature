@@ -1,5 +1,7 @@
 @conformance @readonly @next-node
 Feature: The next node can be drained and restarted
+  Run this feature during rolling maintenance, before each node is drained.
+
   When this fails, draining and restarting a node would cause an outage or hang.
   Workloads that are already down are ignored. Transient states, such as a running backup, count only in the next-node profile.
   Not covered: failures caused by a node's new version; workloads with one replica, which every drain interrupts.
@@ -14,7 +16,7 @@ Feature: The next node can be drained and restarted
 
   @id:moved-pods-start
   Scenario: Evicted pods could be scheduled, and the objects that they refer to exist
-    Then every such pod could be scheduled on another node, and the objects that it refers to exist
+    Then every pod that a drain would evict could be scheduled on another node, and the objects that it needs exist
 
   @id:moved-pods-admitted
   Scenario: Every fail-closed admission webhook for pods has a ready, replaceable pod
@@ -22,7 +24,7 @@ Feature: The next node can be drained and restarted
 
   @id:storage-not-degraded
   Scenario: Replicated storage is not degraded
-    Then no volume of Longhorn and no cluster of Ceph is degraded
+    Then no Longhorn volume and no Ceph cluster is degraded
 
   @id:no-backup-running
   Scenario: No backup would be interrupted

@@ -5,11 +5,13 @@ Feature: The prerequisites for restarts and renewals are met
 
   @id:next-pods-have-objects @readonly @health @smoke
   Scenario: The objects that pod templates refer to exist
-    Then every ConfigMap, key, account, claim, class and Service that a pod template names exists
+    These are ConfigMaps and their keys, ServiceAccounts, PVCs, StorageClasses, PriorityClasses, RuntimeClasses and Services.
+
+    Then every object other than a Secret that a pod template refers to exists
 
   @id:next-pods-have-secrets
   Scenario: The Secrets that pod templates refer to exist
-    Then every Secret and key that a pod template names exists
+    Then every Secret and Secret key that a pod template refers to exists
 
   @id:next-pods-schedulable @readonly @health @smoke
   Scenario: The next pod of every workload can be scheduled
@@ -17,11 +19,11 @@ Feature: The prerequisites for restarts and renewals are met
 
   @id:webhooks-restartable @readonly @health @smoke
   Scenario: No admission webhook blocks its own pods
-    Then no webhook that fails closed must admit its own pods
+    Then no fail-closed admission webhook intercepts the creation of its own pods
 
   @id:one-node-dispensable @readonly @needs:pod-nodes=2 @needs:redundancy
   Scenario: Replicas are spread, and the other nodes have capacity if one node fails
-    Then no node has all replicas or the majority of a workload, and the other nodes have room for its pods
+    Then no node has all or a majority of a workload's replicas, and the other nodes have room for its pods
 
   @id:pods-have-controllers @readonly
   Scenario: Every long-running pod has a controller
@@ -29,15 +31,15 @@ Feature: The prerequisites for restarts and renewals are met
 
   @id:images-pullable
   Scenario: The registries still serve the image of every pod template
-    Then the registry of every image of a pod template serves it, with the workload's pull secrets
+    Then every image in a pod template is available from its registry, with the workload's pull secrets
 
   @id:moved-images-pullable @next-node
   Scenario: The registries still serve the image of every ready pod that a drain would move
-    Then the registry of every image of a ready pod that a drain moves serves it
+    Then every image of a ready pod that a drain would evict is available from its registry
 
   @id:next-start-reads-same @needs:probe
   Scenario: Every container has the current values of its Secrets and ConfigMaps
-    Then every container has the present values of its Secrets and ConfigMaps
+    Then every container has the current values of its Secrets and ConfigMaps
 
   @id:database-passwords-valid
   @needs:program=kubectl @needs:reach=pods
@@ -47,9 +49,9 @@ Feature: The prerequisites for restarts and renewals are met
   @id:unseal-keys-valid
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: The stored keys would unseal Vault
-    Then the stored unseal keys decrypt what Vault's seal encrypts
+    Then the stored unseal keys decrypt a sample that Vault's seal has encrypted
 
   @id:renewals-possible @needs:node.resolvers @needs:pod-nodes=1 @needs:probe @needs:services.cert-manager
   Scenario: The prerequisites for renewing every certificate are met
-    Then every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it
-    And every certificate of cert-manager that is in use has one Certificate
+    Then every issuer has its Secrets, a valid ACME account, a solver that may write records, and CAA records that allow it
+    And every certificate of cert-manager that is in use belongs to exactly one Certificate resource

@@ -12,7 +12,7 @@ Feature: External Secrets copies values from their stores into Secrets
   Scenario: ExternalSecrets are synced
     Then every ExternalSecret is Ready and refreshed on schedule
     And each of their Secrets exists
-    And on the roadmap's platform, none of these has an empty value
+    And on the reference platform, none of these Secrets has an empty value
 
   @id:external-secrets-refreshed @readonly
   @needs:conventions
@@ -23,7 +23,7 @@ Feature: External Secrets copies values from their stores into Secrets
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: Secrets match their values in Vault
     Then every Secret from Vault has the values that Vault had at its last refresh
-    And the comparison includes every relying party with a Secret from Vault
+    And no Secret of a relying party was skipped because Vault changed after its last refresh
 
   @id:missing-vault-secret-not-invented
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1

@@ -1,5 +1,7 @@
 @conformance
 Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no other
+  Layer 00-persistent-auth holds what survives a rebuild, such as this key pair.
+
   When this fails, the SealedSecrets in Git stay encrypted after the next rebuild.
   Not covered: which secrets may be sealed; the strength of the key pair.
 
@@ -18,7 +20,7 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   Scenario: SealedSecrets are decrypted
     Then every SealedSecret is Synced
     And each of their Secrets has the sealed keys
-    And on the roadmap's platform, none has any other key
+    And on the reference platform, none of these Secrets has any other key
 
   @id:sealed-values-kept
   @needs:credentials.sealing_key
@@ -35,12 +37,12 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   @needs:conventions @needs:product=sealed-secrets
   Scenario: A SealedSecret for another key is not decrypted
     When a value is sealed with another certificate
-    Then its status is "no key could decrypt secret"
+    Then the SealedSecret is not Synced, with the message "no key could decrypt secret"
     And its Secret does not exist
 
   @id:sealed-for-other-name-refused
   @needs:credentials.sealing_certificate
   Scenario: A SealedSecret is not decrypted under another name
     When a value that was sealed for another name is applied
-    Then its status is "no key could decrypt secret"
+    Then the SealedSecret is not Synced, with the message "no key could decrypt secret"
     And its Secret does not exist

@@ -1,6 +1,8 @@
 @conformance @readonly
 @needs:credentials.sealing_certificate @needs:credentials.sealing_key
 Feature: The sealing key pair in layer 00 is strong and valid
+  Layer 00-persistent-auth holds what survives a rebuild, such as this key pair.
+
   When this fails, a rebuilt cluster cannot decrypt the secrets in Git.
   Not covered: the key pair in the cluster (sealed_secrets.feature).
 

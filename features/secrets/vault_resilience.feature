@@ -26,7 +26,7 @@ Feature: Vault survives the loss of one server
   @id:vault-sealed-server-named
   Scenario: Another server takes over when the leader is sealed
     When an administrator seals the leader
-    Then only that server is sealed, or has unsealed itself
+    Then that server is sealed or no longer the leader, and no other server is sealed
     And another leader accepts writes in time
     When its pod is killed
     Then its replacement is Ready and unsealed

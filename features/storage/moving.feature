@@ -6,6 +6,6 @@ Feature: A volume moves with its pod
   @id:volume-moves
   @needs:pod-nodes=2 @needs:probe @needs:storage
   Scenario: A pod on another worker reads what the previous pod wrote
-    Given a pod has written a file to a volume that is not the disk of its node
+    Given a pod has written a file to a volume that is not local to its node
     When the pod is replaced by one on another worker
     Then that pod reads the same file

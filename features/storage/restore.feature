@@ -1,6 +1,8 @@
 @conformance
 @needs:program=kubectl @needs:reach=pods
 Feature: The platform's data can be restored
+  The copy is a backup that is restored into a temporary namespace. The original is the live data.
+
   When this fails, a backup that reports success would not bring the data back.
   Not covered: older backups, and data that was written after the latest backup started; the identity provider's rows.
 

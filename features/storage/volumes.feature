@@ -6,18 +6,18 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   @id:storage-class-default @readonly
   @needs:storage
   Scenario: The StorageClass in the inventory is the only default
-    Then the planned StorageClass is the only default
-    And on the roadmap's platform, its volumes have the reclaim policy Retain
+    Then the StorageClass in the inventory is the only default
+    And on the reference platform, its volumes have the reclaim policy Retain
 
   @id:claims-bound-and-rwo @readonly
   @needs:storage
   Scenario: Every PVC is Bound or waits for its first pod
     Then every PersistentVolumeClaim is Bound, or waits for its first pod
-    And on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO
+    And on the reference platform, every PersistentVolume of the StorageClass in the inventory is RWO
 
   @id:claims-not-deleted @readonly @health @smoke
   Scenario: No PersistentVolumeClaim in use is being deleted
-    Then no PersistentVolumeClaim waits for its pod to end, to be deleted
+    Then no PersistentVolumeClaim is Terminating while a pod still uses it
 
   @id:rwo-recreate @readonly
   @needs:conventions
@@ -38,5 +38,5 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   @needs:conventions @needs:probe @needs:storage
   Scenario: A volume outlives its PersistentVolumeClaim
     Given a pod with a PersistentVolumeClaim
-    When the pod and the claim are deleted
+    When the pod and the PersistentVolumeClaim are deleted
     Then the volume is Released and retained

@@ -72,7 +72,8 @@ def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
     return {layer: round(end, 1) for end, layer in sorted(ends)}
 
 
-@then("every unit of the plan was ready at the first attempt")
+@then("every bootstrap unit was ready at the first attempt")
+@then("every unit of the plan was ready at the first attempt")  # former text
 def check_units(bootstrap: Bootstrap, target: Target, api: Api, record: Recorder) -> None:
     if _is_throwaway(target) and list_unit_problems(bootstrap):
         no_findings(blockers.find_blockers(api, Workspace(target.kubeconfig.parent), UNIT_NOT_READY))
@@ -160,7 +161,8 @@ def _wait_for_login_page(party: SsoApplication, eventually: Wait) -> SsoApplicat
     return party
 
 
-@then("no service of a node has died")
+@then("no system service on a node has restarted or is unhealthy")
+@then("no service of a node has died")  # former text
 def no_service_died(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     unhealthy_services = {

@@ -77,7 +77,8 @@ def _get_vps_address(inventory: Planned) -> str:
     return inventory.address_of("vps")
 
 
-@then("it reports the same certificate as our own probe")
+@then("the scan reports the same certificate as clusterspec's TLS probe")
+@then("it reports the same certificate as our own probe")  # former text
 def reports_agree(scan: Scan) -> None:
     with blaming(TESTSSL_DISAGREES, subjects.host_ref(scan.host)):
         probe_results = _convert_to_testssl(scan.handshake)
@@ -97,7 +98,10 @@ def _convert_to_testssl(handshake: object) -> dict[str, list[str]]:
     return {check: sorted(words.split()) for check, words in zip(_COMPARED_CHECKS, check_values, strict=True)}
 
 
-@then(parsers.parse("it reports no other findings of severity {severity:w} or above than these:"))
+@then(parsers.parse("it reports no findings of severity {severity:w} or above, except these:"))
+@then(
+    parsers.parse("it reports no other findings of severity {severity:w} or above than these:")
+)  # former text
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     allowed_checks = _IGNORED_CHECKS | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host_ref(scan.host)):

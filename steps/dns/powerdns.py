@@ -126,7 +126,8 @@ def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
     return pod.ip
 
 
-@then("it resolves the test website, and only the DNS VIP has answered it")
+@then("the copy resolves the test website, and only the DNS VIP has answered its queries")
+@then("it resolves the test website, and only the DNS VIP has answered it")  # former text
 def copy_queries_primary(
     eventually: Wait,
     inventory: Planned,
@@ -185,7 +186,14 @@ def _query_primary(names: NameServers, host: str, record: Recorder) -> tuple[str
     return answer.data("A")
 
 
-@then(parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'))
+@then(
+    parsers.parse(
+        'the LoadBalancer Services of PowerDNS have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'
+    )
+)
+@then(
+    parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP')
+)  # former text
 def services_have_policy(
     api: Api, inventory: Planned, names: NameServers, record: Recorder, policy: str
 ) -> None:
@@ -236,7 +244,8 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
         )
 
 
-@then("PowerDNS allows an AXFR to exactly the planned networks")
+@then("PowerDNS allows an AXFR to exactly the networks in the inventory")
+@then("PowerDNS allows an AXFR to exactly the planned networks")  # former text
 def axfr_is_for_planned_networks(
     in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
 ) -> None:

@@ -64,7 +64,8 @@ def axfr_from_primary(vantage_of: VantageOf, names: NameServers, record: Recorde
     return axfr
 
 
-@then("it receives exactly the records in PowerDNS")
+@then("the AXFR contains exactly the records in PowerDNS")
+@then("it receives exactly the records in PowerDNS")  # former text
 def axfr_is_the_zone(
     eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: NameServers
 ) -> None:
@@ -96,7 +97,8 @@ def vps_has_serial(
         assert isinstance(await_zone_replication(eventually, names, inventory, within_refresh), InStep)
 
 
-@then("it serves every record in PowerDNS")
+@then("the VPS serves every record in PowerDNS")
+@then("it serves every record in PowerDNS")  # former text
 def vps_serves_every_record(
     eventually: Wait,
     names: NameServers,
@@ -134,7 +136,8 @@ def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]
     return (Record(name, rdtype, ttl, value) for value in data)
 
 
-@then("the primary and the VPS have the planned refresh and retry")
+@then("the primary and the VPS have the SOA refresh and retry intervals in the inventory")
+@then("the primary and the VPS have the planned refresh and retry")  # former text
 def soa_is_planned(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     timers = {
@@ -236,7 +239,8 @@ def _drop_apex_records(outcome: object) -> Iterable[Record]:
     return (dns_record for dns_record in records if dns_record.rdtype not in {"SOA", "NS"})
 
 
-@then("the SOA's expire and minimum are within the planned limits")
+@then("the SOA's expire and minimum are within the limits in the inventory")
+@then("the SOA's expire and minimum are within the planned limits")  # former text
 def soa_is_within_limits(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
@@ -302,7 +306,8 @@ def transfer_without_probing(
         return [request_axfr(client, names.primary, scratch_zone.name) for client in (vps, names.workstation)]
 
 
-@then("it stalls for the VPS, but completes for the operator's workstation")
+@then("the AXFR stalls for the VPS, but completes for the operator's workstation")
+@then("it stalls for the VPS, but completes for the operator's workstation")  # former text
 def check_black_hole(control_transfers: list[Axfr], names: NameServers, record: Recorder) -> None:
     to_vps, to_workstation = (
         record("an AXFR without TCP MTU probing", axfr.outcome, axfr.vantage) for axfr in control_transfers

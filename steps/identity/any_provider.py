@@ -75,7 +75,10 @@ def _require_all_observed(results: Sequence[tuple[Website, object]]) -> None:
             raise result
 
 
-@when("a visitor without a cookie follows the login of every website", target_fixture="followed")
+@when("an anonymous client follows the login redirects of every website", target_fixture="followed")
+@when(
+    "a visitor without a cookie follows the login of every website", target_fixture="followed"
+)  # former text
 def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginReplies:
     logins = follow_logins()
     replies = _probe_websites(
@@ -118,7 +121,8 @@ def _find_outages(followed: LoginReplies) -> Iterator[tuple[str, str]]:
             yield website.entrance.provider, f"a login at {website.entrance.provider} ends with {reply}"
 
 
-@then("each login is at a public HTTPS address, and its provider does not reject it")
+@then("each login page has a public HTTPS URL, and its provider does not reject the authorization request")
+@then("each login is at a public HTTPS address, and its provider does not reject it")  # former text
 def logins_are_accepted(followed: LoginReplies) -> None:
     no_findings(_check_logins(followed))
 
@@ -190,12 +194,14 @@ def providers_answer(providers: Sequence[Provider]) -> None:
         assert not failing, "\n".join(provider.outage for provider in failing)
 
 
-@then("each document is complete, and sends browsers to a public HTTPS address")
+@then("each discovery document is complete, and sends browsers to a public HTTPS URL")
+@then("each document is complete, and sends browsers to a public HTTPS address")  # former text
 def documents_are_usable(providers: Sequence[Provider]) -> None:
     no_findings(finding for provider in providers for finding in issuers.document_findings(provider))
 
 
-@then("each provider serves a key that verifies its tokens, and no secret one")
+@then("each provider publishes a key that can verify its tokens, and no private or symmetric key")
+@then("each provider serves a key that verifies its tokens, and no secret one")  # former text
 def keys_are_served(providers: Sequence[Provider]) -> None:
     no_findings(finding for provider in providers for finding in issuers.key_findings(provider))
     if all(provider.keys is None for provider in providers):
@@ -205,7 +211,13 @@ def keys_are_served(providers: Sequence[Provider]) -> None:
 Redirects = Sequence[tuple[Website, ForeignRedirect | CannotObserve]]
 
 
-@when("the request of every login is repeated with foreign redirect URIs", target_fixture="redirects")
+@when(
+    "the authorization request of every login is repeated with unregistered redirect URIs",
+    target_fixture="redirects",
+)
+@when(
+    "the request of every login is repeated with foreign redirect URIs", target_fixture="redirects"
+)  # former text
 def requests_are_altered(follow_logins: FollowLogins, record: Recorder) -> Redirects:
     logins = follow_logins()
     oidc_websites = [website for website in logins.clients if website.entrance.request]
@@ -238,7 +250,8 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
     return redirects
 
 
-@then("no provider redirects to one of them")
+@then("no provider redirects to an unregistered URI")
+@then("no provider redirects to one of them")  # former text
 def foreign_redirects_are_refused(redirects: Redirects) -> None:
     observed = (result for _, result in redirects if isinstance(result, ForeignRedirect))
     no_findings(finding for result in observed for finding in result.findings)
@@ -249,9 +262,13 @@ Forgeries = Sequence[tuple[Website, Sequence[Tried] | CannotObserve]]
 
 
 @when(
-    "every website that asks for a login gets a made-up cookie, an unsigned token and identity headers",
+    "a forged cookie, an unsigned token and identity headers are sent to every website that requires a login",
     target_fixture="tried",
 )
+@when(
+    "every website that asks for a login gets a made-up cookie, an unsigned token and identity headers",
+    target_fixture="tried",
+)  # former text
 def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Forgeries:
     logins = follow_logins()
     protected = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
@@ -288,7 +305,8 @@ def _guess_username(inventory: Inventory, host: str) -> str:
     return (user.username if user else None) or account
 
 
-@then("none of them opens it")
+@then("none of these requests bypasses the login")
+@then("none of them opens it")  # former text
 def forgeries_are_refused(tried: Forgeries) -> None:
     no_findings(
         Finding.of(FORGED_IDENTITY_ACCEPTED, website.object, str(answer), remediation=answer.remediation)

@@ -143,7 +143,8 @@ def _start_altered_login(
     return codes.open_authorization(visitor, identity.kind, altered)
 
 
-@then("the provider rejects each of them and does not redirect")
+@then("the provider rejects each of these URIs and does not redirect")
+@then("the provider rejects each of them and does not redirect")  # former text
 def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     accepted = {
         alteration: str(answer)

@@ -86,7 +86,10 @@ def _start_pods(start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPo
     return PolicyTestPods(server, {name: in_pod(pod.namespace, pod.name) for name, pod in pods.items()})
 
 
-@given("a server on the last worker answers a client and another pod", target_fixture="guarded")
+@given("a server pod on the last worker answers a client pod and another pod", target_fixture="guarded")
+@given(
+    "a server on the last worker answers a client and another pod", target_fixture="guarded"
+)  # former text
 def server_answers_everybody(
     start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, eventually: Wait
 ) -> PolicyTestPods:

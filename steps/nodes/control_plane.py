@@ -76,7 +76,8 @@ class AnonymousRequest:
         return "Node" if self.endpoint == KUBELETS else "Host"
 
 
-@then("every control-plane node has a healthy voting etcd member, and all name one leader")
+@then("every control-plane node has a healthy voting etcd member, and all members agree on one leader")
+@then("every control-plane node has a healthy voting etcd member, and all name one leader")  # former text
 def etcd_is_healthy(
     eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials
 ) -> None:
@@ -235,7 +236,10 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
     return record(f"the nodes that {kubelet.user} may annotate", answers)
 
 
-@then(parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"'))
+@then(parsers.parse('it may annotate only its own node; the other requests get "{status:d} Forbidden"'))
+@then(
+    parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"')
+)  # former text
 def only_its_own_node(
     annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: RequireSome, status: int
 ) -> None:
@@ -249,7 +253,8 @@ def only_its_own_node(
         )
 
 
-@when("a service account without rights lists all Secrets", target_fixture="account_answer")
+@when("a ServiceAccount without permissions lists all Secrets", target_fixture="account_answer")
+@when("a service account without rights lists all Secrets", target_fixture="account_answer")  # former text
 def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
     account = Identity.of_account("default", NOBODY)
     return record(
@@ -315,7 +320,8 @@ def _is_healthy(api: Api, node: str) -> bool:
     return not isinstance(reply, NetworkFailure) and reply.data == b"ok"
 
 
-@then("every token that lets a node join has an expiration")
+@then("every bootstrap token has an expiration time")
+@then("every token that lets a node join has an expiration")  # former text
 def tokens_expire(api: Api, record: Recorder) -> None:
     tokens = record("the bootstrap tokens", access.bootstrap_tokens(api))
     permanent = list(access.find_permanent_tokens(tokens))

@@ -164,7 +164,8 @@ def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
     return [name for name, outcome in outcomes.items() if isinstance(outcome, WriteRefused)]
 
 
-@then("it alone becomes NotReady in time")
+@then("only that worker becomes NotReady in time")
+@then("it alone becomes NotReady in time")  # former text
 def only_this_one_is_not_ready(
     eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: TimeoutsByName
 ) -> None:

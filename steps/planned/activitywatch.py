@@ -105,7 +105,8 @@ def reads_back(
         assert event.is_in(page), f"the test event is missing from the response: {page}"
 
 
-@then("a stranger does not get it")
+@then("an anonymous client cannot read the event")
+@then("a stranger does not get it")  # former text
 def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder, event: Event) -> None:
     page = record(
         "the events, without a login", LoginSession(internet, inventory.public_roots).get(event.url), internet

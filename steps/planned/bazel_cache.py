@@ -58,7 +58,10 @@ def _collect_statuses(answers: CacheResponses) -> set[int | None]:
     return {response.status if isinstance(response, Response) else None for response in answers}
 
 
-@when("a client on the public internet stores a file and the result of an action", target_fixture="entries")
+@when("a client on the public internet stores a file and a Bazel action result", target_fixture="entries")
+@when(
+    "a client on the public internet stores a file and the result of an action", target_fixture="entries"
+)  # former text
 def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet)
     record("the answers to the client", answers, internet)
@@ -74,7 +77,13 @@ def _require_responses(subject: str, vantage: Vantage, answers: CacheResponses) 
     return answers
 
 
-@when("a stranger on the public internet sends a file and the result of an action", target_fixture="entries")
+@when(
+    "an anonymous client on the public internet sends a file and a Bazel action result",
+    target_fixture="entries",
+)
+@when(
+    "a stranger on the public internet sends a file and the result of an action", target_fixture="entries"
+)  # former text
 def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet, stranger=True)
     record(
@@ -85,7 +94,8 @@ def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> 
     return entries
 
 
-@then("the operator's workstation gets both")
+@then("the operator's workstation reads both from the cache")
+@then("the operator's workstation gets both")  # former text
 def another_gets(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
     answers = record("the entries", remote_cache.fetch(workstation, entries))
     failures = [

@@ -25,7 +25,8 @@ from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
 scenarios("planned/services.feature")
 
 
-@then(parsers.parse("inside its pod {service} answers as itself"))
+@then(parsers.parse("inside its pod {service} returns a response that identifies the product"))
+@then(parsers.parse("inside its pod {service} answers as itself"))  # former text
 def service_answers(
     api: Api, inventory: Planned, record: Recorder, running: tuple[Running, ...], service: str
 ) -> None:

@@ -77,7 +77,8 @@ def _get_container(in_pod: GetPodVantage, pod: Running) -> Vantage:
     return in_pod(pod.namespace, pod.name, pod.container(_PRODUCT).name)
 
 
-@when("it gets a torrent whose tracker and seed are on the internet", target_fixture="swarm")
+@when("qBittorrent is given a torrent whose tracker and seed are on the internet", target_fixture="swarm")
+@when("it gets a torrent whose tracker and seed are on the internet", target_fixture="swarm")  # former text
 def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
     return new_torrent()
 
@@ -105,7 +106,8 @@ def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Sw
         )
 
 
-@then("neither tracker nor seed has seen the address of the other pods")
+@then("neither the tracker nor the seed has seen the public IP address that other pods use")
+@then("neither tracker nor seed has seen the address of the other pods")  # former text
 def home_is_hidden(
     inventory: Planned,
     pod_on: GetNodeVantage,
@@ -137,19 +139,22 @@ def leaving(
     )
 
 
-@then("its container reaches the tracker, and resolves a public name")
+@then("qBittorrent's container reaches the tracker, and resolves a public name")
+@then("its container reaches the tracker, and resolves a public name")  # former text
 def all_leaves(running: tuple[Running, ...], leaving: ProbeEgress) -> None:
     traffic = leaving("")
     with blaming(UNEXPECTED_ANSWER, _get_pod_ref(running)):
         assert traffic == Egress(request=True, lookup=True), f"with the tunnel, {traffic}"
 
 
-@when("its tunnel is cut", target_fixture="tunnel")
+@when("its VPN tunnel is interrupted", target_fixture="tunnel")
+@when("its tunnel is cut", target_fixture="tunnel")  # former text
 def tunnel_is_cut(cuts: VpnOutages, running: tuple[Running, ...], swarm: Swarm) -> str:
     return cuts.make(running[0], swarm.address)
 
 
-@then("its container does neither")
+@then("qBittorrent's container can neither reach the tracker nor look up a public name")
+@then("its container does neither")  # former text
 def nothing_leaves(running: tuple[Running, ...], leaving: ProbeEgress, tunnel: str) -> None:
     traffic = leaving(tunnel)
     with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):

@@ -79,7 +79,8 @@ def alias_resolves(chat: Chat, record: Recorder) -> None:
         )
 
 
-@then("can neither read nor join it")
+@then("the other user can neither read nor join the room")
+@then("can neither read nor join it")  # former text
 def guest_is_kept_out(chat: Chat) -> None:
     no_findings(chat.guest.check_access_control(chat.room))
 

@@ -115,7 +115,8 @@ def power_is_cut(
     return ColdStart(api, power)
 
 
-@then(parsers.parse("these have new, ready pods in time: {services}"))
+@then(parsers.parse("these services have new, ready pods in time: {services}"))
+@then(parsers.parse("these have new, ready pods in time: {services}"))  # former text
 def services_start(
     cold: ColdStart,
     namespaces_of: NamespacesOf,

@@ -55,7 +55,8 @@ def _list_dependencies(needs: Needs, namespace: str, source_namespace: str) -> l
     return sorted(needed for needed in reachable if f" {source_namespace}/" in needed)
 
 
-@then("no dependency leads back to itself")
+@then("the dependencies form no cycle")
+@then("no dependency leads back to itself")  # former text
 def dependencies_have_no_cycle(needs: Needs) -> None:
     require_any("workload with a dependency", needs.of)
     with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):

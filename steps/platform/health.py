@@ -20,7 +20,8 @@ def references_resolve(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("references"))
 
 
-@then("no last Job has failed, and every CronJob starts its Jobs")
+@then("no CronJob's latest Job has failed, and every CronJob starts its Jobs")
+@then("no last Job has failed, and every CronJob starts its Jobs")  # former text
 def jobs_have_succeeded(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("jobs"))
 

@@ -98,7 +98,8 @@ def user_edits(pushed: PushedRepository) -> None:
     no_findings(pushed.hosted.edit())
 
 
-@then("neither a visitor nor another user gets the repository")
+@then("neither an anonymous client nor another user can read the repository")
+@then("neither a visitor nor another user gets the repository")  # former text
 def repository_is_closed(
     pushed: PushedRepository, relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn
 ) -> None:

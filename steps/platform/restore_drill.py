@@ -139,7 +139,8 @@ def _wait_for_server(drill: VaultRestoreTest, restored: RestoreServer, eventuall
     return restored
 
 
-@then("it is at the snapshot's revision")
+@then("the new etcd is at the snapshot's revision")
+@then("it is at the snapshot's revision")  # former text
 def etcd_is_at_revision(restored: RestoreServer, eventually: Wait, record: Recorder) -> None:
     revision = backups.etcd_snapshot_revision(restored.place, restored.snapshot)
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
@@ -153,7 +154,8 @@ def etcd_is_at_revision(restored: RestoreServer, eventually: Wait, record: Recor
         )
 
 
-@then("it has the original ConfigMap")
+@then("the new etcd has the ConfigMap as it was before the change")
+@then("it has the original ConfigMap")  # former text
 def etcd_has_config_map(restored: RestoreServer, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
     stored_value = record(
@@ -166,7 +168,8 @@ def etcd_has_config_map(restored: RestoreServer, scratch: Scratch, record: Recor
         )
 
 
-@then("it is unsealed")
+@then("the new Vault server is unsealed")
+@then("it is unsealed")  # former text
 def vault_is_unsealed(vault_drill: VaultRestoreTest, restored: RestoreServer, eventually: Wait) -> None:
     with blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
@@ -177,7 +180,8 @@ def vault_is_unsealed(vault_drill: VaultRestoreTest, restored: RestoreServer, ev
         )
 
 
-@then("it has the original secret")
+@then("the new Vault server has the secret as it was before the change")
+@then("it has the original secret")  # former text
 def vault_has_secret(
     vault_drill: VaultRestoreTest, restored: RestoreServer, scratch_kv: ScratchKv, eventually: Wait
 ) -> None:

@@ -29,7 +29,8 @@ def workloads_are_available(
     no_findings(findings)
 
 
-@then("every pod has the latest version of its workload")
+@then("every pod runs the current revision of its workload")
+@then("every pod has the latest version of its workload")  # former text
 def rollouts_are_finished(
     eventually: Wait, unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
 ) -> None:
@@ -55,7 +56,8 @@ def nothing_is_paused(unhealthy: RunHealthCheck, judged_objects: GetHealthSnapsh
     no_findings(findings)
 
 
-@then("every Deployment and StatefulSet has replicas, except the planned ones")
+@then("every Deployment and StatefulSet has replicas, except the idle workloads in the inventory")
+@then("every Deployment and StatefulSet has replicas, except the planned ones")  # former text
 def workloads_have_replicas(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("replicas"))
 

@@ -234,7 +234,8 @@ def unseals_itself(
         )
 
 
-@then("only that server is sealed, or has unsealed itself")
+@then("that server is sealed or no longer the leader, and no other server is sealed")
+@then("only that server is sealed, or has unsealed itself")  # former text
 def only_it_is_sealed(
     administered_vault: VaultServers, eventually: Wait, disturbed: StateBeforeFault
 ) -> None:

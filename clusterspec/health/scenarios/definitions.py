@@ -104,7 +104,9 @@ SCENARIOS: Mapping[Check, Scenario] = {
     ),
     "terminating": Scenario("nothing-terminating", "Nothing is stuck Terminating", "Kubernetes object"),
     "conditions": Scenario("objects-ready", "Every object with conditions is Ready", "Kubernetes object"),
-    "nodes": Scenario("nodes-ready", "All planned nodes are Ready", "node", ("Node",), whole_cluster=True),
+    "nodes": Scenario(
+        "nodes-ready", "All nodes in the inventory are Ready", "node", ("Node",), whole_cluster=True
+    ),
     "node-conditions": Scenario(
         "nodes-without-pressure", "No node reports a problem", "node", ("Node",), whole_cluster=True
     ),

@@ -163,8 +163,9 @@ def test_the_websites_phrase_lists_observed_and_inventory_hosts() -> None:
 @pytest.mark.parametrize("stated", [None, True, False])
 def test_a_platform_specific_step_is_shown_only_if_it_is_checked(*, stated: bool | None) -> None:
     inventory = replace(INVENTORY, cluster=replace(INVENTORY.cluster, conventions=stated))
-    shown = said("nodes/nodes", "on the roadmap's platform, it holds", flatten_inventory(inventory))
-    assert shown == ("it holds" if inventory.conventions else "")
+    for platform in ("the reference platform", "the roadmap's platform"):
+        shown = said("nodes/nodes", f"on {platform}, it holds", flatten_inventory(inventory))
+        assert shown == ("it holds" if inventory.conventions else "")
 
 
 def test_the_page_lists_applicable_scenarios_in_file_order_with_verdicts() -> None:
