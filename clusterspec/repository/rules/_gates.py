@@ -59,7 +59,6 @@ class KubectlWait:
     Attributes:
         kind: The object's kind, or "" if the resource name is not in ``KINDS``.
         namespace: The namespace, or "" if the command does not specify one.
-        place: The file and line of the command.
     """
 
     kind: str

@@ -22,10 +22,7 @@ class IssuerReference:
 
     Attributes:
         by: The display name of the object or Helm release that contains the reference.
-        kind: The issuer's kind.
         namespace: The namespace in which an Issuer is looked up.
-        name: The issuer's name.
-        place: The file and line of the reference.
     """
 
     by: str

@@ -19,7 +19,6 @@ class AddressRange:
 
     Attributes:
         said: The range as text, such as "192.0.2.10-192.0.2.20" or a CIDR.
-        place: The file and line of the range.
         ends: The first and last address, or None if the text is not a valid IPv4 range.
     """
 

@@ -42,7 +42,6 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="api-listens-on-ipv4",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)bind|apiserver",
     incident="apiserver-ipv6-bind",
     reads=("yaml", "hcl"),

@@ -172,7 +172,6 @@ def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
 DECISION = Decision(
     slug="axfr-requirements",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)pdns|powerdns|mtu|dnsproxy",
     incident="axfr-pmtud-blackhole",
     reads=("yaml", "rendered", "hcl"),

@@ -53,7 +53,6 @@ def _report_retry(retry: simulation.Retry) -> Violation:
 
 DECISION = Decision(
     slug="bootstrap-has-no-deadlock",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"fluxcd\.io|argoproj\.io|https?://|\bkind\W{1,12}(?!Secret\b|ConfigMap\b)\w",
     incident="bootstrap-deadlock",
     applies=lambda repo: (

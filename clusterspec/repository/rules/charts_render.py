@@ -20,7 +20,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="charts-render",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\.Values\b",
     incident="chart-does-not-render",
     check=check,

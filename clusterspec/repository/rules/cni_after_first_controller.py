@@ -99,7 +99,6 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="cni-after-first-controller",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)cni|cilium",
     incident="vip-waits-for-cni",
     reads=("hcl", "shell"),

@@ -34,7 +34,6 @@ PROGRAMS = {
 }
 """Names of CNI workloads, for installations without a chart."""
 SATISFIES = "the CNI installed by Terraform layer 01 instead of Flux"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -58,7 +57,6 @@ DECISION = Decision(
     slug="cni-not-by-flux",
     optional=True,
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="|".join(sorted(CNI_CHARTS | PROGRAMS)),
     incident="flux-manages-cni",
     applies=_graph.why_not_applicable,

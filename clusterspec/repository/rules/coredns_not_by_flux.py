@@ -10,7 +10,6 @@ from clusterspec.repository.rules import _charts, _graph
 
 KINDS = ("ConfigMap", "DaemonSet", "Deployment", "Service")
 SATISFIES = "CoreDNS managed by Talos, with any customisation in the machine configuration"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -31,7 +30,6 @@ DECISION = Decision(
     slug="coredns-not-by-flux",
     optional=True,
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="coredns|kube-dns",
     incident="coredns-two-masters",
     applies=_graph.why_not_applicable,

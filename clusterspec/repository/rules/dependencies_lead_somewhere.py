@@ -140,7 +140,6 @@ def _walk(
 DECISION = Decision(
     slug="dependencies-lead-somewhere",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="dependsOn",
     incident="dependson-cycle",
     applies=_graph.why_not_applicable,

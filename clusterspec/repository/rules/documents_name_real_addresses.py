@@ -52,7 +52,6 @@ def _is_same_private_range(address: IPv4Address, current_address: IPv4Address) -
 DECISION = Decision(
     slug="documents-name-real-addresses",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\d\.\d+\.\d+\.\d",
     incident="forward-wrong-vip-after-renumber",
     reads=("yaml", "hcl", "markdown"),

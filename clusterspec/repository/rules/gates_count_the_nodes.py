@@ -77,7 +77,6 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="gates-count-the-nodes",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)node",
     incident="node-count-mismatch",
     reads=("hcl", "shell"),

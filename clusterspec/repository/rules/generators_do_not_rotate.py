@@ -18,7 +18,6 @@ DEFAULT_REFRESH_SECONDS = 3600.0
 RANDOM_GENERATORS = {"Password", "SSHKey", "UUID"}
 """Generator kinds that produce random values. Other generators fetch expiring tokens, which must be refreshed."""
 SATISFIES = "a refreshInterval of 8760h or more (or 0), refreshPolicy CreatedOnce, or the value kept in Vault"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:
@@ -55,7 +54,6 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
 
 DECISION = Decision(
     slug="generators-do-not-rotate",
-    # An unreadable file that matches this pattern could hide a violation.
     signs="generatorRef",
     incident="eso-generator-rotates",
     applies=lambda repo: (

@@ -157,7 +157,6 @@ def _may_come_from_operator(cluster: Cluster, target: Reference) -> bool:
 DECISION = Decision(
     slug="health-checks-name-what-exists",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="healthChecks",
     warns=True,  # Violations are warnings by default.
     incident="health-check-of-nothing",

@@ -76,7 +76,6 @@ def _find_creating_release(repo: Repository, name: str) -> str:
 
 DECISION = Decision(
     slug="issuers-exist",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"issuerRef|cert-manager\.io/(?:cluster-)?issuer",
     incident="issuer-missing",
     applies=_skip_reason,

@@ -27,7 +27,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="jobs-run-once",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs=build_kind_pattern("Job", "Restore"),
     incident="restore-lives-in-git",
     applies=_graph.why_not_applicable,

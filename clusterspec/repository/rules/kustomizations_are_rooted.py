@@ -75,7 +75,6 @@ def _find_unrooted_cluster(repo: Repository, kustomization: FluxKustomization) -
 DECISION = Decision(
     slug="kustomizations-are-rooted",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="kustomize.toolkit",
     incident="orphan-kustomization",
     applies=_graph.why_not_applicable,

@@ -51,7 +51,6 @@ def find_registry_mirrors(repo: Repository) -> Iterator[tuple[str, dict[str, Any
 DECISION = Decision(
     slug="mirrors-fall-back",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)mirror",
     incident="mirror-without-fallback",
     reads=("yaml", "hcl"),

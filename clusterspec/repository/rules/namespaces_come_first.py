@@ -73,7 +73,6 @@ def _find_namespace_creators(repo: Repository, cluster: Cluster) -> dict[str, se
 DECISION = Decision(
     slug="namespaces-come-first",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="namespace",
     warns=True,  # Violations are warnings by default.
     incident="namespace-after-its-objects",

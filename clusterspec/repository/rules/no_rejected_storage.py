@@ -13,7 +13,6 @@ from clusterspec.repository.values import get, iter_mappings
 CHARTS = re.compile(r"^(?:longhorn|openebs|localpv-provisioner|mayastor|rook-ceph|rook-ceph-cluster)$")
 PROVISIONERS = re.compile(r"longhorn\.io|openebs\.io|^rook-ceph\.")
 SATISFIES = "Proxmox CSI; for volumes that several pods share, an NFS export"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -42,7 +41,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="no-rejected-storage",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)longhorn|openebs|localpv|mayastor|rook",
     incident="rejected-storage-returns",
     check=check,

@@ -9,7 +9,6 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _machines
 
 SATISFIES = "the same settings in the initial machine configuration"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -32,7 +31,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="no-runtime-patches",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"talos",
     incident="talos-mount-race",
     reads=("hcl", "shell"),

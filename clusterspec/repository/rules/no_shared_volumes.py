@@ -13,7 +13,6 @@ from clusterspec.repository.rules._claims import Pvc
 SHARING = re.compile(r"nfs|smb|cifs|cephfs|\.file\.|glusterfs", re.IGNORECASE)
 """Provisioners and drivers whose volumes may be shared."""
 SATISFIES = "ReadWriteOnce, or a StorageClass that supports sharing, such as NFS"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -43,7 +42,6 @@ def _can_share(repo: Repository, pvc: Pvc) -> bool:
 DECISION = Decision(
     slug="no-shared-volumes",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"ReadWriteMany|RWX",
     incident="rwx-not-available",
     applies=lambda repo: "" if next(_claims.list_pvcs(repo), None) else "this repository has no PVCs",

@@ -15,7 +15,6 @@ from clusterspec.repository.values import Document, FileLocation, find_line, get
 LINE = re.compile(r"^\s*(also-notify|master|primary)\s*=\s*(\S+)", re.MULTILINE)
 ON = {"yes", "true", "on", "1"}
 SATISFIES = "Native zones that rely on the SOA refresh interval instead of NOTIFY"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -80,7 +79,6 @@ def _extract_notify_settings(name: str, value: Any) -> Iterator[tuple[str, str]]
 DECISION = Decision(
     slug="notify-is-off",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)pdns|powerdns",
     incident="notify-source-rejected",
     applies=_powerdns.why_not_applicable,

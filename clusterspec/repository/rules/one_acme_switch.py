@@ -13,7 +13,6 @@ from clusterspec.repository.values import RenderedObject
 
 CHOICE = re.compile(r"(?:^|/)(staging|production|prod)/?$")
 SATISFIES = "a single setting that selects the ACME environment for both issuers and trust bundles"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -71,7 +70,6 @@ def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
 DECISION = Decision(
     slug="one-acme-switch",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)issuer",
     incident="profile-mixed",
     applies=lambda repo: (

@@ -9,7 +9,6 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import RenderedObject, iter_mappings, walk_values
 
 SATISFIES = "a dns01 solver"
-"""The expected state, which is shown with a violation."""
 ISSUERS = {"ClusterIssuer", "Issuer"}
 
 
@@ -42,7 +41,6 @@ def _find_acme_issuers(repo: Repository) -> Iterator[RenderedObject]:
 DECISION = Decision(
     slug="only-dns01",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)http01|acme",
     incident="http01-unreachable",
     applies=lambda repo: "" if next(_find_acme_issuers(repo), None) else "no ACME issuer is configured here",

@@ -39,7 +39,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="policies-have-rules",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=build_kind_pattern(*(kind for _, kind in _RULES)),
     incident="policy-without-rule",
     check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.

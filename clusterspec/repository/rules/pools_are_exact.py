@@ -166,7 +166,6 @@ def _find_requests_in(
 DECISION = Decision(
     slug="pools-are-exact",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)IPAddressPool|IPPool|loadBalancerIP|address-pool|lb-?ipam",
     incident="address-pool-drift",
     applies=_pools.why_not_applicable,

@@ -24,7 +24,6 @@ class Route:
 
     Attributes:
         said: The route as it is written in the repository.
-        place: The file and line of the route.
         network: The parsed route, or None if the text is not a valid network.
     """
 
@@ -95,7 +94,6 @@ def _parse_network(route_text: str) -> IPv4Network | None:
 DECISION = Decision(
     slug="routes-cover-the-pools",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)advertise|TS_ROUTES|Pool\b",
     incident="tailscale-bad-cidr",
     reads=("yaml", "rendered", "hcl", "shell"),

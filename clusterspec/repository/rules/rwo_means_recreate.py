@@ -21,7 +21,6 @@ from clusterspec.repository.rules._words import is_off
 from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
 
 SATISFIES = "strategy Recreate"
-"""The expected state, which is shown with a violation."""
 _HABIT = "rolling updates"
 """The label under which the report lists many violations of this rule as one entry."""
 _STATEFULSET_TYPES = ("statefulset", "sts")
@@ -266,7 +265,6 @@ def _format_path(path: tuple[str | int, ...]) -> str:
 
 DECISION = Decision(
     slug="rwo-means-recreate",
-    # An unreadable file that matches this pattern could hide a violation.
     signs="claimName|persistence",
     warns=True,  # Violations are warnings by default.
     incident="rwo-rolling-deadlock",

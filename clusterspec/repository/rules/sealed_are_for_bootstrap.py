@@ -99,7 +99,6 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="sealed-are-for-bootstrap",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=build_kind_pattern("SealedSecret"),
     incident="sealed-at-runtime",
     reads=("yaml", "rendered", "hcl"),

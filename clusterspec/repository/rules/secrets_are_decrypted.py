@@ -88,7 +88,6 @@ def _is_encrypted(obj: RenderedObject) -> bool:
 
 DECISION = Decision(
     slug="secrets-are-decrypted",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"ENC\[AES",
     incident="sops-not-decrypted",
     applies=lambda repo: "" if repo.clusters or repo.synced else "neither Flux nor Argo CD applies anything",

@@ -68,7 +68,6 @@ _IDENTIFIER_KEY = re.compile(
 _CREDENTIAL_WORD = re.compile(r"(?i)secret|session|token|key|pass|auth|hook")
 """Marks identifiers that grant access, such as Vault's secret-id or a webhook's ID."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
-"""The expected state, which is shown with a violation."""
 NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
 )
@@ -446,7 +445,6 @@ def _scan_terraform(block: Block) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="secrets-not-literal",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=SIGNS,
     warns=True,  # Violations are warnings by default.
     incident="secret-in-git",

@@ -20,7 +20,6 @@ from clusterspec.repository.values import Expression, FileLocation, RenderedObje
 CREDENTIAL = re.compile(r"client[_-]?secret|oidc|oauth", re.IGNORECASE)
 PROVIDERS = re.compile(r"^(authentik_provider_oauth2|keycloak_openid_client|zitadel_application_oidc)$")
 SATISFIES = "one Vault path that Terraform writes and that both the client and the provider read"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -109,7 +108,6 @@ def _skip_reason(repo: Repository) -> str:
 DECISION = Decision(
     slug="sso-has-one-source",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)client.?secret|oauth|oidc",
     incident="sso-two-sources",
     reads=("yaml", "rendered", "hcl"),

@@ -167,7 +167,6 @@ def _skip_reason(repo: Repository) -> str:
 
 DECISION = Decision(
     slug="storage-classes-exist",
-    # An unreadable file that matches this pattern could hide a violation.
     signs="storageClass",
     incident="storageclass-missing",
     applies=_skip_reason,

@@ -75,7 +75,6 @@ def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Vi
 
 DECISION = Decision(
     slug="stores-resolve",
-    # An unreadable file that matches this pattern could hide a violation.
     signs="(?i)storeRef|generatorRef",
     incident="store-missing",
     applies=_secrets.why_not_applicable,

@@ -22,7 +22,6 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
 
 DECISION = Decision(
     slug="targets-exist",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"Refs?\b|(?:secret|claim|Class|Account)Name|backend|configMap|valuesFrom",
     incident="reference-to-nothing",
     applies=lambda repo: "" if repo.objects or repo.releases else "this repository deploys no objects",

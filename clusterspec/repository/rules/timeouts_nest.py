@@ -96,7 +96,6 @@ def _release_timeout(release: HelmRelease) -> float | None:
 DECISION = Decision(
     slug="timeouts-nest",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs=build_kind_pattern("HelmRelease"),
     incident="timeout-race",
     applies=_graph.why_not_applicable,

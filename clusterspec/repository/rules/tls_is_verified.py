@@ -32,7 +32,6 @@ FLAGS = re.compile(
 CURL = re.compile(r"\bcurl\b[^|;&\n]{0,1000}?\s(?:-[a-zA-Z]*k[a-zA-Z]*|--insecure)(?=\s|$)")
 _DESCRIPTIVE_KINDS = ("CustomResourceDefinition", "GrafanaDashboard")
 SATISFIES = "TLS verification enabled, with the issuing CA trusted by the client"
-"""The expected state, which is shown with a violation."""
 _KUBELET_FIX = "serverTLSBootstrap on each kubelet and a CSR approver, after which this flag can be removed"
 
 
@@ -130,7 +129,6 @@ def _display_name(document: Document) -> str:
 
 DECISION = Decision(
     slug="tls-is-verified",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)verif|insecure|no-check-cert|reject_unauth|\bcurl\b.{0,300} -\w*k",
     incident="vault-http-client",
     reads=("yaml", "hcl", "shell"),

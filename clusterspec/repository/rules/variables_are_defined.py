@@ -99,7 +99,6 @@ def _check_unexpanded(cluster: Cluster, obj: RenderedObject) -> Iterator[Violati
 DECISION = Decision(
     slug="variables-are-defined",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"\$\{",
     incident="variable-undefined",
     applies=_graph.why_not_applicable,

@@ -247,7 +247,6 @@ def _check_providers(repo: Repository) -> Iterator[Violation]:
 
 DECISION = Decision(
     slug="versions-are-pinned",
-    # An unreadable file that matches this pattern could hide a violation.
     signs=SIGNS,
     incident="chart-or-image-gone",
     reads=("yaml", "rendered", "hcl"),

@@ -27,7 +27,6 @@ def check(repo: Repository) -> Iterator[Violation]:
 DECISION = Decision(
     slug="wait-or-health-checks",
     of_flux=True,  # Checks only objects that Flux applies.
-    # An unreadable file that matches this pattern could hide a violation.
     signs="healthChecks",
     incident="inert-health-checks",
     applies=_graph.why_not_applicable,

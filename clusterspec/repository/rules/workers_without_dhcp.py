@@ -14,7 +14,6 @@ from clusterspec.repository.values import FileLocation, iter_mappings, walk_valu
 DHCP = re.compile(r"\bdhcp\s*[=:]\s*(true|false)\b")
 STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")
 SATISFIES = "dhcp: false on the interface that has an address"
-"""The expected state, which is shown with a violation."""
 
 
 def check(repo: Repository) -> Iterator[Violation]:
@@ -87,7 +86,6 @@ def _format_attributes(body: object) -> str:
 DECISION = Decision(
     slug="workers-without-dhcp",
     optional=True,
-    # An unreadable file that matches this pattern could hide a violation.
     signs=r"(?i)dhcp|interface",
     incident="worker-dual-ip",
     reads=("yaml", "hcl"),

@@ -164,7 +164,7 @@ def _move(graph: Needs, members: list[Member], stage: Stage, description: str = 
 
 
 def _split(graph: Needs, members: list[Member], dependency: Stage | None) -> Iterator[Edit]:
-    """Yield the edit that moves objects to a new Kustomization, whose manifest is beside that of their own."""
+    """Yield the edit that moves objects to a new Kustomization, defined next to their current Kustomization."""
     source = members[0].stage
     stage = Stage("a new Kustomization", source.object, waits=False)
     stage.started.needs += (need for need in graph[source.started] if need.link is not Link.DEPENDS_ON)
