@@ -36,7 +36,7 @@ OUTSIDE = ("vps", "internet", "parent")
 NEEDED = ("network_segments", "machines", "pki", "etcd", "apiserver", "containerd")
 """Units that a single node needs to become Ready, beside its kubelet."""
 OPTIONAL = ("alone", "conformance", "outage")
-"""What `--skip` accepts. A run of the specification (`conformance`) is never part of this measurement."""
+"""The values of `--skip`. A run of the specification (`conformance`) is never part of this measurement."""
 _OUTAGE = "API outage after a power cut of the VIP's holder, s"
 
 

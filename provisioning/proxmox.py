@@ -38,7 +38,6 @@ class Proxmox:
         host: The host's node name in Proxmox.
         ids: The IDs of the only VMs that may be powered on or off.
         token: The API token, "USER@REALM!NAME=SECRET".
-        roots: A PEM file with the CA certificates to trust, or None to use the system's CAs.
         timeouts: How long to wait for a Proxmox task, and for the VM to reach the new state.
 
     """

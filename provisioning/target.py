@@ -59,10 +59,8 @@ class Target:
     """A running cluster that scenarios are run against.
 
     Attributes:
-        name: The name of the target.
         provider: "lab" only for the lab that this checkout manages. Any other cluster, including a
             lab that is accessed like a user's cluster, is "existing".
-        inventory: The description of the cluster.
         kubeconfig: The path of the kubeconfig. For an existing cluster, this is an in-memory copy that always
             points to that cluster (`Kubeconfig.path`).
         identity: The UID that the kube-system namespace had when clusterspec connected to the cluster.

@@ -24,7 +24,6 @@ class Column:
     """A table column.
 
     Attributes:
-        heading: The column title.
         spare: 0 if the column is always shown. Otherwise a narrow terminal may drop it, highest value first.
         colours: The colour for each cell text that should be highlighted.
 

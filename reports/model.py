@@ -66,7 +66,6 @@ class Observation:
     """A value that a scenario observed.
 
     Attributes:
-        what: The name of the observation.
         value: The observed value as text of any length.
         vantage: The network location from which the value was observed.
         at: The time of the observation.

@@ -142,7 +142,7 @@ def _explains_tls(root: RootCause, other: RootCause) -> bool:
 
 
 def _explains_blame(root: RootCause, other: RootCause) -> bool:
-    """Return whether `other` is only blamed by steps, and its scenarios are a strict subset of those of `root`.
+    """Return whether `other` is only blamed by steps, and its scenarios are a strict subset of `root`'s scenarios.
 
     Scenarios that share a possible cause are one problem, whichever object each failed step named.
     """

@@ -12,7 +12,6 @@ class ScenarioResult:
     """One evaluated scenario.
 
     Attributes:
-        scenario: The scenario as it was recorded.
         verdict: The final verdict, which may differ from the recorded one.
         reason: The explanation of the verdict.
         planned_passes: True if the scenario passes although its feature is marked as not built yet.

@@ -79,7 +79,7 @@ class Provenance:
 
 
 def classify(stand_in: StandIn) -> EvidenceKind:
-    """Return what a test against this substitute counts as."""
+    """Return the kind of evidence that a test against this substitute provides."""
     if not stand_in.kind and stand_in.name.startswith(_CANNED_PREFIXES):
         return EvidenceKind.CANNED
     return _BASIS_BY_KIND.get(stand_in.kind, EvidenceKind.UNIDENTIFIED)

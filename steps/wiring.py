@@ -133,7 +133,6 @@ class Scratch(Protocol):
     `apply` takes the name of a manifest template in `steps/manifests/`, and `create` takes a complete object.
 
     Attributes:
-        namespace: The name of the namespace.
         host_label: A suffix that makes the scenario's hostnames unique, as in "web-<host_label>.<domain>".
 
     """

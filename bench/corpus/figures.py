@@ -77,7 +77,7 @@ def measure(incidents: Iterable[Path], healthy: Iterable[Path]) -> Figures:
 
 
 def judge(recorded: Recording) -> Sequence[Statement]:
-    """Return what the scenarios about objects report, each finding once."""
+    """Return the findings of the health scenarios for a recording, without duplicates."""
     snapshot = health.capture_snapshot(RecordedApi(recorded))
     findings = {
         (str(analyzed.object), analyzed.reason): analyzed

@@ -18,7 +18,7 @@ _NO_NAME = "an element was used that has neither a name nor a usable selector"
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """What `listen.js` reports.
+    """A browser event that `listen.js` reports.
 
     Attributes:
         id: Identifies the control. A label has the id of its field.

@@ -22,7 +22,7 @@ from clusterspec.text import join_with_and
 
 
 def classify_release(table: outside.Table, release: HelmRelease) -> str:
-    """Return what a remote chart does or needs. A local chart is classified by its objects instead."""
+    """Return the table's description of a remote chart. A local chart is classified by its objects instead."""
     if release.rendered is not None:
         return ""
     if table == "outside" and (release.chart, release.namespace) == ("coredns", "kube-system"):

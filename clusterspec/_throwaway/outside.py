@@ -42,7 +42,7 @@ def _find_product(table: Table, field: str, value: str) -> str:
 
 
 def classify_name(table: Table, name: str) -> str:
-    """Return what the product of a chart or image does or needs; "" if the table does not list it."""
+    """Return the table's description of a chart's or image's product; "" if the table does not list it."""
     return _find_product(table, "names", re.split("[:@]", name.rstrip("/").rpartition("/")[2])[0].lower())
 
 

@@ -55,7 +55,7 @@ class Unit(NamedTuple):
 
 @dataclass(slots=True)
 class Session:
-    """What all providers of one process share.
+    """The state that all providers of one process share.
 
     Attributes:
         resources: Releases the workspace, the Git server and the test CA when the process ends.

@@ -98,13 +98,7 @@ class LoginApi(Protocol):
     ) -> Account | None:
         """Return an account by its username, or None if it does not exist. Raises CannotObserve.
 
-        Args:
-            vantage: The machine from which the request is sent.
-            host: The application's hostname.
-            username: The name of the account.
-            access: The administrator's credential, or None if none is available.
-            roots: A PEM file of trusted CAs, or None for the system trust store.
-
+        `access` is the administrator's credential, or None if none is available.
         """
         ...
 

@@ -64,8 +64,6 @@ class Session:
     Attributes:
         application: The application's key in the inventory, such as "gitea".
         host: The application's public hostname.
-        vantage: The machine from which requests are sent.
-        roots: A PEM file of trusted CAs, or None for the system trust store.
         headers: The headers that carry the user's token, if any.
 
     """

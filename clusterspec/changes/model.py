@@ -163,7 +163,6 @@ class Difference:
     """How one object differs between two fingerprints.
 
     Attributes:
-        object: The kind, namespace and name of the object.
         action: Whether the object was added, removed or changed.
         fields: The changed fields. Empty if the object was added or removed, or if only its version changed.
         between: The capture times of the two fingerprints.

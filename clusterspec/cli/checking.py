@@ -46,7 +46,6 @@ class RecordedCheck:
 
     Attributes:
         run: The record with the result of each scenario.
-        judged: The overall evaluation of the run.
         folder: The directory in which the run is saved, or None if it could not be saved.
 
     """
@@ -71,7 +70,6 @@ class ClusterCheck:
         owner: The user's settings, such as accepted findings and disabled rules.
         access: The kubeconfig of the cluster.
         redactor: Removes credentials from the saved run.
-        api: The Kubernetes API client.
         out: The directory of saved runs.
         lists: The cache of API list responses, or None if caching is not enabled.
 

@@ -203,11 +203,7 @@ def add_subcommands(parser: Parser) -> Commands:
 def list_in_groups(parser: Parser, below: Commands, groups: Mapping[str, Sequence[str]]) -> None:
     """Group the subcommands in ``--help``, above the options.
 
-    Args:
-        parser: The parent parser.
-        below: The parent's collection of subcommands.
-        groups: Maps each group title to the module names of its subcommands.
-
+    `below` holds the subcommands of `parser`. `groups` maps each group title to the module names of its subcommands.
     """
     # argparse has one list of subcommands, and no public way to divide it.
     rows = {row.dest.replace("-", "_"): row for row in below._get_subactions()}  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001

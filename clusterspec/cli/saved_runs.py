@@ -30,7 +30,6 @@ class Command:
     """A subcommand of ``python -m reports``.
 
     Attributes:
-        help: The help text.
         arguments: Maps each argument name to its keyword arguments for argparse's `add_argument`.
         answer: The handler, which returns the text to print.
 

@@ -34,7 +34,6 @@ class TemporaryInventory:
     """A generated inventory file.
 
     Attributes:
-        file: The path of the file.
         found: The discovery result from which the file was written.
         kubeconfig: The value for pytest's ``--kubeconfig`` option.
 

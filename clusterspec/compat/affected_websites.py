@@ -27,11 +27,8 @@ def websites(
 ) -> tuple[Scenario, ...]:
     """Check the affected websites and return the scenario results, or nothing if no website is affected.
 
-    Args:
-        look: A snapshot of the cluster and its comparison with the baseline run.
-        visitor: The client that sends requests to the websites.
-        accepted: The findings that the user has chosen to accept.
-        progress: Receives progress updates during the check.
+    `look` is a snapshot of the cluster and its comparison with the baseline run. `accepted` are the findings that the
+    user has chosen to accept.
     """
     hosts = [
         name for name in published_hosts(look.snapshot) if look.comparison.touches(Ref("Host", "", name))

@@ -42,7 +42,6 @@ class Cluster:
     """A cluster snapshot with API server metadata.
 
     Attributes:
-        snapshot: The Kubernetes objects that were read.
         server: The URL of the API server.
         version: The Kubernetes version of the API server.
         identity: The UID of the kube-system namespace, which identifies the cluster; "" if it is not readable.

@@ -31,11 +31,7 @@ def discover_provider_host(
 ) -> Fact | None:
     """Return the provider's host as an inventory value, marked as a guess if ambiguous; None if there is none.
 
-    Args:
-        known: The cluster's objects and the products detected among them.
-        vantage: The machine from which requests are sent.
-        targets: The hosts to which application logins were seen to redirect.
-
+    `targets` are the hosts to which application logins were seen to redirect.
     """
     hosts = [host for host in known.hosts(known.provider) if not _is_outpost_only(known, host)]
     if confirmed := [host for host in hosts if host in targets]:

@@ -64,11 +64,8 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
 
     Raises CannotDrill if verification fails and the inventory does not waive isolation.
 
-    Args:
-        site: The restore test's access to the cluster.
-        gate: A container of the pod that has a shell, from which test connections are made.
-        workload: The production workload that the pod is a copy of.
-
+    `gate` is a container of the pod that has a shell, from which test connections are made. `workload` is the
+    production workload that the pod is a copy of.
     """
     if has_consent(site, workload) and not site.inventory.cni.enforces_policies:
         _create_policy(site, gate.pod)

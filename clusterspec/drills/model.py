@@ -27,7 +27,6 @@ class RestoreSource:
     """A PVC or database, and the backup to restore it from.
 
     Attributes:
-        snapshot: The cluster's Kubernetes objects.
         data: The production PVC or database.
         backup: The backup of that data. `backup.plan` is the object that defines it, such as a CronJob.
         path: A glob pattern for a path within the backup, if the scenario specifies one.

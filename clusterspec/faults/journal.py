@@ -31,7 +31,6 @@ class Entry:
     """The record of a fault that has been injected, or was about to be injected.
 
     Attributes:
-        file: The path of the entry.
         fault: The name of the fault.
         memo: The original state that is needed to revert the fault.
         started: When the entry was written, as an ISO 8601 timestamp in UTC.

@@ -29,8 +29,6 @@ class Log:
     """The tail of a container's log.
 
     Attributes:
-        pod: The pod that contains the container.
-        container: The container's name.
         text: The last lines of the log.
         previous: Whether the log is from before the last restart, as with `kubectl logs --previous`.
         errors: An excerpt of the error lines, if the container is ready or has succeeded.
@@ -51,8 +49,6 @@ class UnreadLog:
     """A container log that a rule needed but that could not be read.
 
     Attributes:
-        pod: The pod that contains the container.
-        container: The container's name.
         why: The cause, as one of the fixed phrases in `logs.sources.Why`.
         detail: The API server's error message, if any.
 

@@ -59,7 +59,6 @@ class NightlyConfig:
     """The configuration of one nightly run.
 
     Attributes:
-        inventory: The description of the cluster.
         file: The file from which the inventory was loaded.
         tier: The name of the profile that selects the scenarios, such as "conformance".
         out: The folder of saved runs.

@@ -30,7 +30,6 @@ class InjectionPlan:
     """A fault to inject, and the scenarios to run while it is active.
 
     Attributes:
-        fault: The fault to inject.
         turned: The scenarios that must detect the fault: their verdict must turn from pass to fail or unknown.
         witnesses: Unrelated control scenarios, which must still pass.
 

@@ -33,7 +33,6 @@ class RunEvaluation:
     """The outcome of one pytest run.
 
     Attributes:
-        outcome: The overall result.
         reasons: Sentences that say what is wrong, most important first.
         run: The record that pytest saved, if any.
         judged: The verdict of each scenario in that record.

@@ -84,7 +84,6 @@ class PreflightResult:
     """The result of one check.
 
     Attributes:
-        check: The check that ran.
         wrong: The error message, or "" if the check passed.
         change: Advice on how to fix the error.
         is_unknown: Whether the check got no result, so that the prerequisite may well be met.

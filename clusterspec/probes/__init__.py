@@ -4,5 +4,6 @@ A probe works from a vantage point (`probes.vantage`), and never asserts, waits 
 target. Network failures (refused, timed out, reset ...) are returned as values from `probes.outcomes`. If no
 observation is possible, a probe raises `probes.outcomes.CannotObserve`.
 
-A `roots` argument is a PEM file of trusted CAs, or None for the default CAs (see `probes.pki.authorities`).
+A `roots` argument or attribute, here and in the code that calls probes, is a PEM file of trusted CAs, or None for the
+default CAs (see `probes.pki.authorities`).
 """

@@ -38,7 +38,7 @@ _STRUCTURED = re.compile(r"[\w+]+://|[{\[]\s*[\"{\[]|-----|(?:- )?[\w.-]+:\s")
 _HOST_OR_EMAIL = re.compile(
     r"(?:[a-z.-]+@)?(?:[a-z\d-]+\.)+(?:com|org|net|dev|app|svc|local|internal|lan|arpa|test|[a-z]{2})(?::\d+)?"
 )
-"""A value whose ends are also those of other names, such as the cluster's domain."""
+"""Matches a value that can share a prefix or suffix, such as the cluster's domain, with other names."""
 _MIN_TRUNCATED_LENGTH = 16
 """Minimum length of a secret whose prefixes and suffixes are recognized."""
 _MIN_FRAGMENT_LENGTH = 12
@@ -290,7 +290,7 @@ def _make_token_pattern(token: str) -> str:
 
 
 def _skip_symbols(text: str, position: int, symbols: str) -> int:
-    """Return the position after those of the symbols that the text has at `position`."""
+    """Advance `position` past each of `symbols` that comes next in the text, and return the new position."""
     for token in _TOKEN.findall(symbols):
         pattern = r"\\*+[\s+]" if token.isspace() else _LINE_BREAK + _make_token_pattern(token)
         if match := re.compile(pattern).match(text, position):

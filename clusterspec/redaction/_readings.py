@@ -20,7 +20,7 @@ _MAX_ROUNDS = 8
 _BARE_ENTITIES = "|".join(
     name for name, text in html5.items() if not name.endswith(";") and (text.isalpha() or text in '&<>"\xa0')
 )
-"""Names that browsers also decode without a semicolon. Those of other symbols begin words, as in `&region=`."""
+"""Names that browsers also decode without a semicolon. Other entity names can begin words, as in `&region=`."""
 # There is no rule for `\\` or `\"`: the search skips backslashes. So no two rules overlap, and a secret that itself
 # looks escaped has the same last reading as its escaped forms. The leading set lets the engine skip other text.
 _ESCAPE = re.compile(

@@ -28,7 +28,7 @@ class ChangeScope:
 
     @cached_property
     def started(self) -> datetime | None:
-        """The time of the first write. A deletion has no time, so the fallback is that of the earlier run."""
+        """The time of the first write. A deletion has no time, so the fallback is the time of the earlier run."""
         times = filter(None, (text.parse_utc_time(difference.at) for difference in self.differences))
         return min(times, default=text.parse_utc_time(self.before.taken) if self.before else None)
 

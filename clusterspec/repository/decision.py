@@ -25,7 +25,6 @@ class Violation:
     """A rule violation in a repository.
 
     Attributes:
-        place: The file and line.
         object: A short, stable name such as "Deployment default/web". Waivers and baselines match on it.
         found: The observation. Baselines store a hash of this text; see ``baseline`` before rewording it.
         would_satisfy: The expected state, as a noun phrase.
@@ -58,7 +57,6 @@ class Undetermined:
     """An object that a rule cannot check, because the files do not determine a value.
 
     Attributes:
-        place: The file and line.
         why: The reason why the object cannot be checked.
         cause: Entries with the same cause are listed as one.
         minor: Whether the entry counts only if its rule is enabled by name.

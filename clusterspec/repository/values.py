@@ -27,7 +27,6 @@ class UnreadFile:
     """A file that could not be read or rendered.
 
     Attributes:
-        place: The file and line.
         kind: One of ``KINDS``.
         why: The reason. Baselines store a hash of this text; see ``baseline`` before rewording it.
         text: The raw content, or None if unavailable. A rule that needs this kind of file gets the verdict

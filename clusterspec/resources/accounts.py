@@ -37,8 +37,6 @@ class _Administration:
 
     Attributes:
         read: Returns the administrator's username and credential.
-        vantage: The machine from which requests are sent.
-        roots: The trusted CA bundle, or None for the system trust store.
     """
 
     host: str
@@ -84,11 +82,7 @@ class Accounts:
     ) -> None:
         """Create the account manager.
 
-        Args:
-            inventory: The description of the cluster.
-            vantage: The machine from which requests are sent.
-            roots: The trusted CA bundle, or None for the system trust store.
-            credential: Returns the path of the file that holds a named credential.
+        `credential` returns the path of the file that holds a named credential.
         """
         self._inventory, self._vantage, self._roots, self._credential = inventory, vantage, roots, credential
 

@@ -22,7 +22,6 @@ class Buckets(NamedResourceFactory[tuple[str, Page | NetworkFailure]]):
     """
 
     gone = "ActivityWatch has deleted the scenario's bucket"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, place: Callable[[], tuple[Vantage, int]], run: RunIdentity) -> None:
         super().__init__(run)

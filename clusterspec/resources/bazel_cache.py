@@ -36,7 +36,6 @@ class Cache:
     """A client for one Bazel remote cache.
 
     Attributes:
-        roots: The trusted CA bundle, or None for the system trust store.
         access: The username and password for HTTP basic authentication.
     """
 
@@ -49,9 +48,7 @@ class Cache:
     ) -> tuple[Entries, tuple[http.Response | NetworkFailure, ...]]:
         """Upload new entries, and return them with the responses.
 
-        Args:
-            client: The machine or pod from which requests are sent.
-            stranger: Whether to upload anonymously, without credentials.
+        With `stranger`, the upload is anonymous.
         """
         entries = Entries(f"clusterspec {secrets.token_hex(16)}".encode())
         headers = {} if stranger else basic_auth_header(self.access)

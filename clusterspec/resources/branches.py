@@ -36,7 +36,6 @@ class Branches(NamedResourceFactory[Branch]):
     """Creates branches, and removes them from the server."""
 
     gone = "the scenarios' branches are removed from the Git server"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, vantage: Vantage, remote: Remote, run: RunIdentity) -> None:
         """`vantage` is where git runs; it must share this machine's file system."""

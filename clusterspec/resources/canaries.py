@@ -63,7 +63,7 @@ class CanaryData(ABC):
             self._write()
 
     def describe_loss(self) -> str | None:
-        """Return what the application lacks, or None if the data is intact."""
+        """Describe the data that the application has lost; return None if the data is intact."""
         with self._translate_errors():
             return self._describe_loss()
 

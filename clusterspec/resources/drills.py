@@ -68,7 +68,6 @@ class SnapshotRestoreTest(NamedResourceFactory[str]):
     """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
 
     gone = "the API accepts the deletion of the restore test Jobs"
-    """The state that cleanup waits for, as shown in progress and error messages."""
     cron_job: str
 
     def __init__(self, target: Target, api: Api, namespace: str, run: RunIdentity) -> None:

@@ -19,7 +19,6 @@ class OwnerEdits(NamedResourceFactory[None]):
     """Edits labels, and restores those that Flux did not restore."""
 
     gone = "the edited labels have their original value"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, api: Api, run: RunIdentity) -> None:
         super().__init__(run)

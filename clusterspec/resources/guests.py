@@ -85,7 +85,6 @@ class RemotePrograms(NamedResourceFactory[RemoteProgram]):
     """Creates and removes the working directories of helper programs on one machine."""
 
     gone = "the scenario's programs have exited"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, machine: Vantage, run: RunIdentity) -> None:
         super().__init__(run)

@@ -79,7 +79,6 @@ class Images(NamedResourceFactory[str]):
     """Pushes test images, which contain only random data."""
 
     gone = "the registry has removed the scenario's image"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self,
@@ -91,12 +90,8 @@ class Images(NamedResourceFactory[str]):
     ) -> None:
         """Create a factory for one registry.
 
-        Args:
-            run: The current test run, which generates unique names.
-            vantage: The machine from which requests are sent.
-            origin: The registry's URL, as "https://HOST".
-            roots: The trusted CA bundle, or None for the system trust store.
-            administrator: Returns the admin credential. Called only for Harbor.
+        `origin` is the registry's URL, as "https://HOST". `administrator` returns the admin credential, and is called
+        only for Harbor.
         """
         super().__init__(run)
         self._vantage, self._origin, self._roots = vantage, origin, roots

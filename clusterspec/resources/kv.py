@@ -58,7 +58,6 @@ class KvFolders(NamedResourceFactory[ScratchKv]):
     """Creates folders for secrets; removes them with all versions of their secrets."""
 
     gone = "the scenarios' secrets are removed from Vault"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, servers: VaultServers, run: RunIdentity) -> None:
         super().__init__(run)

@@ -154,7 +154,6 @@ class Namespaces(NamedResourceFactory[Scratch]):
     """Creates namespaces. Cleanup returns once the API accepts the deletion, without waiting for it to finish."""
 
     gone = "the API accepts the removal of the scenarios' namespaces"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self,

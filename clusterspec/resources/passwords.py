@@ -51,7 +51,6 @@ class PasswordChange(NamedResourceFactory[Secret]):
     """Changes a password and later reverts it, triggering an immediate ExternalSecret refresh each time."""
 
     gone = "the original password is restored in Vault"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, servers: VaultServers, stored: PasswordLocation, run: RunIdentity) -> None:
         super().__init__(run)

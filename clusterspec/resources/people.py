@@ -28,7 +28,6 @@ class TemporaryUsers(NamedResourceFactory[Person]):
     """Creates users and changes their groups. Raises CannotObserve where the identity provider fails."""
 
     gone = "the users of this run are removed"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self,

@@ -23,7 +23,6 @@ class RestoringPower(NamedResourceFactory[None]):
     """
 
     gone = "the API server no longer reports stale statuses from before the power cut"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, power: PowerControl, api: Api, timeouts: Timeouts, run: RunIdentity) -> None:
         """`timeouts` limits the wait for a machine's status to be updated after it is powered on."""

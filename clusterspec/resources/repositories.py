@@ -76,7 +76,6 @@ class Repository:
 
     Attributes:
         vantage: The machine through which git's connections are proxied.
-        roots: The trusted CA bundle, or None for the system trust store.
         folder: The directory for local checkouts.
     """
 
@@ -165,10 +164,9 @@ class Repositories(NamedResourceFactory[Repository]):
     """Creates repositories as a signed-in user."""
 
     gone = "Gitea has removed the scenario's repository"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, run: RunIdentity, roots: Path | None, folder: Path) -> None:
-        """`roots` is the trusted CA bundle (None for the system's), and `folder` holds the local checkouts."""
+        """`folder` holds the local checkouts."""
         super().__init__(run)
         self._roots, self._folder = roots, folder
         self._by_name: dict[str, tuple[str, Repository]] = {}

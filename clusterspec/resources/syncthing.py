@@ -44,7 +44,6 @@ class Client:
 
     Attributes:
         place: Returns where the API currently listens: a vantage point, and a port on its localhost.
-        key: The API key.
     """
 
     place: Callable[[], tuple[Vantage, int]]
@@ -92,7 +91,6 @@ class Folders(NamedResourceFactory[str]):
     """Creates folders and devices in the cluster's Syncthing."""
 
     gone = "Syncthing has removed the scenario's folder"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(
         self, cluster: Client, shell: Callable[[], Vantage], guests: RemotePrograms, address: str

@@ -146,7 +146,6 @@ class Torrents(NamedResourceFactory[Swarm]):
     """Adds test torrents to the cluster's qBittorrent, and deletes them along with their files."""
 
     gone = "qBittorrent has deleted the scenario's torrent"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, cluster: Client, guests: RemotePrograms, address: str) -> None:
         """`guests` starts the tracker and the seed on the machine whose IP address is `address`."""

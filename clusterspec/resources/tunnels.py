@@ -17,7 +17,6 @@ class TunnelOutages(NamedResourceFactory[str]):
     """Takes down tunnel interfaces in pods. If the run is killed, the VPN client's health check restores the tunnel."""
 
     gone = "the pod whose tunnel was interrupted is deleted"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, target: Target, api: Api, run: RunIdentity) -> None:
         super().__init__(run)

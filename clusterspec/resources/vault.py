@@ -78,12 +78,8 @@ class VaultServers:
 def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
     """Discover Vault's servers. Raises CannotObserve if Vault is not installed.
 
-    Args:
-        inventory: The description of the cluster.
-        api: The Kubernetes API client.
-        place: The node from which Vault clients connect.
-        token: The file that holds the administrator's token, or None.
-        folder: The directory to which the internal CA certificates are written.
+    Vault clients connect from the node `place`. `token` is the file that holds the administrator's token, if any. The
+    internal CA certificates are written to `folder`.
     """
     namespace, vault_config = inventory.services["vault"].namespace, inventory.vault
     ca_namespace = inventory.services["cert-manager"].namespace
@@ -104,7 +100,6 @@ class VaultSealer(NamedResourceFactory[None]):
     """Seals servers. Afterwards, a server that is still sealed is restarted and unseals itself."""
 
     gone = "sealed servers are restarted"
-    """The state that cleanup waits for, as shown in progress and error messages."""
 
     def __init__(self, servers: VaultServers, kill: Callable[[str, str], None], run: RunIdentity) -> None:
         """`kill` is a function that deletes a pod, given its namespace and name."""

@@ -27,15 +27,7 @@ def request_json(
 
     Raises CannotObserve if there is no response.
 
-    Args:
-        vantage: The machine or network location from which the request is sent.
-        method: The HTTP method.
-        url: The URL to request.
-        body: The value to send as JSON, or None for no body.
-        headers: Additional request headers.
-        roots: A PEM file of trusted CAs, or None for the system trust store.
-        timeout: The request timeout in seconds.
-
+    `body` is sent as JSON unless it is None. `headers` are additional request headers, and `timeout` is in seconds.
     """
     reply = http.request(
         vantage,

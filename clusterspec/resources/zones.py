@@ -45,24 +45,14 @@ class ScratchZone:
 
 
 class Zones(NamedResourceFactory[ScratchZone]):
-    """Creates temporary DNS zones for the scenarios of one test run, and deletes them afterwards.
-
-    Attributes:
-        gone: The description of the condition that the base class waits for during clean-up.
-
-    """
+    """Creates temporary DNS zones for the scenarios of one test run, and deletes them afterwards."""
 
     gone = "the scenarios' zones are removed"
 
     def __init__(self, vantage: Vantage, server: str, key: Secret, run: RunIdentity) -> None:
         """Configure access to the PowerDNS API.
 
-        Args:
-            vantage: The machine from which API requests are sent.
-            server: The address of the PowerDNS API.
-            key: The API key.
-            run: The current test run, which generates unique zone names.
-
+        `server` is the address of the API, and `key` is its API key.
         """
         super().__init__(run)
         self._vantage, self._key = vantage, key

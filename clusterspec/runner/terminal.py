@@ -37,7 +37,6 @@ class _Phase:
     """The display stage for the scenarios of one phase.
 
     Attributes:
-        name: The name of the phase.
         forecast: Tracks the finished scenarios and estimates the remaining time.
         expected: The expected total duration in seconds.
         idle: The fraction of that duration that is spent waiting rather than computing.

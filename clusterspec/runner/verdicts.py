@@ -64,7 +64,7 @@ class Outcome:
                 self.verdict, self.reason = Verdict.UNKNOWN, f"its clean-up failed: {describe_error(error)}"
             return
         self.verdict, self.reason = classify_error(error), first_line(describe_error(error))
-        # The exception of pytest.xfail is a subclass of that of pytest.fail.
+        # pytest.xfail.Exception is a subclass of pytest.fail.Exception.
         self.broken = isinstance(error, pytest.xfail.Exception) or not isinstance(error, _EXPECTED_ERRORS)
         if when == "setup" and self.verdict is Verdict.FAIL:
             # The assertion of a fixture is not an observation of the cluster.

@@ -41,12 +41,8 @@ def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: RequestPod
 
     Raises CannotObserve or LookupError if the request cannot be sent.
 
-    Args:
-        url: The URL that failed.
-        trace: The result of requesting the URL through the ingress controller.
-        snapshot: The cluster's objects.
-        ask: Sends a request from a node.
-
+    `trace` is the result of requesting the failed `url` through the ingress controller. `ask` sends a request from a
+    node.
     """
     parts = urlsplit(trace.url or url)
     pod, address, port = health.list_ready_backends(snapshot, parts.geturl())[0]

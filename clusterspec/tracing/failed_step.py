@@ -63,7 +63,6 @@ class Failure:
     """A failed step.
 
     Attributes:
-        scenario: The record of the scenario.
         step: The record of the step that failed.
         value: The last value that the step polled before it timed out; None if an assertion failed.
         settings: The cluster's inventory file, flattened to dotted keys.

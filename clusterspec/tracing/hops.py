@@ -45,7 +45,6 @@ class Way:
     Attributes:
         client: The machine from which requests start.
         home: A machine in the cluster's local network.
-        roots: A PEM file of trusted CAs, or None for the system trust store.
         vps: The VPS, as a machine from which the tunnel can be tested.
         public: The public address of the VPS.
         vip: The address of the ingress controller.

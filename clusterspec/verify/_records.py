@@ -78,7 +78,7 @@ class ObjectRecord:
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """What a verification has established.
+    """The results of a verification.
 
     Attributes:
         run: The id of its first run.

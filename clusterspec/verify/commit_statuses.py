@@ -38,7 +38,6 @@ class Forge:
     Attributes:
         api: The base URL of the API.
         repository: The repository, as "owner/name".
-        token: The API token.
         link: The URL of the CI run that the status links to, or "".
 
     """

@@ -53,7 +53,7 @@ def iter_release_states(inputs: ChangedInputs) -> Iterator[Delivery]:
 
 
 def is_running(delivery: Delivery) -> bool:
-    """Whether a delivery is that of a HelmRelease whose install or upgrade has not ended."""
+    """Whether the delivery's object is a HelmRelease whose install or upgrade is in progress."""
     return delivery.object.kind == "HelmRelease" and delivery.stage == "checking"
 
 

@@ -27,7 +27,6 @@ class HostNotChecked:
     """A host, or one of its addresses, could not be checked.
 
     Attributes:
-        host: The hostname.
         why: The reason. Reports group hosts that have the same reason.
         blocked: Whether the requirement applies to the host but something prevented the check.
 

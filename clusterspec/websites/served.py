@@ -41,7 +41,6 @@ class Served:
 
     Attributes:
         host: The hostname of the URL.
-        path: The path of the URL.
         part: The aspect that was checked.
         state: The classification of the response.
         seen: A description of the response or, for a login, of the authorization request.

@@ -57,7 +57,6 @@ class LoginFlowResult:
     Attributes:
         entrance: The start URL and the login URL to which it leads.
         route: The Ingress or route that serves the start URL.
-        results: The results of the checks of this flow.
         callback: The response of the OIDC callback URL; None if that URL was not requested.
 
     """

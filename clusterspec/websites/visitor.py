@@ -33,7 +33,6 @@ class WebsiteClient:
 
     Attributes:
         workstation: The vantage point for internal hosts. It is used for all hosts if `internet` is None.
-        roots: The PEM file of the trusted CAs; None for the system trust store.
         internet: A vantage point outside the private network.
         in_pod: A function that returns a vantage point inside a pod, so that the pod's response can be compared
             with the proxy's.

@@ -63,10 +63,7 @@ class Command:
 
 @dataclass(frozen=True, slots=True)
 class Identities:
-    """Queries and caches cluster identities. Create a new instance for each command.
-
-    `vantage` is the machine or network from which the API requests are sent.
-    """
+    """Queries and caches cluster identities. Create a new instance for each command."""
 
     vantage: Vantage
     _responses: dict[str, str | CannotObserve] = field(

@@ -75,11 +75,8 @@ def make_admin_client(
 ) -> Administration:
     """Return an admin client for the inventory's identity provider. No request is sent yet.
 
-    Args:
-        inventory: The cluster's inventory, which must have an [identity] section.
-        vantage: The machine or network from which requests are sent to the provider's public hostname.
-        secret: The administrator's password or token (the credential `identity-admin`).
-        roots: The PEM file of the CAs to trust; None for the system's CAs.
+    The inventory must have an [identity] section. Requests go to the provider's public hostname. `secret` is the
+    administrator's password or token (the credential `identity-admin`).
 
     Raises:
         ValueError: The inventory has no [identity].

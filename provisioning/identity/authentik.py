@@ -35,12 +35,8 @@ class Authentik:
     def __init__(self, vantage: Vantage, base: str, token: Secret, roots: Path | None) -> None:
         """Store the connection settings.
 
-        Args:
-            vantage: The machine or network from which requests are sent.
-            base: The server's URL without a path, such as "https://auth.example.org".
-            token: An administrator's API token.
-            roots: The PEM file of the CAs to trust; None for the system's CAs.
-
+        `base` is the server's URL without a path, such as "https://auth.example.org". `token` is an administrator's API
+        token.
         """
         self._server, self._token = Server(vantage, base, roots), token
 

@@ -36,9 +36,7 @@ class Server:
     """An HTTP client for an identity provider's server.
 
     Attributes:
-        vantage: The machine or network from which requests are sent.
         base: The server's URL without a path.
-        roots: The PEM file of the CAs to trust; None for the system's CAs.
         timeout: The request timeout in seconds.
 
     """

@@ -43,14 +43,8 @@ class KeycloakApi:
     ) -> None:
         """Store the connection settings. No request is sent yet.
 
-        Args:
-            vantage: The machine or network from which requests are sent.
-            base: The server's URL without a path, such as "https://auth.example.org".
-            realm: The name of the realm to manage.
-            administrator: The username of an administrator in the `master` realm.
-            secret: The administrator's password.
-            roots: The PEM file of the CAs to trust; None for the system's CAs.
-
+        `base` is the server's URL without a path, such as "https://auth.example.org". `realm` is the realm to manage.
+        `administrator` and `secret` are the username and password of an administrator in the `master` realm.
         """
         self.realm_name = realm
         self._server = Server(vantage, base, roots)

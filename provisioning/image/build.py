@@ -127,12 +127,7 @@ def stack_layers(
 ) -> BuiltImage:
     """Build an image from layers, reusing the cached ones.
 
-    Args:
-        stack: The layers, lowest first.
-        configuration: The options for `umoci config`.
-        place: The cache directories.
-        progress: The callback that receives progress updates.
-
+    `stack` lists the lowest layer first. `configuration` holds the options for `umoci config`.
     """
     base_entry: Path | None = None
     for number, layer in enumerate(stack, start=1):

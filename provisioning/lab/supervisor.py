@@ -35,7 +35,6 @@ class ProgramState:
     """The state of a supervised program. Exits are counted since boot, up to the last 100.
 
     Attributes:
-        name: The program's name.
         up: Whether the program is running.
         wanted: Whether the supervisor is meant to keep the program running.
         seconds: How long the program has been up or down.

@@ -34,12 +34,8 @@ def begin_rebuild(
 ) -> RebuildRun:
     """Return a confirmed rebuild that is ready to start or resume. Raises UserError if it is not allowed.
 
-    Args:
-        rebuild_site: The resolved `[rebuild]` settings.
-        consent: The confirmation options from the command line.
-        agrees: Shows a plan to the user and returns whether the user accepts it.
-        obstacles: Finds problems in the checkout's files that would make the rebuild fail.
-
+    `agrees` shows a plan to the user and returns whether the user accepts it. `obstacles` finds problems in the
+    checkout's files that would make the rebuild fail.
     """
     if consent.resume and not _was_only_agreed(rebuild_site, consent):
         return _resume_rebuild(rebuild_site, consent, agrees)

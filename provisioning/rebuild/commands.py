@@ -32,14 +32,8 @@ def run(
 ) -> CommandExit:
     """Run a command and return how it exited. Raises WrongCluster, and the errors of `watch.run`.
 
-    Args:
-        site: The resolved `[rebuild]` settings.
-        journal: The rebuild's on-disk log, which records the command's process group.
-        command: The command and its arguments.
-        log: The file that receives the command's output.
-        limits: The command's timeouts.
-        begins: Called immediately before the command starts.
-
+    The journal records the command's process group, and the file `log` receives its output. `begins` is called
+    immediately before the command starts.
     """
     status_file = log.with_suffix(".status")
     read_fd, write_fd = os.pipe()

@@ -30,8 +30,6 @@ class LayerDestroyer:
     """Destroys the layers of one rebuild.
 
     Attributes:
-        site: The resolved `[rebuild]` settings.
-        journal: The on-disk log of the rebuild's progress.
         agreement: The plan that the user confirmed.
         limits: The timeouts for each `apply`.
         listener: Receives a progress event for each resource.

@@ -66,10 +66,7 @@ class RebuildRun:
     """The execution of a confirmed rebuild.
 
     Attributes:
-        site: The resolved `[rebuild]` settings.
-        journal: The on-disk log of the rebuild's progress.
         agreement: The plan that the user confirmed.
-        listener: Receives progress events.
         build: The label that identifies this rebuild in progress events.
         grace: The seconds that an interrupted command gets to save its state.
         asked: The value of the `--procedure` option: "skip", "repeat" or None.
@@ -122,7 +119,7 @@ class RebuildRun:
         )
 
     def run_phases(self, phases: Sequence[Phase], *, after: Sequence[Phase] = ()) -> None:
-        """Run those of `phases` that are unfinished. The phases in `after` must already be complete.
+        """Run the unfinished `phases`. The phases in `after` must already be complete.
 
         Raises:
             UserError: a phase failed, or a persistent layer changed. The message includes the cluster's state and

@@ -44,12 +44,8 @@ def rebuild(
 ) -> Generator[RebuildRun]:
     """Lock the cluster, and yield a confirmed rebuild that is ready to start or resume.
 
-    Args:
-        inventory: The description of the cluster.
-        consent: The confirmation options from the command line.
-        listener: Receives progress events.
-        agrees: Shows a plan on the terminal and returns whether the user accepts it. The default declines.
-        obstacles: Finds problems in the checkout's files that would make the rebuild fail.
+    `agrees` shows a plan on the terminal and returns whether the user accepts it; the default declines. `obstacles`
+    finds problems in the checkout's files that would make the rebuild fail.
 
     Raises:
         UserError: the rebuild is not allowed. Without `consent.plan`, the plans are only created and listed.

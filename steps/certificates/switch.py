@@ -35,8 +35,6 @@ class IssuerCopy:
     """A copy of the inventory's ClusterIssuer, named after and owned by the scenario's namespace.
 
     Attributes:
-        scratch: The scenario's temporary namespace.
-        api: The Kubernetes API client.
         planned: The name of the original ClusterIssuer in the inventory.
 
     """

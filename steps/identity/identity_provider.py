@@ -51,7 +51,6 @@ class SignedIn:
     Attributes:
         as_client: The OIDC client that exchanged the code.
         given: The authorization request, and the callback that carried the code.
-        tokens: The tokens that the provider issued.
         at: The Unix time of the exchange.
 
     """

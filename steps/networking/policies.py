@@ -43,7 +43,6 @@ class PolicyTestPods:
     """The server pod that a NetworkPolicy protects, and its clients.
 
     Attributes:
-        server: The server pod.
         callers: A handle for running commands in each client pod, keyed by the pod's label.
 
     """

@@ -92,7 +92,6 @@ class Publication:
     """The progress of a new website through the publication stages.
 
     Attributes:
-        website: The test website.
         began: The clock reading, in seconds, when the website was created.
         passed: The seconds from `began` until each completed stage, keyed by stage name.
 

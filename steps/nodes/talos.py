@@ -258,7 +258,6 @@ class Rebooted:
     """A reboot request for one node.
 
     Attributes:
-        node: The node to reboot.
         boot: The node's boot ID before the reboot.
         asked: The time at which the reboot was requested.
 

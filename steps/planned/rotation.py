@@ -140,8 +140,6 @@ class Application:
     """The application that uses the database.
 
     Attributes:
-        api: The Kubernetes API client.
-        node: The node from which requests are sent.
         service: The application's Service.
         path: The URL path that must return HTTP 200.
 

@@ -48,7 +48,6 @@ class ColdStart:
     """Tracks the cluster's recovery after a power failure.
 
     Attributes:
-        api: The Kubernetes API client.
         power: The power control, which also lists API statuses that predate the outage.
         began: The time at which power returned.
         logins: The seconds from `began` until the first successful login, keyed by application.

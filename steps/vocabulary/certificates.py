@@ -16,7 +16,6 @@ from clusterspec.steps.wiring import StopAsUnsupported
 
 PORT = 443
 HandshakesByHost = Mapping[str, "Handshake | NetworkFailure"]
-"""Handshakes by host."""
 
 
 @pytest.fixture

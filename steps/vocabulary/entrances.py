@@ -58,7 +58,6 @@ class Logins:
     Attributes:
         websites: One result for each visited URL.
         stranger: The anonymous client for requests that do not belong to a particular website.
-        inventory: The description of the expected cluster.
         unsupported: A function that stops the scenario as unsupported, with a reason.
 
     """

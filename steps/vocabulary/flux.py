@@ -61,7 +61,6 @@ class Flux:
     """The Flux installation that applies the platform's repository.
 
     Attributes:
-        api: The Kubernetes API client.
         planned: The inventory's [gitops] table.
         ours: Patterns for objects that the user installs for clusterspec itself, which do not count as drift.
 
@@ -129,7 +128,6 @@ class ScratchFlux:
 
     Attributes:
         platform: The cluster's Flux installation.
-        scratch: The scenario's temporary namespace.
         git_remote: The connection settings of the platform's Git repository.
         beside: The object names of the sources created in the platform's namespace, keyed by their names in the
             scenario.

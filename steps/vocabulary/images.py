@@ -56,9 +56,7 @@ class RegistryCache:
     """A client for the registry cache.
 
     Attributes:
-        workstation: The machine from which requests are sent.
         mirrors: A node's registry mirrors. The first endpoint of each mirror is the cache.
-        roots: The file of CA certificates to trust, or None for the system trust store.
 
     """
 

@@ -14,7 +14,7 @@ REDIRECTS = {301, 302, 307, 308}
 def list_covered_hosts(
     handshake: Handshake | NetworkFailure, hosts: tuple[str, ...]
 ) -> tuple[str, ...] | None:
-    """Return those of `hosts` for which the presented certificate is valid.
+    """Return the `hosts` for which the presented certificate is valid.
 
     Return an empty tuple if the server rejected the handshake, and None if the connection itself failed.
     """

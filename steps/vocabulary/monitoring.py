@@ -133,7 +133,6 @@ class AwaitNoFindings:
     """Polls a check until it returns no findings. Findings that remain at the timeout fail the scenario.
 
     Attributes:
-        eventually: The polling function.
         unaccepted: A filter that drops the findings that the user has accepted. The default drops nothing.
 
     """

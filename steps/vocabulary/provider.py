@@ -44,7 +44,6 @@ class AuthorizationGrant:
     """An authorization code that the provider issued.
 
     Attributes:
-        request: The authorization request.
         callback: The provider's redirect, which contains the code.
         at: The time of issue, in seconds on the `SYSTEM_CLOCK` clock.
 
@@ -64,8 +63,6 @@ class OidcClient:
         planned: The application's settings in the inventory.
         client: The client ID, secret and redirect URI.
         described: The provider's OIDC discovery document.
-        internet: The machine on the public internet from which requests are sent.
-        roots: The file of CA certificates to trust, or None for the system trust store.
         seen: The function that records observations for the report.
 
     """

@@ -55,10 +55,7 @@ class SsoApplication:
     Attributes:
         planned: The application's OIDC settings in the inventory.
         application: The adapter for the product's login flow and API.
-        internet: The machine on the public internet from which requests are sent.
-        roots: The file of CA certificates to trust, or None for the system trust store.
         access: A function that returns the admin credentials for the API, or None if the adapter uses none.
-        eventually: The polling function.
 
     """
 

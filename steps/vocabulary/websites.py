@@ -178,7 +178,6 @@ class ScratchWebsite:
     Attributes:
         name: The name of the Ingress.
         namespace: The namespace of the Ingress.
-        host: The website's hostname.
         secret: The name of the TLS Secret, or "" if there is none.
         greeters: The echo pods that serve the website.
 
@@ -277,7 +276,7 @@ def are_all_up(states: Mapping[str, str]) -> bool:
 def request_https(
     vantage: Vantage, host: str, roots: Path | None, *, timeout: float = 10.0, path: str = "/"
 ) -> Response | NetworkFailure:
-    """Request a host over HTTPS. `roots` is the CA file to trust, or None for the system trust store."""
+    """Request a host over HTTPS."""
     return fail_if_stalled(http.get(vantage, f"https://{host}{path}", verify=roots, timeout=timeout))
 
 

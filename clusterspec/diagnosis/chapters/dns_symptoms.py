@@ -22,7 +22,6 @@ from clusterspec.probes.nameservers.transfer import CutAfterOpening, Stalled, Tr
 from clusterspec.probes.network.routes import NetworkPath
 
 TAILNET_MTU = 1280
-"""The MTU of the tailnet."""
 _UPDATE_ACCEPTED_RCODES = {"NOERROR", "NXDOMAIN"}
 """Response codes that show that a server accepts unsigned updates."""
 

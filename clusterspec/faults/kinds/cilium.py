@@ -45,7 +45,6 @@ class AgentConfigured(Change):
     Attributes:
         on: A host selector.
         key: The name of the Cilium setting.
-        value: The value to set.
 
     """
 

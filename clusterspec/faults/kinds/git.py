@@ -25,7 +25,6 @@ class BranchPushed(FaultKind):
     """Push an additional branch.
 
     Attributes:
-        branch: The name of the branch.
         files: The content of each file by path. The content may contain placeholders.
         after: A condition to wait for before pushing. Use it when this push overwrites a commit from an earlier
             step of the same fault.

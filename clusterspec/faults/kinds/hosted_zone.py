@@ -21,7 +21,6 @@ class RecordChanged(Change):
     """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges.
 
     Attributes:
-        zone: The DNS zone.
         label: The record name, relative to the zone.
         type: The record type, such as "AAAA".
         content: The new record data.

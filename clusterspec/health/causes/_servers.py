@@ -50,7 +50,7 @@ def find_failing_servers(snapshot: Snapshot, effect: Finding) -> Iterator[Findin
 
 
 def _list_errors(effect: Finding) -> list[str]:
-    """Return the errors that a pod has met. Those of a kubelet, such as failed pulls, take other paths."""
+    """Return a pod's own errors. Kubelet errors, such as failed image pulls, involve other network paths."""
     if quotes := list_log_evidence(effect):
         return [*quotes[0].text.splitlines()[-_LAST_ERRORS:], effect.message.partition(": ")[2]]
     return [effect.message] if effect.check == "conditions" and effect.object.kind != "Node" else []

@@ -33,7 +33,6 @@ class ContainerStatus:
     A "run" is the period from one start of the container to its termination.
 
     Attributes:
-        snapshot: The recorded cluster state.
         workload: The top-level owner of the pod, such as a Deployment.
         ref: The pod that contains the container.
         status: The container's entry in the pod status.

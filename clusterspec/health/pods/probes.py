@@ -71,7 +71,6 @@ class Probe:
     """A startup, liveness or readiness probe.
 
     Attributes:
-        kind: Which of the three probes this is.
         container: The container's entry in the pod spec.
         failures: The Events that report failures of this probe, latest first.
 

@@ -41,7 +41,6 @@ class Reference:
         port: the referenced Service port.
         host: the hostname of the route rule or certificate.
         path: the path of the route rule.
-        role: the purpose of the reference.
         volume: the name of the pod's volume that is made from the target.
 
     """

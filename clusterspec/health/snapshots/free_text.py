@@ -11,7 +11,6 @@ REDACTED = "[redacted]"
 SECRET_KEYWORDS = (
     r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"  # noqa: S105
 )
-"""Keywords that indicate a secret."""
 _SECRET_ASSIGNMENT = re.compile(
     rf"(?i)(?P<keep>{SECRET_KEYWORDS}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
     rf"|--[\w-]*{SECRET_KEYWORDS}\s+|{SECRET_KEYWORDS} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"

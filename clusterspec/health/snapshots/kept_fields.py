@@ -22,7 +22,6 @@ class _Kept:
 
     Attributes:
         group: The API group of the objects.
-        kinds: The kinds of the objects.
         paths: The dotted paths of the fields to keep. Paths traverse lists, and `**` means any depth.
         name: If set, the entry applies only to the object with this name.
         only: If set, a value is kept only if it matches this pattern.

@@ -14,7 +14,6 @@ class Kind(NamedTuple):
 
     Attributes:
         version: The kind's apiVersion.
-        name: The name of the kind.
         fields: The space-separated paths of fields that every object of this kind has.
         telling: Whether these fields alone identify the kind. Otherwise the file path must name it too.
         aliases: The space-separated short names that file names may use.

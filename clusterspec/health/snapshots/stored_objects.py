@@ -31,7 +31,6 @@ class Listing:
 
     Attributes:
         file: The name of the file that contains the document.
-        items: The objects.
         is_list: Whether the document is a list rather than a single object.
         whole: Whether the document is a list from which no item was lost.
         kind: The kind of all items, if the list type or file path shows it.

@@ -35,7 +35,6 @@ class InstallPlan:
     """The schedule and options of an inventory's nightly runs.
 
     Attributes:
-        inventory: The description of the cluster.
         file: The file from which the inventory was loaded.
         name: The instance name of the nightly run's systemd units, and the name of its folders.
         profile: The name of the set of scenarios to run.

@@ -134,7 +134,7 @@ class ElementSearch:
 
 
 def _explain_obstacle(match: Match, kind: Kind) -> str:
-    """Return what keeps a user from an element, or "". Only a suspicious element costs a round trip."""
+    """Return why a user cannot use an element, or "". Only a suspicious element costs a round trip."""
     if kind == "field":
         if match.is_disabled:
             return "the field is disabled or read-only"

@@ -62,7 +62,7 @@ def describe_controls(screen: Screen, *, buttons: bool) -> str:
 def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
     """Return whether a page asks for credentials instead of showing content. `redirects` are the URLs that led to it.
 
-    The definition is that of `barriers`. A browser also sees what scripts have drawn, which settles the unclear cases.
+    `barriers` defines a login page. A browser also sees content rendered by scripts, which decides ambiguous cases.
     """
     fields, layout = forms.classify_fields(screen), _build_layout(screen)
     barrier = barriers.classify_layout("", (*redirects, screen.url), layout)

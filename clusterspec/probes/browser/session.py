@@ -202,8 +202,7 @@ class Browser:
     ) -> None:
         """Prepare a browser that keeps its files in the empty directory `folder`.
 
-        `roots` is a PEM file of the CAs to trust, or None to trust the system's CAs. A `headed` browser shows its
-        windows, and `slowmo_ms` delays each action.
+        A `headed` browser shows its windows, and `slowmo_ms` delays each action.
         """
         self.folder, self.roots = folder, roots
         self._headed, self._slowmo_ms = headed, slowmo_ms

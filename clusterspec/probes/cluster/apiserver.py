@@ -92,11 +92,8 @@ def api_health(
 
     Ready means that this server reaches its etcd member, not that it accepts writes (see `can_write`).
 
-    Args:
-        vantage: the machine or network namespace to connect from.
-        kubeconfig: the credentials.
-        address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
-        timeout: seconds to connect, and again to wait for the answer.
+    `address` is "HOST" or "HOST:PORT", or None for the kubeconfig's server. `timeout` is the time in seconds to
+    connect, and again to wait for the response.
 
     Raises:
         CannotObserve: the kubeconfig or `vantage` is unavailable. API failures are returned, not raised.
@@ -136,13 +133,8 @@ def can_write(
     This is the only probe that changes an object. Only a write shows that etcd has a quorum: /readyz may answer from
     a server's memory, and a dry run does not reach etcd.
 
-    Args:
-        vantage: the machine or network namespace to connect from.
-        kubeconfig: credentials with permission to patch the Lease.
-        address: "HOST" or "HOST:PORT"; None for the kubeconfig's server.
-        namespace: the Lease's namespace.
-        name: the Lease's name.
-        timeout: the server's time limit in seconds; each of up to three tries takes at most 8 s more.
+    `kubeconfig` must have permission to patch the Lease `namespace`/`name`. `address` is as for `api_health`. `timeout`
+    is the server's time limit in seconds; each of up to three tries takes at most 8 s more.
 
     Raises:
         CannotObserve: the Lease is missing, permission is denied, or the kubeconfig or `vantage` is unavailable.

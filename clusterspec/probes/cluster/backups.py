@@ -42,7 +42,6 @@ class Snapshot:
     """A snapshot file.
 
     Attributes:
-        file: The path of the file.
         size: The size in bytes.
         taken: The modification time, in UTC.
 

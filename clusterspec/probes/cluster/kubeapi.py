@@ -68,7 +68,6 @@ class Api:
     ``with api.burst:``, for example when listing every kind, do requests share connections.
 
     Attributes:
-        vantage: the machine or network namespace to connect from.
         client: the official client, which connects from `vantage` too.
 
     """

@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 TEST_POD_PORT = 8080
-"""The port of the test pods."""
 _OK = 200
 
 

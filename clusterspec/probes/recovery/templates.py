@@ -23,7 +23,6 @@ class Template:
     """The pod template from which a workload would create its next pod.
 
     Attributes:
-        workload: A reference to the workload.
         replicas: The desired number of pods. It is 1 for a CronJob and 0 for a DaemonSet.
         item: The workload object as the API returns it.
         pod: The pod template, with its `metadata` and `spec`.

@@ -57,9 +57,7 @@ class VaultClient:
     """The settings for connecting to Vault.
 
     Attributes:
-        vantage: The machine or pod from which requests are sent.
         url: The server's address, as "https://HOST:PORT".
-        roots: A PEM file of trusted CAs, or None for the default CAs.
         token: The file that contains the Vault token, or None for anonymous requests.
         timeout: The request timeout in seconds.
 

@@ -86,8 +86,6 @@ class Visitor:
     Attributes:
         object: The object that findings about this website are reported on.
         host: The website's hostname.
-        vantage: The machine or pod from which requests are sent.
-        roots: A file of trusted CAs, or None for the default CAs.
         password_of: Takes a username and returns the password configured for it in the inventory, or "".
 
     """

@@ -70,7 +70,6 @@ class Headscale:
     """A client for one Headscale server.
 
     Attributes:
-        vantage: The machine from which requests are sent.
         url: The server's base URL.
         key: Returns the API key.
         ca: A PEM file of trusted CAs, or None for the default CAs.

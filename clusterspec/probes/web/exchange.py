@@ -41,7 +41,6 @@ class Endpoint:
     """The destination of a request.
 
     Attributes:
-        vantage: The machine or pod from which the connection is opened.
         name: The hostname for SNI and the Host header.
         address: The address to connect to, regardless of what `name` resolves to.
 

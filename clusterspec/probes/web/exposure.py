@@ -23,7 +23,6 @@ class Visit:
 
     Attributes:
         host: The requested hostname.
-        path: The requested path.
         status: The status of the final response, after following redirects within the host.
         asks: How the website required a login or denied access, such as "a login page", or "" if it did not.
         doubt: Why the response could be either a login page or the content, or "" if there is no ambiguity.

@@ -54,12 +54,7 @@ def check_scrape(
 ) -> tuple[Finding, ...]:
     """Have Firecrawl scrape a page, and return a finding if that fails or returns the wrong content.
 
-    Args:
-        vantage: The machine or pod from which the request is sent.
-        origin: Firecrawl's base URL, as "https://HOST".
-        url: The page to scrape.
-        text: Text that the scraped page must contain.
-        roots: A file of trusted CAs, or None for the default CAs.
+    `origin` is Firecrawl's base URL, as "https://HOST". The page at `url` must contain `text`.
 
     Raises:
         CannotObserve: Firecrawl requires an API key.

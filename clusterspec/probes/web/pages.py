@@ -105,12 +105,8 @@ def visit(
 ) -> Page | NetworkFailure:
     """Request a URL and follow its redirects, keeping cookies between requests. Takes at most 110 s.
 
-    Args:
-        vantage: The machine or pod that sends the requests. CannotObserve is raised if it is unusable.
-        url: The URL of the first request.
-        roots: A file of trusted CAs, or None for the default CAs.
-        abroad: Whether to follow redirects to other hosts too, except login redirects to an identity provider.
-
+    With `abroad`, redirects to other hosts are followed too, except login redirects to an identity provider. Raises
+    CannotObserve if `vantage` is unusable.
     """
     page = follow(vantage, url, roots, abroad=abroad)
     return (

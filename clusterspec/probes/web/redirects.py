@@ -31,12 +31,9 @@ class Hop(Generic[A]):
     """A response and the redirects that led to it. URLs may hold codes and tokens, and are not shown.
 
     Attributes:
-        url: the requested URL.
-        answer: the response.
         target: the redirect target; "" if the response is not a redirect.
         locations: all redirect locations so far, including the target.
         is_endless: whether the chain stopped here only because the request limit was reached.
-        first_url: the URL of the first request.
 
     """
 

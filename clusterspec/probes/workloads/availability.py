@@ -30,7 +30,6 @@ class Trouble:
     """One reason why a workload's pod is unavailable.
 
     Attributes:
-        kind: The category of the problem.
         reason: The reason that Kubernetes reports, such as "CrashLoopBackOff".
         pod: The pod's name, or "" if the reason applies to the workload itself.
         message: The message that Kubernetes reports.

@@ -30,13 +30,9 @@ def list_repositories(
 ) -> frozenset[str] | NetworkFailure:
     """Return the names of the image repositories in a registry.
 
-    Args:
-        vantage: The machine or pod from which requests are sent.
-        endpoint: The mirror URL as configured on a node: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a
-            public Harbor project, or "https://HOST/PREFIX" for a CNCF Distribution registry.
-        roots: A file of trusted CAs, or None for the default CAs.
-        timeout: The timeout of each request, in seconds.
-
+    `endpoint` is the mirror URL as configured on a node: "https://HOST/v2/PROJECT" or "https://HOST/PROJECT" for a
+    public Harbor project, or "https://HOST/PREFIX" for a CNCF Distribution registry. Each request may take `timeout`
+    seconds.
     """
     parts = urlsplit(endpoint)
     api = f"{parts.scheme}://{parts.netloc}/api/v2.0"

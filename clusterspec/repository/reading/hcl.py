@@ -37,7 +37,6 @@ class Block:
         body: The attributes, as strings, numbers, booleans, mappings (``Map``) and lists (``Seq``). Variable
             defaults, module arguments and locals are substituted, and ``jsonencode(x)`` and ``yamlencode(x)``
             evaluate to x. A value that cannot be determined is an ``Expression`` that holds its source text.
-        blocks: The nested blocks.
 
     """
 

@@ -38,7 +38,6 @@ class HelmRelease:
         object: The object that declares the release.
         chart: The chart name, or the chart's folder for a Git source.
         version: The chart version, or "" if unspecified.
-        release_name: The name of the installed release.
         namespace: The namespace of the installed release.
         values: The result of merging ``layers``.
         local: The chart, if it is in this repository.

@@ -65,7 +65,6 @@ class Entry:
     Attributes:
         path: The path relative to the repository root.
         role: How Kustomize uses the path: RESOURCE, PATCH, PLUGIN or DATA.
-        place: The file and line of the reference.
     """
 
     path: str

@@ -30,7 +30,6 @@ class Command:
     Attributes:
         words: The program and its arguments, without quotes. A variable that has a single literal value is
             expanded, and other variables stay as ``$NAME``. A command substitution appears as ``$(…)``.
-        place: The file and line of the command.
     """
 
     words: tuple[str, ...]

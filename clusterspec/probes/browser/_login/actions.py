@@ -27,7 +27,7 @@ class Actions:
     """Fills in forms and clicks buttons, each at most once unless it had no effect.
 
     Attributes:
-        may_have_proxy: Whether the login so far could be that of a proxy in front of the application.
+        may_have_proxy: Whether the login so far could belong to a proxy in front of the application.
 
     """
 

@@ -29,7 +29,7 @@ def _identify(control: Control) -> tuple[str, str]:
 
 
 class Progress:
-    """What a login has done so far.
+    """The state of a login in progress.
 
     Attributes:
         has_session: Whether the window may still have the session of an earlier login.

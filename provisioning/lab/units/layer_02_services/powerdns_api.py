@@ -33,7 +33,6 @@ class PowerDns:
     Attributes:
         vantage: The lab host from which requests are sent.
         server: The IP address of the API.
-        key: The API key.
 
     """
 
