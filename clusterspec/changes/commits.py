@@ -90,6 +90,28 @@ def _blame_commits(
     return _name_commits(checkout, changed.range, candidates, is_known=is_known)
 
 
+def _is_restored(changed: Difference, checkout: Checkout) -> bool:
+    """Whether commits have edited an object's manifests, and they are now the same as before. Never raises."""
+    if changed.range is None or changed.revisions is None:
+        return False
+    (after, until), folder = changed.range, changed.revisions[1].path
+    with suppress(GitFailed):
+        commits = checkout.commits(after, until)
+        if 1 < len(commits) <= _MAX_COMMITS:
+            files = tuple({file for commit in commits for file in commit.files})
+            before, now = checkout.tree(after), checkout.tree(until)
+            squashed = Commit(
+                until,
+                parents=(after,),
+                files=tuple(file for file in files if before.get(file) != now.get(file)),
+            )
+            return (
+                _classify_commits(checkout, [squashed], changed, folder)[squashed] is Affected.NO
+                and Affected.YES in _classify_commits(checkout, commits, changed, folder).values()
+            )
+    return False
+
+
 def _find_cancelled(checkout: Checkout, candidates: list[Commit]) -> set[Commit]:
     """Return the candidates that have no effect together, unless there are no others."""
     cancelled = _reverts.find_cancelled_commits(checkout, candidates)

@@ -12,7 +12,7 @@ from datetime import timedelta
 from functools import cached_property
 
 from clusterspec import text
-from clusterspec.changes import Difference, FieldChange, Fingerprint, diff, suspect_fields
+from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, commits, diff, suspect_fields
 from clusterspec.changes.model import DesiredState, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
@@ -166,6 +166,7 @@ class Series:
         before: The fingerprint of the baseline run.
         now: The current fingerprint.
         snapshot: The current objects, which show whether pods have restarted.
+        checkout: The checkout of the cluster's repository.
 
     """
 
@@ -176,7 +177,9 @@ class Series:
         before: Fingerprint | None,
         now: Fingerprint,
         snapshot: Snapshot | None = None,
+        checkout: Checkout | None = None,
     ) -> None:
+        self._checkout = checkout
         self._baseline, self._before, self._now, self._snapshot = baseline, before, now, snapshot
         self._stored = {record.object: record for record in records}
         self.records: dict[Ref, ObjectRecord] = {}
@@ -184,6 +187,27 @@ class Series:
             edits = tuple(edit for edit in record.edits if edit.baseline < baseline and edit.key == now.key)
             if edits:
                 self.records[record.object] = replace(record, edits=edits)
+        if before and (original := self.rewind()):
+            self.records = {
+                identity: record
+                for identity, record in self.records.items()
+                if not self._is_undone(record, original, before)
+            }
+
+    def _is_undone(self, record: ObjectRecord, original: Fingerprint, baseline: Fingerprint) -> bool:
+        """Whether a change that was never verified has restored an object. A Secret's values are not recorded."""
+        ref = _find_generation(baseline, record.object)
+        if record.object.kind == "Secret" or not (ref or baseline.lacks(record.object)):
+            return False
+        return not self._is_effective(diff.diff_object(original, baseline, ref or record.edits[0].name))
+
+    def _is_effective(self, difference: Difference | None) -> bool:
+        """Whether edits have left a change. Without digests, only Git shows that a ConfigMap has its old values."""
+        if difference is None or not changes_behaviour(difference):
+            return False
+        if difference.fields or difference.action != "changed" or self._checkout is None:
+            return True
+        return not commits._is_restored(difference, self._checkout)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 
     def rewind(self, is_open: Callable[[ObjectRecord, Edit], bool] = lambda *_: True) -> Fingerprint | None:
         """Return the baseline as it would be without each record's first such edit and those that followed."""
@@ -221,7 +245,7 @@ class Series:
         return {
             identify(difference.object): difference
             for difference in differences
-            if difference and changes_behaviour(difference)
+            if difference and self._is_effective(difference)
         }
 
     @cached_property

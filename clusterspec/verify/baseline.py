@@ -53,6 +53,7 @@ class Baseline:
         self._runs_folder, self._cluster, self._target = out, cluster, target
         self._baseline, self._is_chosen = before, before is not None
         self._state = state_file.VerificationState()
+        self._checkout = changes.Checkout(target.history.folder) if target else None
 
     def compare(self, snapshot: Snapshot, now: Fingerprint) -> Comparison:
         """Compare a snapshot with the baseline run."""
@@ -67,7 +68,9 @@ class Baseline:
         comparison = Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
         comparison.state = self._state
         baseline_id = self._baseline.run.id if self._baseline else ""
-        comparison.series = Series(self._state.records, baseline_id, comparison.before, now, snapshot)
+        comparison.series = Series(
+            self._state.records, baseline_id, comparison.before, now, snapshot, self._checkout
+        )
         return comparison
 
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:

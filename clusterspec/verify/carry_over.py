@@ -256,7 +256,7 @@ class CarryOver:
         elif not (
             comparison.has_snapshot_check(entry.scenarios)
             or any(map(earlier.last_result, entry.scenarios))
-            or entry.objects
+            or not entry.objects.isdisjoint(comparison.series.records)
             or any(map(unresolved.affects_behaviour, comparison.differences))
         ):
             return entry, None

@@ -79,6 +79,13 @@ def test_a_record_stays_open_until_it_is_exercised_reverted_or_accepted(now, opt
     assert [record.object for record in records] == [SETTINGS] * is_open
 
 
+def test_edit_that_an_unverified_change_undid_is_no_candidate_when_it_is_made_again():
+    again = fingerprint([SETTINGS])
+    assert Series(open_record(), "2", fingerprint(), again).records == {}
+    (record,) = update(open_record(), "2", fingerprint(), again)
+    assert [edit.baseline for edit in record.edits] == ["2"]
+
+
 def test_label_change_opens_no_record_and_a_repeated_run_adds_no_edit():
     assert update((), "1", fingerprint(), fingerprint([WEB], field="metadata.labels.team")) == ()
     assert update(open_record(), "1", fingerprint(), fingerprint([SETTINGS])) == open_record()
