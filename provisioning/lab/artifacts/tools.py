@@ -21,7 +21,7 @@ PROGRAMS = (
     *("pdns_control", "pdns_server", "pdnsutil", "pgrep", "prometheus-blackbox-exporter", "ps"),
     *("s6-svc", "s6-svdt", "s6-svdt-clear", "s6-svscanctl", "s6-svstat", "skopeo", "sqlite3", "ss"),
     *("ssh", "ssh-keygen", "ssh-keyscan", "sshd", "sysctl", "systemd-analyze", "tc", "tcpdump", "testssl"),
-    *("umoci", "zonemaster-cli"),
+    *("umoci", "xdotool", "Xvfb", "zonemaster-cli"),
 )
 _LINK = "tools"
 _SYSTEM = "system"
