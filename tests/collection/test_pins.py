@@ -57,7 +57,8 @@ def test_a_run_with_outdated_pins_runs_them_and_reports_new_scenarios(
     assert pots.verdicts() == {"It is hot": "pass"}
     lead = "1 new scenario to pin: run `clusterspec report pin`"
     result.stdout.fnmatch_lines([f"fake*: no problems; {lead}", f"note: Not pinned, and not run: {POT}."])
-    assert lead in (pots.root / "reports/out/index.html").read_text()
+    page = (pots.root / "reports/out/index.html").read_text()
+    assert "1 new scenario to pin: run <code>clusterspec report pin</code>" in page
 
 
 @pytest.mark.parametrize("named", [f"--scenario={POT}", "steps/water/pot.py", "-k warm"])
@@ -242,7 +243,7 @@ def test_known_failure_is_tolerated_only_while_it_fails_with_its_incident(
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-leak-3: known-failure a-leak")
     assert pots.run().ret == 1
     monkeypatch.setattr(
-        "clusterspec.fixtures.recording.assign_causes",
+        "clusterspec.runner.causes.assign_causes",
         lambda red, *_: dataclasses.replace(red, causes=("a-leak",)),
     )
     result = pots.run()

@@ -119,15 +119,14 @@ def test_invalid_option_is_a_usage_error_before_anything_starts(
 
 
 REFUSING = """
-from clusterspec.faults.injection import CannotInject
-from clusterspec.fixtures import faults
+from clusterspec.faults import injection
 
 
 def refuse(*_, **__):
-    raise CannotInject("the kettle is glued shut")
+    raise injection.CannotInject("the kettle is glued shut")
 
 
-faults.inject_faults = refuse
+injection.inject_faults = refuse
 """
 
 

@@ -107,7 +107,8 @@ def test_without_a_kubeconfig_only_scenarios_with_a_cluster_step_do_not_run(suit
     suite.write_feature("request", f'Given "tester" uses basic authentication; {REQUEST}')
     suite.write_feature("workload", 'Then the Deployment "wiki/wiki" is available', "@readonly")
     suite.write_feature("source", 'Then port 80 of "wiki" is open from the Pod "wiki/wiki"', "@readonly")
-    suite.write_feature("deferred", f'Given afterwards, the Deployment "wiki/wiki" is available; {REQUEST}')
+    step = 'the field "spec.clusterIP" of the Service "wiki/wiki" is not empty'
+    suite.write_feature("deferred", f"Given afterwards, {step}; {REQUEST}")
     status, output = suite.run("run", "request", "workload", "source", "deferred")
     assert status != 0
     assert suite.read_verdicts() == {

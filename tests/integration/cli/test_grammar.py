@@ -40,7 +40,7 @@ def test_help_imports_no_library(tmp_path):
 @pytest.mark.parametrize(
     ("line", "offered"),
     [
-        ("clusterspec re", {"report", "rebuild"}),
+        ("clusterspec re", {"record", "report", "rebuild"}),
         ("clusterspec report co", {"compare"}),
         ("clusterspec run --profile s", {"smoke"}),
         ("clusterspec explain axfr-com", {"axfr-complete"}),
