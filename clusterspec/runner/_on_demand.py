@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import re
 from collections.abc import Generator
 from functools import partial
@@ -58,8 +59,15 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         if step.keyword == ASTERISK:  # Its type depends on all definitions.
             deferred.load_all()
         deferred.load_step(step.name, partial(_has_definition, item, step))
-        if (sentence := re.sub(f"^{AFTERWARDS}", "", step.name)) != step.name:
-            deferred.load_step(sentence, partial(_is_library_step, sentence))
+        if (inner := unwrap_deferred(step)).name != step.name:
+            deferred.load_step(inner.name, partial(_is_library_step, item, inner))
+
+
+def unwrap_deferred(step: Step) -> Step:
+    """Return the step that follows `afterwards`, or else a copy of the step itself."""
+    unwrapped = copy.copy(step)
+    unwrapped.name = re.sub(f"^{AFTERWARDS}", "", step.name)
+    return unwrapped
 
 
 def is_defined(config: pytest.Config, sentence: str) -> bool:
@@ -73,5 +81,6 @@ def _has_definition(item: pytest.Item, step: Step) -> bool:
     return any(find_fixturedefs_for_step(step, item.session._fixturemanager, item))  # noqa: SLF001
 
 
-def _is_library_step(sentence: str) -> bool:
-    return any(parser.is_matching(sentence) for parser in LIBRARY)
+def _is_library_step(item: pytest.Item, step: Step) -> bool:
+    # An import adds a step to the library, but does not register its definition and fixtures.
+    return any(parser.is_matching(step.name) for parser in LIBRARY) and _has_definition(item, step)
