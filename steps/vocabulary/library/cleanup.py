@@ -25,6 +25,7 @@ from clusterspec.steps.vocabulary.library.declaration import (
 )
 from clusterspec.steps.vocabulary.library.http_requests import send_request
 from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, JourneyContext, NotSaved, get_item
+from clusterspec.text import ensure_full_stop
 
 ON_PROGRESS = pytest.StashKey[Callable[[], None]]()
 """Called when a clean-up action is about to begin, and after the last one."""
@@ -219,7 +220,7 @@ def _run_cleanups(item: pytest.Item) -> None:
         try:
             action()
         except Exception as error:  # noqa: BLE001 - the remaining actions must still run
-            failures.append(f"{description}: {'; '.join(str(error).splitlines())}")
+            failures.append(ensure_full_stop(f"{description}: {'; '.join(str(error).splitlines())}"))
     report_progress()
     if journey and failures:
         failures.append(f"Data may be left behind; {{unique}} was {journey.get_value('unique')}.")
