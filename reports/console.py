@@ -227,6 +227,11 @@ def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
     return text.shorten_error(message, limit)
 
 
+def _is_explained(entry: DigestEntry) -> bool:
+    """Whether the cause is confirmed, so that the failures are its effects. Otherwise, they come first."""
+    return bool(entry.cause.object) and not entry.cause.suspect
+
+
 class _Writer:
     """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation."""
 
@@ -255,21 +260,23 @@ class _Writer:
 
     def entry(self, entry: DigestEntry, kind: str, colour: str) -> list[str]:
         return [
-            *self._format_observations(entry),
+            *(() if _is_explained(entry) else self._format_observations(entry, "")),
             *self._format_heading(entry, kind, colour),
             *self._format_body(entry),
         ]
 
-    def _format_observations(self, entry: DigestEntry) -> Iterator[str]:
+    def _format_observations(self, entry: DigestEntry, indent: str) -> Iterator[str]:
         observations = entry.observations
         # An unconfirmed cause may be unrelated to the failures listed under it, so show all of them.
         limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
         for observation in observations[:limit]:
             yield from self.style.paragraph(
-                f"Failed: {observation if self.uncut else shorten_message(observation)}", first=""
+                f"Failed: {observation if self.uncut else shorten_message(observation)}",
+                first=indent,
+                further=f"{indent}  ",
             )
         if len(observations) > limit:
-            yield f"Failed: {len(observations) - limit:,} more (use -v to list them)"
+            yield f"{indent}Failed: {len(observations) - limit:,} more (use -v to list them)"
 
     def _format_duplicates(self, others: Sequence[DigestEntry]) -> Iterator[str]:
         if not others:
@@ -325,6 +332,8 @@ class _Writer:
             yield from style.paragraph(
                 f"It causes: {text.join_with_and(list(cause.effects), max_effects)}", "dim"
             )
+        if _is_explained(entry):
+            yield from self._format_observations(entry, "  ")
         if entry.rule_name and not cause.object:
             yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
         if cause.change:

@@ -190,7 +190,7 @@ def role_is_accepted(
     with blaming(VAULT_LOGIN_FAILS, VAULT):
         eventually(
             lambda: _try_roles(administered_vault, method, (*roles, UNKNOWN_ROLE)),
-            lambda accepted: accepted == {**dict.fromkeys(roles, True), UNKNOWN_ROLE: False},
+            lambda answers: answers == {**dict.fromkeys(roles, "accepted"), UNKNOWN_ROLE: "rejected"},
             expected=f"{method} accepts {', '.join(roles)} and rejects {UNKNOWN_ROLE}",
             timeouts="vault",
         )
@@ -198,9 +198,13 @@ def role_is_accepted(
 
 def _try_roles(
     servers: VaultServers, method: str, roles: tuple[str, ...]
-) -> Mapping[str, bool | NetworkFailure]:
+) -> Mapping[str, str | NetworkFailure]:
     client = servers.client(anonymous=True)
-    return {role: vault.accepts_role(client, method, method, role) for role in roles}
+    answers = {role: vault.accepts_role(client, method, method, role) for role in roles}
+    return {
+        role: answer if isinstance(answer, NetworkFailure) else "accepted" if answer else "rejected"
+        for role, answer in answers.items()
+    }
 
 
 def _list_roles(api: Api, inventory: Planned, method: str, unsupported: StopAsUnsupported) -> list[str]:

@@ -65,6 +65,16 @@ def edited(cluster, name, commit, day=2, **fields):
     return cluster
 
 
+def test_failures_are_listed_below_a_confirmed_cause(night):
+    cause = Cause(object=str(WEB), reason="ScaledToZero", message="it is scaled to 0")
+    (problem,) = night(shop(), failing_by(cause)).problems
+    assert console.format_problem(problem)[:3] == [
+        f"✖ {WEB}  ScaledToZero",
+        "  it is scaled to 0",
+        "  Failed: steps/made.py::answers: it did not.",
+    ]
+
+
 def test_scenarios_without_a_cause_share_the_change_as_their_suspect(night):
     night(shop(), PASSES, scenario("sells"))
     after = edited(edited(shop(), "Deployment shop/blog", "b", image="blog:2"), str(WEB), "b", args=[])
