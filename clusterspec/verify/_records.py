@@ -157,6 +157,20 @@ def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> boo
     return bool(values) and all(is_restored(Ref.read(name), original) for name, original in values.items())
 
 
+def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalValues) -> bool:
+    """Whether a field whose original value was replaced is the same in both fingerprints."""
+
+    def read_fields(fingerprint: Fingerprint, name: str) -> Mapping[str, str]:
+        ref = _find_generation(fingerprint, Ref.read(name))
+        return fingerprint.objects[ref].fields if ref else {}
+
+    return any(
+        path in (old := read_fields(before, name)) and value != old[path] == read_fields(now, name).get(path)
+        for name, original in values.items()
+        for path, value in original.items()
+    )
+
+
 class Series:
     """The open records as of one verification.
 

@@ -25,6 +25,7 @@ from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
 from clusterspec.websites import promises, served
 from clusterspec.websites.names import is_dns_writer
 
+_KEPT_SERVICE_ACCOUNT = "removing serviceAccountName again has no effect, so set it to default instead"
 _CHANGES_SHOWN = 3
 _MAY_BE_OLDER = "no earlier run has looked for this problem, so it may predate the change"
 _OFF_PATH = "no known dependency of the failing object has changed"
@@ -340,11 +341,21 @@ def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, cave
         if descriptions[_CHANGES_SHOWN:]
         else []
     )
+    limit = _KEPT_SERVICE_ACCOUNT if blame.range and any(map(_adds_service_account, changes)) else ""
+    parts = (caveat, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame), limit)
     return replace(
         cause,
-        change="; ".join(filter(None, (caveat, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame)))),
+        change="; ".join(filter(None, parts)),
         commit=blame.commit.id if blame.commit else "",
-        revert=blame.revert,
+        revert="" if limit else blame.revert,
+    )
+
+
+def _adds_service_account(change: Difference) -> bool:
+    """The API server copies the field to the deprecated `serviceAccount`, and restores it from there."""
+    return change.action == "changed" and any(
+        field.action == "added" and field.path.endswith("template.spec.serviceAccountName")
+        for field in change.fields
     )
 
 

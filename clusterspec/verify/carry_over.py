@@ -219,6 +219,8 @@ class CarryOver:
             return False
         if _undoing.is_reverted(known, comparison.before, self.checkout):
             return bool(entry.cause.change) and self._is_introduced(entry)
+        if _records.keeps_changed_value(comparison.before, comparison.now, known.original_values):
+            return False  # The revert is in Git, but has not changed the field in the cluster.
         edited = entry.objects & {identify(change.object) for change in comparison.differences}
         # The same symptom can outlast a revert, as in a DNS cache, so an edit nearby does not make it new.
         is_close = not edited.isdisjoint({entry.cause.object, *_undoing.list_blamed_objects(known)})

@@ -2,6 +2,8 @@
 # A fault is in a tree if its file contains its marker. Its witnesses, from journeys.sh, then fail; all others pass.
 # `new` and `open` list the faults that `verify` must count. It must blame the commit that has the fault's name.
 setup:
+  # Kubernetes keeps a serviceAccountName that is removed from a manifest, so a revert needs an earlier value.
+  - {file: back/api.yaml, replace: "      enableServiceLinks: false\n", by: "      enableServiceLinks: false\n      serviceAccountName: default\n"}
   - {file: front/kustomization.yaml, replace: "outlet.yaml]", by: "outlet.yaml, help.yaml]"}
   - file: front/help.yaml
     by: |
@@ -59,7 +61,7 @@ faults:
   volume key: {file: back/api.yaml, marker: "key: items.", witnesses: [items]}
   root user: {file: front/help.yaml, marker: "runAsUser: 0", witnesses: [help_page]}
   script path: {file: front/web.yaml, marker: static/app.js, witnesses: [shop, outlet]}
-  service account: {file: back/api.yaml, marker: serviceAccountName, witnesses: [items]}
+  service account: {file: back/api.yaml, marker: "serviceAccountName: api", witnesses: [items]}
   required secret: {file: back/api.yaml, marker: "key: token}", witnesses: [items]}
   udp port: {file: front/help.yaml, marker: UDP, witnesses: [help_page]}
   document root: {file: front/help.yaml, marker: "-h, /etc", witnesses: [help_page]}
@@ -103,7 +105,7 @@ pushes:
     commits:
       - name: service account
         edits:
-          - {file: back/api.yaml, replace: "      enableServiceLinks: false\n", by: "      enableServiceLinks: false\n      serviceAccountName: api\n"}
+          - {file: back/api.yaml, replace: "serviceAccountName: default", by: "serviceAccountName: api"}
     new: [service account]
     open: [script path]
   - name: the revert of the older fault, and a harmless change

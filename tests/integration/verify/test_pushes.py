@@ -252,6 +252,33 @@ def test_a_problem_that_outlasts_its_revert_is_not_new(operator):
     assert result.problems[0].cause.change.startswith("not fixed by the revert")
 
 
+def test_a_field_that_the_cluster_keeps_after_a_revert_is_not_blamed_on_another_edit(operator):
+    bad = operator.commit(("break", "wiki", "login"))
+    operator.push()
+    kept = operator.values["wiki", "login"]
+    operator.commit(("revert", "wiki", "login"))
+    operator.commit(("fix", "wiki", "theme"))
+    operator.values["wiki", "login"] = kept
+    result = operator.push()
+    assert (result.headline, list_blame(result)) == (
+        "1 problem still open",
+        [(("wiki", "login"), bad, False)],
+    )
+
+
+def test_an_added_service_account_gets_advice_instead_of_a_revert_command(operator):
+    operator.commit(("break", "wiki", "login"))
+    site = operator.build_site()
+    wiki = next(
+        item for item in site.items if (item["kind"], item["metadata"]["name"]) == ("Deployment", "wiki")
+    )
+    wiki["spec"]["template"]["spec"]["serviceAccountName"] = "wiki"
+    result = operator.workstation.verify(site, commit=operator.head, journeys=operator.run_journeys)
+    (problem,) = result.problems
+    assert (problem.cause.commit, problem.cause.revert) == (operator.head, "")
+    assert problem.cause.change.endswith("so set it to default instead")
+
+
 def test_two_candidate_commits_are_named_without_a_revert_command(operator):
     commits = operator.commit(("fix", "wiki", "theme")), operator.commit(("break", "wiki", "login"))
     (problem,) = operator.push().problems
