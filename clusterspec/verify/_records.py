@@ -157,6 +157,19 @@ def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> boo
     return bool(values) and all(is_restored(Ref.read(name), original) for name, original in values.items())
 
 
+def find_edit(record: ObjectRecord, values: Mapping[str, str]) -> Edit:
+    """Return the last edit that replaced these original values, or else the first edit."""
+    fields = {path: value for path, value in values.items() if path != _EXISTENCE}
+    matching = (
+        edit
+        for edit in reversed(record.edits)
+        if fields
+        and edit.state
+        and all(edit.state.fields.get(path, _ABSENT) == value for path, value in fields.items())
+    )
+    return next(matching, record.edits[0])
+
+
 def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalValues) -> bool:
     """Whether a field whose original value was replaced is the same in both fingerprints."""
 

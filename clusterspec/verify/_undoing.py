@@ -11,7 +11,7 @@ from clusterspec.changes.suspect_fields import is_inert
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause
 from clusterspec.verify._faults import AttributedEntry
-from clusterspec.verify._records import has_original_values, identify
+from clusterspec.verify._records import Edit, find_edit, has_original_values, identify
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.state_file import OpenProblem
 
@@ -59,14 +59,16 @@ def list_blamed_objects(problem: OpenProblem) -> set[str]:
     return {*problem.original_values, *(identify(Ref.read(name)) for name in problem.original_specs)}
 
 
-def find_reverted_objects(comparison: Comparison, checkout: Checkout) -> set[str]:
-    """Return the objects whose change caused an open problem or warning, and has been undone."""
-    return {
-        name
+def find_reverted_edits(comparison: Comparison, checkout: Checkout) -> list[Edit]:
+    """Return the edits that caused an open problem or warning, and have been undone."""
+    records = comparison.series.records
+    return [
+        find_edit(records[ref], problem.original_values.get(ref, {}))
         for problem in (*comparison.state.problems, *comparison.state.warnings)
         if is_reverted(problem, comparison.now, checkout)
-        for name in list_blamed_objects(problem)
-    }
+        for ref in map(Ref.read, list_blamed_objects(problem))
+        if ref in records
+    ]
 
 
 @dataclass(frozen=True, slots=True)

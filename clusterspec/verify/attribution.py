@@ -122,9 +122,13 @@ class Attribution:
         series = self.comparison.series
         if not series.records:
             return self.comparison.before
-        always = {*_undoing.find_reverted_objects(self.comparison, self.checkout), *series.activated}
+        reverted = _undoing.find_reverted_edits(self.comparison, self.checkout)
         last_clear = self._find_last_clear_run(entry)
-        return series.rewind(lambda record, edit: edit.run > last_clear or record.object in always)
+        return series.rewind(
+            lambda record, edit: (
+                edit.run > last_clear or edit in reverted or record.object in series.activated
+            )
+        )
 
     def _find_last_clear_run(self, entry: DigestEntry) -> str:
         """Return the id of the last run that would have shown a finding but did not, or ""."""

@@ -92,8 +92,8 @@ def _attribute_risk(
         cause = describe_change(cause, differences, origin.blame_changes(differences, checkout))
         return DigestEntry(replace(cause, revert="", remediation=_MOVED_BACK_ADVICE), ())
     # An earlier commit and its revert in this push cancel out.
-    reverted = _undoing.find_reverted_objects(comparison, checkout)
-    if before := comparison.series.rewind(lambda record, _: record.object in reverted):
+    reverted = _undoing.find_reverted_edits(comparison, checkout)
+    if before := comparison.series.rewind(lambda _, edit: edit in reverted):
         net_changes = (diff.diff_object(before, comparison.now, change.object) for change in differences)
         differences = [*filter(None, net_changes)] or differences
     blame = origin.blame_changes(differences, checkout)

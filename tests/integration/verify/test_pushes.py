@@ -266,6 +266,16 @@ def test_a_field_that_the_cluster_keeps_after_a_revert_is_not_blamed_on_another_
     )
 
 
+def test_a_revert_does_not_make_older_edits_of_its_object_candidates_again(operator):
+    operator.commit(("fix", "wiki", "theme"))
+    operator.push(journeys=lambda _: [])
+    operator.commit(("break", "wiki", "login"))
+    operator.push()
+    operator.commit(("revert", "wiki", "login"))
+    route = operator.commit(("break", "wiki", "route"))
+    assert list_blame(operator.push()) == [(("wiki", "route"), route, True)]
+
+
 def test_an_added_service_account_gets_advice_instead_of_a_revert_command(operator):
     operator.commit(("break", "wiki", "login"))
     site = operator.build_site()
