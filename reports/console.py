@@ -320,11 +320,7 @@ class _Writer:
         if locations := entry.places:
             yield from self._format_locations(locations)
         elif cause.message:
-            is_whole = self.uncut or cause.reason == CHANGED_REASON
-            message, log_lines = split_message(cause, str if is_whole else shorten_message)
-            yield from style.paragraph(cause.message if style.verbose else message)
-            for line in () if style.verbose else log_lines:
-                yield from style.paragraph(line, first="  | ", further="  |   ")
+            yield from self._format_message(cause)
         if style.verbose and not locations:
             yield from self._format_evidence(entry)
         elif cause.effects:
@@ -346,6 +342,14 @@ class _Writer:
                 f"Scenarios: {text.join_with_and(list(entry.scenarios), limit)}", "dim"
             )
         yield from style.next_step(entry.step)
+
+    def _format_message(self, cause: Cause) -> Iterator[str]:
+        style = self.style
+        is_whole = self.uncut or cause.reason == CHANGED_REASON
+        message, log_lines = split_message(cause, str if is_whole else shorten_message)
+        yield from style.paragraph(cause.message if style.verbose else message)
+        for line in () if style.verbose else log_lines:
+            yield from style.paragraph(line, first="  | ", further="  |   ")
 
     def _format_locations(self, locations: Sequence[str]) -> Iterator[str]:
         visible = locations if self.style.verbose else locations[:_ENTRIES_SHOWN]

@@ -98,8 +98,8 @@ class Cluster(Table):
     operators: tuple[kinds.File, ...] = ()
     """files with your own [operator definitions](../docs/operators.md)"""
     conventions: kinds.Flag | None = None
-    """`true`: the cluster is the reference platform, so [platform-specific](../docs/requirements.md) checks apply and its
-    components must be installed. Default: `true` if `node.services` is set, otherwise `false`"""
+    """`true`: the cluster is the reference platform, so [platform-specific](../docs/requirements.md) checks apply and
+    its components must be installed. Default: `true` if `node.services` is set, otherwise `false`"""
     promised_backups: tuple[PromisedBackup, ...] = ()
     """the PVCs and databases that must have a [backup](../docs/backups.md)"""
     failure_domains: tuple[kinds.Word, ...] = ()
