@@ -26,9 +26,9 @@ from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube._status import parse_timestamp
 
 _COLOURS = ("red", "warning", "green")
-_EXPECTED = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}
-_AIMS = {"Healthy": 0.99, "Degraded": 0.85}
-_LATER = timedelta(hours=1)
+_EXPECTED_COLOURS = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}
+_TARGET_AGREEMENT = {"Healthy": 0.99, "Degraded": 0.85}
+_CLOCK_OFFSET = timedelta(hours=1)
 # notAfter, renewalTime, nextScheduleTime, expiration
 _FUTURE_TIME_KEY = re.compile(r"(?i)^next|notAfter|renewal|expir|valid")
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -43,11 +43,11 @@ class Case:
     item: JsonObject
 
 
-Judged = Sequence[tuple[Case, tuple[Finding, ...]]]
+EvaluatedCases = Sequence[tuple[Case, tuple[Finding, ...]]]
 
 
 def cases(folder: Path) -> Iterator[Case]:
-    """Yield the objects that the files ``health_test.yaml`` below a folder name."""
+    """Yield the test objects listed in every ``health_test.yaml`` below a folder."""
     for listing in sorted(folder.rglob("health_test.yaml")):
         for test in _first_document(listing)["tests"]:
             path = listing.parent / (test.get("inputPath") or test["inputpath"])
@@ -83,27 +83,27 @@ def findings(case: Case) -> tuple[Finding, ...]:
     last = max(_find_timestamps([case.item["metadata"], case.item.get("status")]), default=datetime.now(UTC))
     # One object of a kind does not show that there is no other.
     return health.list_confirmed_findings(
-        health.snapshot_from_objects([case.item], taken=last + _LATER, complete={})
+        health.snapshot_from_objects([case.item], taken=last + _CLOCK_OFFSET, complete={})
     )
 
 
-def colour(found: Sequence[Finding]) -> str:
+def colour(case_findings: Sequence[Finding]) -> str:
     """Return "red", "warning" or "green"."""
-    if any(finding.level == "problem" for finding in found):
+    if any(finding.level == "problem" for finding in case_findings):
         return "red"
-    return "warning" if found else "green"
+    return "warning" if case_findings else "green"
 
 
-def _format_table(evaluated: Judged) -> Iterator[str]:
+def _format_table(evaluated: EvaluatedCases) -> Iterator[str]:
     counts = Counter((case.verdict, colour(case_findings)) for case, case_findings in evaluated)
     yield f"{'Argo CD says':<14}" + "".join(f"{name:>9}" for name in _COLOURS)
     for verdict in sorted({case.verdict for case, _ in evaluated}):
         yield f"{verdict:<14}" + "".join(f"{counts[verdict, name]:>9}" for name in _COLOURS)
 
 
-def _format_agreement(evaluated: Judged) -> Iterator[str]:
-    for verdict, aim in _AIMS.items():
-        expected_colour = _EXPECTED[verdict]
+def _format_agreement(evaluated: EvaluatedCases) -> Iterator[str]:
+    for verdict, aim in _TARGET_AGREEMENT.items():
+        expected_colour = _EXPECTED_COLOURS[verdict]
         results = [case_findings for case, case_findings in evaluated if case.verdict == verdict]
         by_all = sum(colour(case_findings) == expected_colour for case_findings in results)
         by_status = sum(
@@ -127,9 +127,9 @@ def _format_agreement(evaluated: Judged) -> Iterator[str]:
     yield f"Of the Degraded that are red, {by_entry} are so by an entry of operators.toml"
 
 
-def _format_disagreements(evaluated: Judged) -> Iterator[str]:
+def _format_disagreements(evaluated: EvaluatedCases) -> Iterator[str]:
     for case, case_findings in evaluated:
-        if _EXPECTED.get(case.verdict, colour(case_findings)) != colour(case_findings):
+        if _EXPECTED_COLOURS.get(case.verdict, colour(case_findings)) != colour(case_findings):
             yield ": ".join(
                 (f"{case.verdict}, {colour(case_findings)}", case.name, *map(str, case_findings[:1]))
             )

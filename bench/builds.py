@@ -94,17 +94,17 @@ def build_temporary_lab() -> Generator[tuple[LabProvider, Target]]:
 
 
 def _time_single_node(inventory: Inventory) -> float:
-    """Build one etcd, API server and kubelet from nothing, and remove them; returns seconds until the node is Ready."""
+    """Build one etcd, API server and kubelet, and remove them. Return the seconds until the node was Ready."""
     first = inventory.controlplanes[0]
     # The single API server also answers at the VIP.
     single_node = Strict.of(
         replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address))
     )
     plan = topology.from_inventory(single_node)
-    smaller = replace(plan, hosts=tuple(host for host in plan.hosts if host.role not in OUTSIDE))
+    single_node_plan = replace(plan, hosts=tuple(host for host in plan.hosts if host.role not in OUTSIDE))
     sweep.remove_lab(ALONE)
     try:
-        lab = Lab(ALONE, single_node, smaller, artifacts.ensure())
+        lab = Lab(ALONE, single_node, single_node_plan, artifacts.ensure())
         lab.state.mkdir(parents=True, mode=0o700)
         start_time = time.perf_counter()
         converge(_list_minimal_units(), lab, build="alone", listener=Console())

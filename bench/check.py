@@ -20,7 +20,7 @@ from tests.apiserver import objects
 from tests.apiserver.server import ADMIN, ApiServer, started
 
 SIZES = (500, 5000)
-_FEW = 8
+_SMALL_POD_COUNT = 8
 _CPU_SECONDS = "seconds of processor"
 _KUBECTL = str(Path(sys.executable).with_name("kubectl"))
 _REPLICAS, _WORKLOADS = 10, 10
@@ -54,16 +54,16 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     runs = [dict[str, float]() for _ in range(args.runs)]
     with tempfile.TemporaryDirectory() as name, started(Path(name)) as server, requests.Session() as session:
         session.trust_env = False
-        quick = _KeepAliveServer(server.folder, server.port, server.tokens)
-        quick.session = session
-        objects.k3s_node(quick)
-        objects.Namespace(quick, "home", _CONTAINER).workload("app", *[objects.READY] * _FEW)
+        client = _KeepAliveServer(server.folder, server.port, server.tokens)
+        client.session = session
+        objects.k3s_node(client)
+        objects.Namespace(client, "home", _CONTAINER).workload("app", *[objects.READY] * _SMALL_POD_COUNT)
         kinds = server.kubectl("api-resources", "--verbs=list", "-o", "name").split()
         for before, size in zip((0, 0, *SIZES), (0, *SIZES), strict=False):
-            _create_pods(quick, before, size)
+            _create_pods(client, before, size)
             for run in runs:
-                run.update(_compare_with_kubectl(server, kinds, f"{size or _FEW:,} pods"))
-        objects.Namespace(quick, "broken").workload("wiki", objects.crashing())
+                run.update(_compare_with_kubectl(server, kinds, f"{size or _SMALL_POD_COUNT:,} pods"))
+        objects.Namespace(client, "broken").workload("wiki", objects.crashing())
         for run in runs:
             run.update(_measure_check(server, f"{SIZES[-1]:,} pods and a crash loop", status=1))
     yield from runs
@@ -94,7 +94,7 @@ def _measure_check(server: ApiServer, what: str, *, status: int) -> dict[str, fl
 
 
 def measure_command(command: Sequence[str], folder: Path, what: str, *, status: int) -> dict[str, float]:
-    """Run a command, and return its time and its memory. Raises UserError if it ends with another status."""
+    """Run a command, and return its time and memory use. Raises UserError unless it exits with `status`."""
     environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "PYTHONDONTWRITEBYTECODE": ""}
     log, start_time = folder / "check.log", time.monotonic()
     with (

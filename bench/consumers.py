@@ -111,14 +111,19 @@ def by_program(
     The accounting samples at the kernel's ticks, and so misses up to half the time of a program that timers wake.
     """
     unaccounted, ticks_by_program = {sample.pid: sample for sample in seen}, Counter[str]()
-    for end in sorted(
-        accounted, key=lambda sample: -sample.seconds
-    ):  # of two with one PID, the longer was seen
-        last = unaccounted.pop(end.pid, None)
-        seconds = max(last.seconds, end.seconds) - before.get(end.pid, 0.0) if last else end.seconds
-        ticks_by_program[(last or end).name] += round(seconds * _TICKS)
-    for last in unaccounted.values():
-        ticks_by_program[last.name] += round((last.seconds - before.get(last.pid, 0.0)) * _TICKS)
+    # If a PID was reused, the sample belongs to the process that ran longer.
+    for exited in sorted(accounted, key=lambda sample: -sample.seconds):
+        last_sample = unaccounted.pop(exited.pid, None)
+        seconds = (
+            max(last_sample.seconds, exited.seconds) - before.get(exited.pid, 0.0)
+            if last_sample
+            else exited.seconds
+        )
+        ticks_by_program[(last_sample or exited).name] += round(seconds * _TICKS)
+    for last_sample in unaccounted.values():
+        ticks_by_program[last_sample.name] += round(
+            (last_sample.seconds - before.get(last_sample.pid, 0.0)) * _TICKS
+        )
     return ticks_by_program
 
 

@@ -22,16 +22,16 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
         raise OSError("--repository is missing")
     cases, figures = tomllib.loads(CASES.read_text(encoding="utf-8")), dict[str, float]()
     for group in ("known", "further"):
-        named = cleared = 0
+        reported_count = cleared_count = 0
         for case in cases[group]:
             clone, commit = args.repository / case["repository"].replace("/", "+"), case["commit"]
-            is_named = _is_named(_list_errors(clone, f"{commit}^"), case["expected"])
-            is_cleared = is_named and not _is_named(_list_errors(clone, commit), case["expected"])
-            named, cleared = named + is_named, cleared + is_cleared
-            outcome = "named" if is_cleared else "also reported after the fix" if is_named else "missed"
+            is_reported = _reports_deadlock(_list_errors(clone, f"{commit}^"), case["expected"])
+            is_cleared = is_reported and not _reports_deadlock(_list_errors(clone, commit), case["expected"])
+            reported_count, cleared_count = reported_count + is_reported, cleared_count + is_cleared
+            outcome = "named" if is_cleared else "also reported after the fix" if is_reported else "missed"
             print(f"{case['repository']} {commit}: {outcome}", flush=True)  # noqa: T201
-        figures[f"{group} fixes named, of {len(cases[group])}"] = named
-        figures[f"{group} fixes named, and not reported after the fix"] = cleared
+        figures[f"{group} fixes named, of {len(cases[group])}"] = reported_count
+        figures[f"{group} fixes named, and not reported after the fix"] = cleared_count
     errors = [
         f"{case['repository']}: {error}"
         for case in cases["maintained"]
@@ -41,7 +41,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     yield figures | {"errors in maintained repositories": len(errors)}
 
 
-def _is_named(errors: Sequence[str], expected: Sequence[str]) -> bool:
+def _reports_deadlock(errors: Sequence[str], expected: Sequence[str]) -> bool:
     return any(all(word in error for word in expected) for error in errors)
 
 

@@ -25,17 +25,17 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     for _ in range(args.runs):
         before = _read_child_cpu_seconds()
         _render(root)
-        rendered, start_time = _read_child_cpu_seconds(), time.perf_counter()
+        after_render, start_time = _read_child_cpu_seconds(), time.perf_counter()
         command = [sys.executable, "-m", "clusterspec", "decisions", "--output=json", str(root)]
         process = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
-        bare, check_cpu = rendered - before, _read_child_cpu_seconds() - rendered
+        render_cpu, check_cpu = after_render - before, _read_child_cpu_seconds() - after_render
         if process.stderr:
             raise OSError(process.stderr.decode(errors="replace"))
         verdicts = [verdict for verdict in json.loads(process.stdout)["rules"].values() if verdict != "off"]
         yield {
-            "kustomize and helm alone, processor s": bare,
+            "kustomize and helm alone, processor s": render_cpu,
             "the command, processor s": check_cpu,
-            "the second as a multiple of the first (aim: at most 1.2)": check_cpu / bare,
+            "the second as a multiple of the first (aim: at most 1.2)": check_cpu / render_cpu,
             "the command, s": time.perf_counter() - start_time,
             "rules that are on": len(verdicts),
             "of which unknown (aim: at most 15 %)": verdicts.count("unknown"),
@@ -43,10 +43,13 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
 
 
 def _render(root: Path) -> None:
-    """Run the renders of a check with Go's defaults and without origins. In the checkout, Kustomize would fetch."""
+    """Render as the checks do, with Go's defaults and without origin annotations.
+
+    This uses the checks' own runner, because Kustomize would fetch remote resources if it ran in the checkout.
+    """
     run, environment = ProgramRunner.run, ProgramRunner._environment  # noqa: SLF001
 
-    def bare(runner: ProgramRunner, program: str, arguments: Sequence[str]) -> RenderOutput:
+    def run_without_origins(runner: ProgramRunner, program: str, arguments: Sequence[str]) -> RenderOutput:
         if program == "kustomize":
             wrapper_file = Path(arguments[-1], "kustomization.yaml")
             kept = {
@@ -57,10 +60,10 @@ def _render(root: Path) -> None:
             wrapper_file.write_text(json.dumps(kept))
         return run(runner, program, arguments)
 
-    def usual(runner: ProgramRunner) -> dict[str, str]:
+    def default_go_environment(runner: ProgramRunner) -> dict[str, str]:
         return {name: value for name, value in environment(runner).items() if name != "GOMAXPROCS"}
 
-    with mock.patch.multiple(ProgramRunner, run=bare, _environment=usual):
+    with mock.patch.multiple(ProgramRunner, run=run_without_origins, _environment=default_go_environment):
         read(root)
 
 

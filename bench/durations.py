@@ -21,7 +21,7 @@ from clusterspec.provisioning.terminal.reference import Artifact, MachineSpeed, 
 from clusterspec.reports import store
 from clusterspec.reports.model import Run, Verdict
 
-_FIRST = "bootstrap 1"
+_FIRST_BUILD = "bootstrap 1"
 _STARTUP_SECONDS = 20.0
 """Seconds before a record begins, in which the workers start and collect."""
 
@@ -34,8 +34,8 @@ def update_reference(
     def second(stamp: str) -> float:
         return (datetime.fromisoformat(stamp) - datetime.fromisoformat(run.started)).total_seconds()
 
-    phases = [phase for phase in run.phases if phase.build == _FIRST]
-    ran = [scenario for scenario in run.scenarios if scenario.started]
+    phases = [phase for phase in run.phases if phase.build == _FIRST_BUILD]
+    started_scenarios = [scenario for scenario in run.scenarios if scenario.started]
     # The run may have begun by compiling.
     origin = max(min(second(phase.started) for phase in phases) - 10, 0)
     # A unit may run more than once; its first end counts.
@@ -45,14 +45,18 @@ def update_reference(
     # A red scenario waits until its time limit.
     measured = {
         scenario.id: round(scenario.seconds, 1)
-        for scenario in ran
+        for scenario in started_scenarios
         if not scenario.verdict.red or "planned" in scenario.tags
     }
     pinned_durations = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
-    unbroken = not any("disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in ran)
+    is_undisrupted = not any(
+        "disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in started_scenarios
+    )
     total_seconds = round(second(run.finished) - origin + _STARTUP_SECONDS)
-    removal = second(run.finished) - max(second(scenario.started) + scenario.seconds for scenario in ran)
-    build = round(min(second(scenario.started) for scenario in ran) - origin, 1)
+    removal = second(run.finished) - max(
+        second(scenario.started) + scenario.seconds for scenario in started_scenarios
+    )
+    build = round(min(second(scenario.started) for scenario in started_scenarios) - origin, 1)
     return replace(
         before,
         machine=machine,
@@ -60,7 +64,7 @@ def update_reference(
         removal=round(removal, 1) if "--keep" not in run.command else before.removal,
         commands={
             **before.commands,
-            "run" if unbroken else "bootstrap": total_seconds,
+            "run" if is_undisrupted else "bootstrap": total_seconds,
             "lab-up": round(build),
         },
         artifacts={**before.artifacts, **built},
@@ -69,7 +73,7 @@ def update_reference(
     )
 
 
-def format_reference(known: ReferenceTimings) -> str:
+def format_reference(timings: ReferenceTimings) -> str:
     """Format the reference as JSON with one entry per line, for readable diffs."""
 
     def table(value: object) -> str:
@@ -78,11 +82,13 @@ def format_reference(known: ReferenceTimings) -> str:
         rows = (f"  {json.dumps(name)}: {json.dumps(entry)}" for name, entry in sorted(value.items()))
         return "{\n" + ",\n".join(rows) + "\n }" if value else "{}"
 
-    return "{\n" + ",\n".join(f' "{name}": {table(value)}' for name, value in asdict(known).items()) + "\n}\n"
+    return (
+        "{\n" + ",\n".join(f' "{name}": {table(value)}' for name, value in asdict(timings).items()) + "\n}\n"
+    )
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Renew the file; return 1 if the run is not suitable."""
+    """Update the reference file. Return 1 if the run is not suitable."""
     parser = argparse.ArgumentParser(prog="python -m bench.durations", description=__doc__)
     parser.add_argument(
         "run",
@@ -96,9 +102,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     except store.UnreadableRun as problem:
         sys.stderr.write(f"error: {problem}\n")
         return 1
-    first = [phase.outcome for phase in run.phases if phase.build == _FIRST]
+    first_outcomes = [phase.outcome for phase in run.phases if phase.build == _FIRST_BUILD]
     if (
-        set(first) != {"ready"}
+        set(first_outcomes) != {"ready"}
         or not run.finished
         or run.interrupted
         or run.faults

@@ -35,23 +35,23 @@ FIRST = "gitea"
 
 
 def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Sign a new user in at each application of a running lab, again and again."""
+    """Time repeated sign-ins of a new user at each application of a running lab."""
     if args.inventory is None:
         raise OSError("--inventory is missing")
     target = provider_for(load(args.inventory), ProviderOptions()).attach()
     timings: dict[str, float] = {}
     for party in target.inventory.relying_parties:
-        first, *others = sign_ins(target, party, 1 + LOGINS)
+        first_seconds, *later_seconds = sign_ins(target, party, 1 + LOGINS)
         timings |= {
-            f"{party}, first sign-in of a user, s": first,
-            f"{party}, median of {LOGINS} more, s": statistics.median(others),
-            f"{party}, 95th percentile, s": statistics.quantiles(others, n=20, method="inclusive")[-1],
+            f"{party}, first sign-in of a user, s": first_seconds,
+            f"{party}, median of {LOGINS} more, s": statistics.median(later_seconds),
+            f"{party}, 95th percentile, s": statistics.quantiles(later_seconds, n=20, method="inclusive")[-1],
         }
     yield timings
 
 
 def first(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
-    """Sign in at a lab, and add that time to the phases of the lab's bootstrap from nothing."""
+    """Time the first sign-in at a lab, and add it to the duration of the lab's full bootstrap."""
     if args.inventory is not None:
         target = provider_for(load(args.inventory), ProviderOptions()).attach()
         yield _time_first_login(target, args.inventory.parent)

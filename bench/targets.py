@@ -35,7 +35,7 @@ COMPARISONS = {
 }
 """Further parts: the target of this checkout, and the target of the other one."""
 PAGE = "run, until the page has smoke"
-_DECIDED = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
+_FIRST_REPORT_LOG_LINE = re.compile(r"the page has the bootstrap and smoke decided, at (\S+)")
 
 
 def measure(checkout: Path, part: str) -> dict[str, float]:
@@ -83,7 +83,7 @@ def _make(checkout: Path, target: str, environment: Mapping[str, str]) -> float:
 def read_first_report_time(checkout: Path) -> float | None:
     """Return the Unix time at which the newest run's report first showed bootstrap and smoke results."""
     details = store.list_run_folders(paths.default_runs_dir(checkout))[0] / PROGRESS_LOG_NAME
-    match = _DECIDED.search(details.read_text(encoding="utf-8"))
+    match = _FIRST_REPORT_LOG_LINE.search(details.read_text(encoding="utf-8"))
     return datetime.fromisoformat(match[1]).timestamp() if match else None
 
 

@@ -56,10 +56,10 @@ def _transfer_with_dnspython(port: int) -> dns.zone.Zone:
 
 
 def _transfer_with_probe(port: int) -> frozenset[transfer.Record]:
-    copy = transfer.fetch(HERE, LOOPBACK, ZONE, port=port)
-    if not isinstance(copy, Transferred) or len(copy.records) < RECORDS:
-        raise OSError(f"the zone transfer is not complete: {copy}")
-    return copy.records
+    result = transfer.fetch(HERE, LOOPBACK, ZONE, port=port)
+    if not isinstance(result, Transferred) or len(result.records) < RECORDS:
+        raise OSError(f"the zone transfer is not complete: {result}")
+    return result.records
 
 
 @contextmanager

@@ -41,12 +41,12 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     internet, inventory = target.vantages["internet"], target.inventory
     roots, resolver = inventory.public_roots, str(inventory.node.resolvers[0])
 
-    def ours(host: str) -> bool:
+    def check_with_probes(host: str) -> bool:
         answer = dns.query(internet, resolver, host, "A")
         resolved = isinstance(answer, Answer) and bool(answer.data("A"))
         return resolved and _is_ok(http.get(internet, f"https://{host}/", verify=roots))
 
-    def theirs(host: str) -> bool:
+    def check_with_exporter(host: str) -> bool:
         url = f"http://127.0.0.1:{_PORT}/probe?module=website&target=https://{host}/"
         page = http.get(internet, url, timeout=30.0)
         return isinstance(page, Response) and b"probe_success 1" in page.body
@@ -54,15 +54,17 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     hosts = [f"h{number:04}.{inventory.cluster.domain}" for number in range(NAMES)]
     with _publish_hosts(target, hosts), _run_exporter(target) as pid:
         for _ in range(args.runs):
-            wall, cpu = _time_checks(ours, hosts, _own_cpu)
-            their_wall, their_cpu = _time_checks(theirs, hosts, lambda: _read_cpu_seconds(pid))
+            wall, cpu = _time_checks(check_with_probes, hosts, _own_cpu)
+            exporter_wall, exporter_cpu = _time_checks(
+                check_with_exporter, hosts, lambda: _read_cpu_seconds(pid)
+            )
             yield {
                 f"{NAMES:,} websites, s": wall,
                 "the same, CPU seconds": cpu,
-                "blackbox exporter, s": their_wall,
-                "the same, CPU seconds of the exporter": their_cpu,
-                "time as a multiple of the exporter's (aim: at most 1)": wall / their_wall,
-                "CPU time as a multiple of the exporter's": cpu / their_cpu,
+                "blackbox exporter, s": exporter_wall,
+                "the same, CPU seconds of the exporter": exporter_cpu,
+                "time as a multiple of the exporter's (aim: at most 1)": wall / exporter_wall,
+                "CPU time as a multiple of the exporter's": cpu / exporter_cpu,
             }
 
 

@@ -45,9 +45,7 @@ class Consent:
 def read_current_identity(target: Target) -> str:
     """Return the current identity of the cluster behind the target's kubeconfig.
 
-    Raises:
-        CannotObserve: the API does not answer, or has no namespace kube-system.
-
+    Raises CannotObserve if the API does not respond or has no kube-system namespace.
     """
     from clusterspec.probes.kubernetes import Api, identity
 

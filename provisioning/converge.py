@@ -46,7 +46,6 @@ MAX_PARALLEL_UNITS = 16
 """The maximum number of units in progress. Units mostly wait, so this exceeds the number of CPUs."""
 
 PROCESS_CHECK_SECONDS = 2.0
-"""Seconds between two checks for dead processes."""
 
 INTERRUPT_GRACE_SECONDS = 10.0
 """Seconds that an interrupted build gives the units in progress to finish."""
@@ -55,10 +54,8 @@ START_TIMEOUTS = Timeouts(within=60.0, every=1.0)
 """How long a start is retried while a server that it needs does not answer."""
 
 _MAX_CAUSE_LINES = 16
-"""The maximum number of lines of a cause in an error."""
 
 _THREAD_NAME_PREFIX = "unit "
-"""The prefix of the names of the units' threads."""
 
 
 class Context(Protocol):
@@ -92,12 +89,8 @@ def no_missing_artifacts(_artifacts: Sequence[str]) -> tuple[()]:
 class ProvisioningFailed(UserError):
     """One unit did not become ready. The original exception is ``__cause__``.
 
-    Attributes:
-        cause: The error message, or the description of the wait that timed out.
-        last: The last value that the readiness check observed; None if there was none.
-        never_started: The names of the units that were not started.
-        others: The names of other units that failed at the same time.
-
+    `cause` is the error message, or describes the wait that timed out. `last` is the last value that the readiness
+    check observed, or None. `others` names the units that failed at the same time.
     """
 
     def __init__(

@@ -34,12 +34,8 @@ class Outcome(StrEnum):
 class PhaseEvent:
     """The result of one unit in one build.
 
-    Attributes:
-        build: The label of the build, such as "bootstrap 1".
-        started: The unit's start, as Unix time.
-        seconds: The unit's duration.
-        detail: A summary of the unit's work, or its error.
-
+    `build` is a label such as "bootstrap 1", and `started` is a Unix time. `detail` summarizes the unit's work or
+    its error.
     """
 
     build: str
@@ -55,12 +51,7 @@ class PhaseEvent:
 class WaitEvent:
     """A progress event of a unit that is waiting for artifacts, or for more than two seconds for its gate.
 
-    Attributes:
-        expected: A description of the awaited condition.
-        observed: The latest observed value.
-        elapsed: The seconds waited so far.
-        within: The timeout in seconds; infinite while the unit waits for artifacts.
-
+    `elapsed` and the timeout `within` are in seconds. `within` is infinite while the unit waits for artifacts.
     """
 
     layer: str

@@ -46,26 +46,21 @@ class ExistingProvider:
         return self.inventory.capabilities.granted()
 
     def check(self) -> None:
-        """Check that the API answers from the workstation, and that the cluster has the pinned identity and version.
-
-        Raises:
-            UserError: the first check that failed.
-
-        """
+        """Check API access from the workstation, and the cluster's pinned identity and version. Raises UserError."""
         workstation = vantages.open_all(self.inventory)["workstation"]
         self._verify_cluster(self._find_context(), workstation)
 
     def attach(self) -> Target:
         """Return the target. The cluster is verified as in `check`, unless another process has already done so."""
-        access, verified = self._access()
+        context, verified_identity = self._resolve_context()
         vantage_points = vantages.open_with_internet_fallback(self.inventory)
-        cluster_id = verified or self._verify_cluster(access, vantage_points["workstation"])
+        cluster_id = verified_identity or self._verify_cluster(context, vantage_points["workstation"])
         deadlines.set_compensation(enabled=is_local_lab(cluster_id))
         return Target(
             name=self.inventory.cluster.name,
             provider="existing",
             inventory=Strict.of(self.inventory),
-            kubeconfig=access.path,
+            kubeconfig=context.path,
             identity=cluster_id,
             vantages=vantage_points,
             capabilities=self.capabilities,
@@ -83,7 +78,7 @@ class ExistingProvider:
     def _find_context(self) -> Kubeconfig:
         return credentials.load_kube_context(self.inventory)
 
-    def _access(self) -> tuple[Kubeconfig, str]:
+    def _resolve_context(self) -> tuple[Kubeconfig, str]:
         """Return the kubeconfig context, and its cluster identity if another process has verified it."""
         if self._inherited_kubeconfig is None:
             return self._find_context(), self._verified_identity
@@ -97,27 +92,27 @@ class ExistingProvider:
             f'deselect the scenarios that {verb} a cluster, or use an inventory with provider = "lab"',
         )
 
-    def _verify_cluster(self, access: Kubeconfig, workstation: Vantage) -> str:
+    def _verify_cluster(self, context: Kubeconfig, workstation: Vantage) -> str:
         """Return the cluster's identity after comparing it and the Kubernetes version with the inventory."""
         cluster = self.inventory.cluster
         expected_version = cluster.kubernetes_version
         try:
-            api = Api(access.path, workstation)
+            api = Api(context.path, workstation)
             actual_identity = _read_identity(api, needed=bool(self._verified_identity or cluster.identity))
             version = _read_version(api)
         except CannotObserve as error:
             raise UserError(
                 str(error),
-                f"correct {access}, or make the API reachable from {workstation.name}",
+                f"correct {context}, or make the API reachable from {workstation.name}",
             ) from error
         if self._verified_identity and actual_identity != self._verified_identity:
             raise WrongCluster(
-                f"{access} leads to the cluster {actual_identity}, but this run began with {self._verified_identity}",
+                f"{context} leads to the cluster {actual_identity}, but this run began with {self._verified_identity}",
                 "set cluster.context, and start the run again",
             )
         if cluster.identity is not None and actual_identity != cluster.identity:
             raise WrongCluster(
-                f"{access} leads to the cluster {actual_identity}, but the inventory pins {cluster.identity}",
+                f"{context} leads to the cluster {actual_identity}, but the inventory pins {cluster.identity}",
                 "use the right kubeconfig and context; after a rebuild, update cluster.identity",
             )
         if expected_version is not None and version != expected_version:

@@ -47,8 +47,6 @@ class Unit(Generic[C]):
     """One step of the bootstrap.
 
     Attributes:
-        name: The name that messages use for the unit.
-        layer: The stage to which the unit belongs.
         needs: The names of the units that must be ready before this unit starts.
         on: A description of the machines on which the unit runs, such as "controlplanes" or "vps".
         start: The function that does the work and may return a short summary. It must be idempotent: a second

@@ -113,12 +113,7 @@ def adopt_context(path: Path) -> Kubeconfig:
 
 
 def register_secrets(path: Path) -> None:
-    """Register a kubeconfig's secrets for redaction.
-
-    Raises:
-        UserError: it is not a kubeconfig.
-
-    """
+    """Register a kubeconfig's secrets for redaction. Raises UserError if the file is not a kubeconfig."""
     with _convert_to_user_error():
         if kubeconfig.is_copy(path):
             context = kubeconfig.load_context(path)

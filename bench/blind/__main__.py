@@ -100,7 +100,7 @@ def _run_round(
 ) -> tuple[list[scoring.Score], dict[str, str]]:
     """Return the scores of one round, and its errors by name."""
     injected = [
-        member.named(incidents.random_name(), lab.domain) for member in (*selected, incidents.BYSTANDER)
+        member.bind(incidents.random_name(), lab.domain) for member in (*selected, incidents.BYSTANDER)
     ]
     _log(f"{name}: injecting " + ", ".join(f"{member.name} as {member.app}" for member in injected))
     errors = lab.inject(injected)
@@ -155,7 +155,7 @@ def _measure(args: argparse.Namespace) -> int:
     args.run_dir.mkdir(parents=True, exist_ok=True)
     scores: list[scoring.Score] = []
     errors: dict[str, str] = {}
-    with lab.alone():
+    with lab.lock():
         lab.remove()
         if args.remove:
             return 0

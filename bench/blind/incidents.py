@@ -1,4 +1,4 @@
-"""An incident as data, with its ground truth, which was fixed before any run and is model-labelled."""
+"""Load the benchmark's incidents. Their ground truth is model-labelled and was fixed before any run."""
 
 from __future__ import annotations
 
@@ -47,18 +47,18 @@ _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """One file ``NAME.yaml`` or ``NNN-NAME.yaml``. Its scripts are written in the steps of ``steps.sh``.
+    """An incident from one file, ``NAME.yaml`` or ``NNN-NAME.yaml``. Its scripts call the functions of ``steps.sh``.
 
     harm: ``now`` or ``later``.
-    healthy: builds the application, and ends when it works. inject: breaks it.
-    witness: succeeds once the incident has taken effect.
-    revert: undoes what lies outside the namespace; idempotent.
-    shared: the shared component that it disturbs; such incidents have a round of their own.
-    objects: those that a right cause may name, as ``Kind/name`` in the application's namespace or
+    healthy: the script that deploys the application and waits until it works. inject: the script that breaks it.
+    witness: a script that succeeds once the incident has taken effect.
+    revert: an idempotent script that undoes changes outside the namespace.
+    shared: the shared component that the incident disrupts; such incidents run in a separate round.
+    objects: the objects that a correct cause may name, as ``Kind/name`` in the application's namespace or
         ``Kind/namespace/name``, with wildcards. ``workload`` is the application's Deployment, ReplicaSet or pod.
-    reason: regular expressions, all of which a right cause contains.
+    reason: regular expressions that a correct cause must all match.
     about: a regular expression for text about this incident that lacks the application's name.
-    app: the application's name, which is drawn for each run; ``$APP`` and ``$HOST`` in the truth are filled with it.
+    app: the application's name, random in each run. It fills in ``$APP`` and ``$HOST`` in the ground truth.
     """
 
     name: str
@@ -75,7 +75,7 @@ class Incident:
     about: str = ""
     app: str = ""
 
-    def named(self, app: str, domain: str) -> Incident:
+    def bind(self, app: str, domain: str) -> Incident:
         """Return a copy bound to an application name, with every object as ``Kind/namespace/name``."""
 
         def substitute(text: str) -> str:
@@ -107,7 +107,7 @@ BYSTANDER = Incident(
 
 
 def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
-    """Read the incidents of a folder or of a set, or those with these names or numbers."""
+    """Read the incidents of a folder or set. `only` selects incidents by name or number."""
     files = _find_files(folder)
     if not files:
         raise UserError(f"{folder} has no incident", "name a folder with files NAME.yaml")
@@ -121,7 +121,7 @@ def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
 
 @cache
 def by_name() -> Mapping[str, Incident]:
-    """Return the collection, by names with their numbers."""
+    """Return all incidents, keyed by ``NNN-NAME``."""
     return {incident.name: incident for incident in load(COLLECTION)}
 
 
@@ -131,7 +131,7 @@ def of_set(name: str) -> list[Incident]:
 
 
 def _find_files(folder: Path) -> dict[str, Path]:
-    """Return the files by the name of their incident, which within a set has no number."""
+    """Return the files by incident name. Within a set, names have no number."""
     if folder.name in SETS and folder.resolve() == HALVES[folder.name].resolve():
         numbered = (
             file for file in _find_files(COLLECTION).values() if int(file.stem[:3]) in SETS[folder.name]

@@ -76,7 +76,7 @@ class RunningLab:
         return process.stdout
 
     @contextmanager
-    def alone(self) -> Iterator[None]:
+    def lock(self) -> Iterator[None]:
         """Lock out concurrent runs, which would remove this run's incidents as leftovers."""
         self._journal.mkdir(exist_ok=True)
         with (self._journal / "lock").open("w") as lock:
@@ -100,7 +100,7 @@ class RunningLab:
             self._accept_baseline()
             built = [incident for incident in incidents if not errors[incident.name]]
             errors.update(
-                zip((incident.name for incident in built), pool.map(self.disturb, built), strict=True)
+                zip((incident.name for incident in built), pool.map(self.inject_fault, built), strict=True)
             )
         return {name: error for name, error in errors.items() if error}
 
@@ -112,7 +112,7 @@ class RunningLab:
             raise Failed((process.stdout + process.stderr).strip()[-400:])
 
     def build(self, incident: Incident) -> str:
-        """Build the healthy application. Return why that has failed, or ""."""
+        """Deploy the healthy application. Return the error, or ""."""
         app = incident.app
         entry = self._journal / f"{app}.new"
         entry.write_text(json.dumps({"revert": incident.revert}), encoding="utf-8")
@@ -126,8 +126,8 @@ class RunningLab:
             return f"healthy: {failed}"
         return ""
 
-    def disturb(self, incident: Incident) -> str:
-        """Break a built application, and wait for the witness. Return why it has not taken effect, or ""."""
+    def inject_fault(self, incident: Incident) -> str:
+        """Break a deployed application, and wait until the witness script succeeds. Return the error, or ""."""
         app, stage = incident.app, "inject"
         try:
             self._run(app, incident.inject)
@@ -138,7 +138,6 @@ class RunningLab:
         return ""
 
     def _retry_script(self, app: str, script: str) -> None:
-        """Repeat a script until it succeeds."""
         errors: list[str] = []
 
         def succeeds() -> bool:

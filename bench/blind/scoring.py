@@ -18,9 +18,9 @@ class Score:
     """The suite's diagnosis of one incident.
 
     red: the failed scenarios that mention it.
-    cause: ``right`` if a confirmed cause has its object and its reason. ``wrong`` if its failure was put down to
-        something unrelated, or if confirmed causes name only other objects, such as a mere symptom. Otherwise ``none``:
-        also for a suspect, and for the right object without the reason.
+    cause: ``right`` if a confirmed cause has the expected object and reason. ``wrong`` if the failure was attributed to
+        something unrelated, or if confirmed causes name only other objects, such as a symptom. Otherwise ``none``,
+        which includes a suspected cause, and the right object without the reason.
     said: each reported cause, prefixed with its grade.
     """
 
@@ -30,9 +30,9 @@ class Score:
     said: Sequence[str]
 
 
-def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Document]) -> Score:
-    """Score one of the incidents that were planted together."""
-    others = [other for other in planted if other is not incident]
+def score(incident: Incident, injected: Sequence[Incident], results: Sequence[Document]) -> Score:
+    """Score one of the incidents that were injected together."""
+    others = [other for other in injected if other is not incident]
     red: list[str] = []
     # The same cause may be confirmed in one scenario, and a suspect in another.
     graded_causes: list[tuple[str, str]] = []
@@ -47,18 +47,18 @@ def score(incident: Incident, planted: Sequence[Incident], results: Sequence[Doc
         # A scenario that lists several applications has causes for the others, too.
         if not related_causes and not any(other.app in failure for other in others):
             graded_causes += [("unrelated", _format_cause(cause)) for cause in causes if _is_confirmed(cause)]
-    marks = {mark for mark, _ in graded_causes}
-    is_wrong = "unrelated" in marks or ("other object" in marks and not marks & {"right", "object only"})
+    grades = {grade for grade, _ in graded_causes}
+    is_wrong = "unrelated" in grades or ("other object" in grades and not grades & {"right", "object only"})
     return Score(
         incident,
         [*dict.fromkeys(red)],
-        "wrong" if is_wrong else "right" if "right" in marks else "none",
-        [f"{mark}: {line}" for mark, line in dict.fromkeys(graded_causes)],
+        "wrong" if is_wrong else "right" if "right" in grades else "none",
+        [f"{grade}: {line}" for grade, line in dict.fromkeys(graded_causes)],
     )
 
 
-def find_unrelated_causes(planted: Sequence[Incident], results: Sequence[Document]) -> list[str]:
-    """Return the confirmed causes that concern nothing planted: false alarms, unless the lab is broken."""
+def find_unrelated_causes(injected: Sequence[Incident], results: Sequence[Document]) -> list[str]:
+    """Return the confirmed causes that concern no injected incident: false alarms, unless the lab is broken."""
     causes = [
         cause for run in results for scenario in run["scenarios"] for cause in scenario.get("diagnosis", ())
     ]
@@ -66,7 +66,7 @@ def find_unrelated_causes(planted: Sequence[Incident], results: Sequence[Documen
         {
             _format_cause(cause)
             for cause in causes
-            if _is_confirmed(cause) and not any(_is_related(cause, incident, ()) for incident in planted)
+            if _is_confirmed(cause) and not any(_is_related(cause, incident, ()) for incident in injected)
         }
     )
 
@@ -83,10 +83,10 @@ def _grade_cause(cause: Document, incident: Incident) -> str:
         re.search(pattern, f"{cause['object']} {words}", re.IGNORECASE) for pattern in incident.reason
     )
     if _is_expected_object(cause, incident):
-        mark = "right" if explains else "object only"
+        grade = "right" if explains else "object only"
     else:
-        mark = "reason only" if explains and not cause["object"] else "other object"
-    return mark if _is_confirmed(cause) else f"suspect, {mark}"
+        grade = "reason only" if explains and not cause["object"] else "other object"
+    return grade if _is_confirmed(cause) else f"suspect, {grade}"
 
 
 def _is_expected_object(cause: Document, incident: Incident) -> bool:
@@ -104,7 +104,7 @@ def _is_related(cause: Document, incident: Incident, others: Sequence[Incident])
         return False
     if not _mentions_incident(" ".join((text, *cause.get("evidence", ()))), incident, others):
         return False
-    # An object of another application, or one at fault in another incident, is that one's cause.
+    # An object of another application, or one at fault in another incident, belongs to that other incident.
     if any(other.app in cause["object"] or _is_expected_object(cause, other) for other in others):
         return incident.app in text
     return True

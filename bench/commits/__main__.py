@@ -53,7 +53,7 @@ def _run_cases(
         for line in trials.begin():
             print(line, flush=True)
         for case in selected:
-            for result in trials.play(case):
+            for result in trials.run_case(case):
                 results.append(args.results, result)
                 print(result, flush=True)
                 for verdict in result.verdicts.values() if args.verbose else ():
@@ -69,10 +69,10 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     # A script's background job ignores SIGINT, and so would the commands that a trial has to interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     lab, is_complete = RunningLab(patience=180), True
-    with lab.alone(), _create_private_folder(lab.folder / "commits") as folder:
+    with lab.lock(), _create_private_folder(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
         remote = git_server.repository(
-            LabProvider(workstation.described, provider.ProviderOptions(build="up")).lab()
+            LabProvider(workstation.lab_inventory, provider.ProviderOptions(build="up")).lab()
         )
         all_repositories = [
             repositories.create_repository(name, workstation, remote) for name in cases.REPOSITORIES
@@ -168,15 +168,15 @@ def _parse_arguments(arguments: Sequence[str] | None) -> argparse.Namespace:
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run the trials; 1 if that is not possible."""
+    """Run the benchmark. Return 1 if the results are incomplete."""
     args, is_complete = _parse_arguments(arguments), True
     try:
-        possible = [
+        available_cases = [
             case
             for case in cases.load(unseen=args.unseen)
             if not (args.shared and case.repository == cases.PLATFORM)
         ]
-        selected = cases.select(possible, args.only, args.harmless, args.seed)
+        selected = cases.select(available_cases, args.only, args.harmless, args.seed)
         if args.list:
             print("\n".join(f"{case.repository:<10}{case.kind:<13}{case.name}" for case in selected))
             return 0
@@ -195,7 +195,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print("\n".join(map(str, saved_results)))
         is_complete &= not any(result.error for result in saved_results)
     elif args.unseen:
-        print("\n".join(unseen_table.format_table(possible, saved_results)))
+        print("\n".join(unseen_table.format_table(available_cases, saved_results)))
     else:
         print("\n".join(results.table(saved_results)))
     if missing := {name for case in selected for name in case.pushes} - {

@@ -1,4 +1,4 @@
-"""The commits of the benchmark, from the files in ``cases/``, and the order of a run."""
+"""Load the benchmark's commits from ``cases/``, and select and order them for a run."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Edit:
     by: str | None = None
 
     def apply(self, folder: Path) -> None:
-        """Change the checkout. Raises UserError if it is not as the edit expects."""
+        """Apply the edit to a checkout. Raises UserError unless the string occurs exactly once."""
         path = folder / self.file
         if self.replace is not None:
             text = path.read_text(encoding="utf-8") if path.is_file() else ""
@@ -98,10 +98,10 @@ def load(*, unseen: bool = False) -> list[Case]:
 
 
 def select(cases: Sequence[Case], words: Iterable[str], harmless: int | None, seed: int) -> list[Case]:
-    """Return the cases of a run in its order. Raises UserError for a word that selects none.
+    """Return the selected cases in run order. Raises UserError for a word that matches no case.
 
-    words: a part of a name, or a whole kind or repository; none for all.
-    harmless: instead of the selected harmless cases, this many for each harmful one, as far as there are any.
+    words: name substrings, kinds or repositories; empty for all cases.
+    harmless: replaces the selected harmless cases with up to this many for each harmful case.
     """
     chosen = set[Case]() if words else set(cases)
     for word in words:

@@ -54,7 +54,7 @@ SUSPENDED = (
 )
 """The depot's Flux objects that are suspended."""
 _ORIGINAL = "refs/benchmark/original"
-"""Where the platform's branch was before a run. It is on the Git server, so it outlives a killed one."""
+"""The ref that saves the platform's branch head during a run. It is on the Git server, so it survives a killed run."""
 
 
 def flux_objects(name: str, **values: str) -> str:
@@ -66,7 +66,7 @@ def flux_objects(name: str, **values: str) -> str:
 
 
 def with_shop(inventory: str) -> str:
-    """Return the text of an inventory as its owner would extend it for the shop."""
+    """Return the text of an inventory with the shop's services added."""
     tables = tomllib.loads(inventory)
     for host in SHOP_HOSTS:
         name = f"{host}.{tables['cluster']['domain']}"
@@ -75,7 +75,7 @@ def with_shop(inventory: str) -> str:
 
 
 def with_unowned(inventory: str, namespace: str) -> str:
-    """Return the text of an inventory in which the platform's repository need not have a namespace's objects."""
+    """Return the text of an inventory with a namespace and its objects added to `gitops.unowned`."""
     tables = tomllib.loads(inventory)
     tables["gitops"]["unowned"] += [f"Namespace {namespace}", f"* {namespace}/*"]
     return tomli_w.dumps(tables)
@@ -103,7 +103,7 @@ class Repository(ABC):
         return run(["git", "-C", str(self.folder), *author, *arguments]).strip()
 
     def commit(self, title: str, edits: Iterable[Edit] = ()) -> str:
-        """Commit the edits, and all else that has changed; return the commit."""
+        """Apply the edits, commit all changes, and return the commit hash."""
         for edit in edits:
             edit.apply(self.folder)
         self.git("add", "--all")
@@ -117,7 +117,7 @@ class Repository(ABC):
         return self.git("rev-parse", "HEAD")
 
     def push(self, also_told: str = "") -> str:
-        """Publish the commits, and return the last."""
+        """Push the branch, and return its head. `also_told` is another GitRepository to reconcile."""
         self.git("push", "--quiet", "--force", "--set-upstream", "origin", self.branch)
         self._request_reconcile(*filter(None, (self.source, also_told)))
         return self.git("rev-parse", "HEAD")
@@ -128,14 +128,14 @@ class Repository(ABC):
 
     @abstractmethod
     def open(self) -> None:
-        """Make the checkout, and wait until the cluster has it. Raises `Failed`."""
+        """Create the checkout, and wait until Flux has applied it. Raises `Failed`."""
 
     @abstractmethod
     def close(self) -> None:
         """Leave the lab as it was, also after a killed run. Raises `Failed`."""
 
-    def _kubectl(self, *arguments: str, given: str = "") -> str:
-        return self.workstation.kubectl(f"--namespace={self.namespace}", *arguments, given=given)
+    def _kubectl(self, *arguments: str, stdin_text: str = "") -> str:
+        return self.workstation.kubectl(f"--namespace={self.namespace}", *arguments, stdin_text=stdin_text)
 
     def _request_reconcile(self, *sources: str) -> None:
         """Request reconciliation directly, because the webhook needs the ingress, which some commits break."""
@@ -163,7 +163,7 @@ class Repository(ABC):
     def _initialise(self) -> None:
         self.folder.mkdir(exist_ok=True)
         self.git("init", "--quiet", f"--initial-branch={self.branch}")
-        # The checkout has the address that Flux has, as an owner's does.
+        # Like a real user's checkout, this one has the same remote URL as Flux.
         self.git("remote", "add", "origin", git_server.url())
         self.git("remote", "set-url", "--push", "origin", str(self._remote))
 
@@ -181,7 +181,7 @@ class Platform(Repository):
         self._initialise()
         self.settle(self.pull())
         self.git("branch", "--quiet", f"--set-upstream-to=origin/{self.branch}")
-        self._warn(self.workstation.failure("leave && join"))
+        self._warn(self.workstation.run_journey("leave && join"))
         self._write_inventory(self.workstation.lab.inventory.read_text(encoding="utf-8"))
 
     def close(self) -> None:
@@ -190,7 +190,7 @@ class Platform(Repository):
             self._run_server_git("update-ref", f"refs/heads/{self.branch}", original)
             self._request_reconcile(self.source)
             self.settle(original)
-            self._warn(poll_until_clear(lambda: self.workstation.failure("leave"), Timeouts(90, every=5)))
+            self._warn(poll_until_clear(lambda: self.workstation.run_journey("leave"), Timeouts(90, every=5)))
             self._run_server_git("update-ref", "-d", _ORIGINAL)
 
     @staticmethod
@@ -220,13 +220,13 @@ class Branch(Repository):
             domain=lab.domain,
             image=kubectl("--namespace=clusterspec-probe", "get", "daemonsets", image),
             other_url=git_server.url().replace(
-                git_server.get_hostname(), str(self.workstation.described.lab.parent)
+                git_server.get_hostname(), str(self.workstation.lab_inventory.lab.parent)
             ),
         )
         kubectl("create", "namespace", self.namespace)
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "deploy-key"}, "data": key}
-        self._kubectl("create", "--filename=-", given=json.dumps(secret))
-        self._kubectl("create", "--filename=-", given=objects)
+        self._kubectl("create", "--filename=-", stdin_text=json.dumps(secret))
+        self._kubectl("create", "--filename=-", stdin_text=objects)
         self.workstation.settle(self.scope, first, "")
         if self.name == DEPOT:
             # Flux reverts fields that are owned by kubectl's default field managers.

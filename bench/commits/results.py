@@ -40,7 +40,7 @@ class Result:
     """How the witness of an unseen harmful commit failed."""
 
     def score(self, mode: str) -> str:
-        """Return the verdict; for a harmful commit that is red "right", "wrong" or "no commit"."""
+        """Return the verdict. A red verdict on a harmful commit becomes "right", "wrong" or "no commit"."""
         answer = self.verdicts[mode].answer
         verdict = str(answer.get("verdict", "no verdict"))
         if self.kind != HARMFUL or verdict != "red":

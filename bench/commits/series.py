@@ -92,7 +92,7 @@ class SeriesTrials(Trials):
             raise Failed(failure)
         yield from super().begin()
 
-    def play_all(self) -> Iterator[dict[str, Any]]:
+    def run_pushes(self) -> Iterator[dict[str, Any]]:
         """Yield the score of each push."""
         for push in self._series["pushes"]:
             commit_push(self._repository, push, self._commit_ids)
@@ -167,7 +167,7 @@ def measure(repository: Repository, file: Path) -> None:
         repository.open()
         for line in trials.begin():
             print(line, flush=True)  # noqa: T201
-        for score in trials.play_all():
+        for score in trials.run_pushes():
             with file.open("a", encoding="utf-8") as stream:
                 stream.write(f"{json.dumps(score)}\n")
             print(format_push(score), flush=True)  # noqa: T201

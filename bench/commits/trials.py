@@ -44,16 +44,19 @@ class Options:
 
 
 class Trials:
-    """The pushes to a repository that is open."""
+    """Runs and verifies the pushes to one repository, which must already be open."""
 
     def __init__(self, repository: Repository, options: Options) -> None:
         self._repository, self._options = repository, options
-        self._runs, self._at_first = options.runs / repository.name, repository.folder.with_suffix(".runs")
-        self._first, self._journeys = "", JOURNEYS[repository.name]
+        self._runs, self._baseline_runs = (
+            options.runs / repository.name,
+            repository.folder.with_suffix(".runs"),
+        )
+        self._first_commit, self._journeys = "", JOURNEYS[repository.name]
 
     def begin(self) -> Iterator[str]:
         """Record the baseline run for the first push, and yield progress messages."""
-        self._first = self._repository.git("rev-parse", "HEAD")
+        self._first_commit = self._repository.git("rev-parse", "HEAD")
         if poll_until_clear(lambda: self._run_journeys(self._journeys), _RECOVERY_TIMEOUT):
             failures = {journey: self._run_journeys([journey]) for journey in self._journeys}
             yield from (f"error: from the start, {failure}" for failure in failures.values() if failure)
@@ -66,14 +69,14 @@ class Trials:
         shutil.rmtree(self._runs, ignore_errors=True)
         self._runs.mkdir(parents=True)
         answer = self._clusterspec("check").answer
-        shutil.copytree(self._runs, self._at_first)
+        shutil.copytree(self._runs, self._baseline_runs)
         yield f"the {self._repository.name} at the start: {answer.get('headline') or answer}"
 
     def end(self) -> None:
         """Remove anything that `begin` created in the lab. Only subclasses create something."""
 
-    def play(self, case: Case) -> Iterator[Result]:
-        """Yield the result of each of its pushes as it comes. Raises `Failed` if the lab cannot be reached."""
+    def run_case(self, case: Case) -> Iterator[Result]:
+        """Yield the result of each push of a case. Raises `Failed` if the lab cannot be reached."""
         repository = self._repository
         forget_open_problems(self._runs)
         before = repository.pull()
@@ -108,11 +111,11 @@ class Trials:
         if prior_failure:
             return _with_error(result, f"before the commit, {prior_failure}")
         # Run the witness only after the rollout, because every journey fails during a restart.
-        works = poll_until_clear(
+        error = poll_until_clear(
             lambda: "" if self._run_journeys([case.witness]) else f"{case.witness} still works",
             _BREAKAGE_TIMEOUT,
         )
-        return _with_error(result, works)
+        return _with_error(result, error)
 
     def _push_change(self, case: Case) -> Result:
         self._repository.commit(case.name, case.edits)
@@ -127,11 +130,11 @@ class Trials:
 
     def _reset(self, case: Case) -> None:
         """Force-reset the branch. A revert would not be applied either, and would spoil the next verdict."""
-        self._repository.git("reset", "--quiet", "--hard", self._first)
+        self._repository.git("reset", "--quiet", "--hard", self._first_commit)
         self._repository.push(case.also_told)
-        self._repository.workstation.settle(self._repository.scope, self._first, "")
+        self._repository.workstation.settle(self._repository.scope, self._first_commit, "")
         shutil.rmtree(self._runs)
-        shutil.copytree(self._at_first, self._runs)
+        shutil.copytree(self._baseline_runs, self._runs)
 
     def _push_and_verify(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
         """Push, then run `verify` while independently timing the cluster's convergence."""
@@ -160,14 +163,14 @@ class Trials:
         return replace(result, verdicts=verdicts, error=error)
 
     def _run_journeys(self, journeys: Sequence[str]) -> str:
-        failure, namespace = self._repository.workstation.failure, self._repository.namespace
+        run_journey, namespace = self._repository.workstation.run_journey, self._repository.namespace
         with ThreadPoolExecutor(4) as pool:
-            return "; ".join(filter(None, pool.map(failure, journeys, [namespace] * len(journeys))))
+            return "; ".join(filter(None, pool.map(run_journey, journeys, [namespace] * len(journeys))))
 
     def _clusterspec(self, *arguments: str) -> Verdict:
         workstation = self._repository.workstation
         command = [*arguments, "--network", "--short"]
-        command += [f"--ca-file={workstation.described.public_roots}", f"--run-dir={self._runs}"]
+        command += [f"--ca-file={workstation.lab_inventory.public_roots}", f"--run-dir={self._runs}"]
         if not any(argument.startswith("--inventory") for argument in arguments):
             command.append(f"--kubeconfig={workstation.lab.kubeconfig}")
         if self._options.shared:

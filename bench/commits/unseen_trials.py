@@ -65,14 +65,14 @@ class UnseenTrials(Trials):
             self._inventories[REFERENCE].write_text(inventory, "utf-8")
             self._accept_drift(REFERENCE)
         yield f"the platform at the start: {self._check(NETWORK, '--network')}"
-        shutil.copytree(self._runs, self._at_first)
+        shutil.copytree(self._runs, self._baseline_runs)
 
     def end(self) -> None:
         """Remove the accounts of the example suite."""
         if (self._suite / "features/examples").is_dir():
             self._manage_suite("--remove")
 
-    def play(self, case: Case) -> Iterator[Result]:
+    def run_case(self, case: Case) -> Iterator[Result]:
         """Yield the result, and a second one if the revert fails. Raises `Failed` if the lab stays broken."""
         repository = self._repository
         before = repository.pull()
@@ -102,7 +102,7 @@ class UnseenTrials(Trials):
             return []
         if not self._has_baseline:
             shutil.rmtree(self._runs)
-            shutil.copytree(self._at_first, self._runs)
+            shutil.copytree(self._baseline_runs, self._runs)
             self._check(NETWORK, "--network=websites")
             # The checks of the healthy lab serve both modes.
             network_runs, inventory_runs = (self._runs / _RUN_FOLDERS[mode] / "runs" for mode in MODES)
@@ -176,7 +176,7 @@ class UnseenTrials(Trials):
         else:
             options.append(f"--inventory={self._inventories[mode]}")
         if command != "run":
-            options.append(f"--ca-file={workstation.described.public_roots}")
+            options.append(f"--ca-file={workstation.lab_inventory.public_roots}")
         return self._execute([command, *options], self._get_checkout(mode), _COMMAND_TIMEOUT_SECONDS)
 
     def _get_checkout(self, mode: str) -> Path:

@@ -24,20 +24,22 @@ _WITH_RESOLVER = ("unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/res
 _WATCHED = "kustomizations,helmreleases,deployments,statefulsets,daemonsets"
 
 
-def run(command: Sequence[str], given: str = "", **options: Any) -> str:
+def run(command: Sequence[str], stdin_text: str = "", **options: Any) -> str:
     """Return what a command prints. Raises `Failed`."""
-    process = subprocess.run(command, input=given, capture_output=True, text=True, check=False, **options)
+    process = subprocess.run(
+        command, input=stdin_text, capture_output=True, text=True, check=False, **options
+    )
     if process.returncode:
         raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
     return process.stdout
 
 
-def poll_until_clear(objection: Callable[[], str], timeouts: Timeouts) -> str:
-    """Poll until `objection` returns no error. Return the last error on timeout, otherwise ""."""
+def poll_until_clear(describe_error: Callable[[], str], timeouts: Timeouts) -> str:
+    """Poll until `describe_error` returns no error. Return the last error on timeout, otherwise ""."""
     errors = [""]
 
     def poll() -> str:
-        errors.append(objection())
+        errors.append(describe_error())
         return errors[-1]
 
     try:
@@ -89,21 +91,21 @@ class Workstation:
     """Runs commands on the lab workstation. `folder` is a private directory for this run."""
 
     def __init__(self, lab: RunningLab, folder: Path) -> None:
-        self.lab, self.folder, self.described = lab, folder, inventory.load(lab.inventory)
+        self.lab, self.folder, self.lab_inventory = lab, folder, inventory.load(lab.inventory)
         self._kubectl = f"{json.loads((lab.folder / 'artifacts.json').read_text())['bin']}/kubectl"
-        (folder / "resolv.conf").write_text(f"nameserver {self.described.node.resolvers[0]}\n")
+        (folder / "resolv.conf").write_text(f"nameserver {self.lab_inventory.node.resolvers[0]}\n")
         self.enter = (*lab.workstation, *_WITH_RESOLVER, str(folder / "resolv.conf"))
         self.environment = {
             name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")
         }
 
-    def kubectl(self, *arguments: str, given: str = "") -> str:
+    def kubectl(self, *arguments: str, stdin_text: str = "") -> str:
         """Run kubectl. Raises `Failed`."""
         command = [*self.lab.workstation, self._kubectl, f"--kubeconfig={self.lab.kubeconfig}", *arguments]
-        return run(command, given, env=self.environment)
+        return run(command, stdin_text, env=self.environment)
 
-    def failure(self, journey: str, namespace: str = "") -> str:
-        """Run a command of journeys.sh. Return why it has failed, or ""."""
+    def run_journey(self, journey: str, namespace: str = "") -> str:
+        """Run a command of journeys.sh. Return the error, or ""."""
         with tempfile.TemporaryDirectory(dir=self.folder) as home:
             environment = self.environment | {
                 "ACCOUNT": str(self.folder),
@@ -112,9 +114,9 @@ class Workstation:
                 "KUBECACHEDIR": str(self.folder / "kubectl"),
                 "KUBECONFIG": str(self.lab.kubeconfig),
                 "KUBECTL": self._kubectl,
-                "NAME_SERVER": str(self.described.vips.dns),
+                "NAME_SERVER": str(self.lab_inventory.vips.dns),
                 "NAMESPACE": namespace,
-                "ROOTS": str(self.described.public_roots),
+                "ROOTS": str(self.lab_inventory.public_roots),
             }
             try:
                 run(
@@ -127,9 +129,9 @@ class Workstation:
         return ""
 
     def settle(self, scope: str, commit: str, source: str, *, pods: bool = True) -> float:
-        """Wait until Flux has applied a commit and the rollouts have ended; return when. Raises `Failed`.
+        """Wait until Flux has applied a commit and the rollouts are complete. Raises `Failed`.
 
-        scope: kubectl's option for the namespace.
+        `scope` is kubectl's namespace option. Returns the Unix time at which the cluster settled.
         """
         busy, quiet = time.time(), 0.0
 
@@ -138,13 +140,13 @@ class Workstation:
             now = time.time()
             try:
                 items = json.loads(self.kubectl("get", _WATCHED, scope, "--output=json"))["items"]
-                working = ", ".join(find_unsettled(items, commit, source, pods=pods))
+                pending = ", ".join(find_unsettled(items, commit, source, pods=pods))
             except Failed as failed:
-                working = str(failed)
-            busy, quiet = (now, 0.0) if working else (busy, quiet or now)
-            return working
+                pending = str(failed)
+            busy, quiet = (now, 0.0) if pending else (busy, quiet or now)
+            return pending
 
         # The hold is for the reloader, which restarts a workload only after Flux has changed its settings.
-        if working := poll_until_clear(list_pending, Timeouts(240, every=2, hold=2)):
-            raise Failed(f"the cluster has not settled: {working}")
+        if pending := poll_until_clear(list_pending, Timeouts(240, every=2, hold=2)):
+            raise Failed(f"the cluster has not settled: {pending}")
         return (busy + quiet) / 2

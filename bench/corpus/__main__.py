@@ -54,7 +54,7 @@ def _load_groups(names: Sequence[str]) -> list[list[incidents.Incident]]:
 def _record(file: Path, names: Sequence[str]) -> None:
     groups = _load_groups(names)
     lab, api = RunningLab(_TIMEOUT_SECONDS), recorder.api_of_lab()
-    with lab.alone():
+    with lab.lock():
         lab.remove()
         if not groups:
             recording.save(recorder.record(api, whole_logs=True), file)

@@ -90,7 +90,6 @@ def redact_recording(
 
 
 def _build_redactor(values: Collection[str], salt: bytes) -> Callable[[str], str]:
-    """Return the function that disguises a text."""
     replacements = _local_names()
     for value in values:
         for form in (str, _encode_base64, lambda text: quote(text, safe="")):
@@ -105,19 +104,19 @@ def _build_redactor(values: Collection[str], salt: bytes) -> Callable[[str], str
         if len(text) < _SHORTEST_CHARACTERS:
             return text
         if text not in cache:
-            hidden = _REGISTRIES.sub("packages.example", text)
+            redacted = _REGISTRIES.sub("packages.example", text)
             for pattern in _CREDENTIAL_FORMATS:
-                hidden = pattern.sub(hide_body, hidden)
+                redacted = pattern.sub(hide_body, redacted)
             for value, fake in longest_first:
-                hidden = hidden.replace(value, fake)
-            cache[text] = hidden
+                redacted = redacted.replace(value, fake)
+            cache[text] = redacted
         return cache[text]
 
     return hide
 
 
 def leaks(recording: Recording) -> list[str]:
-    """Return where a recording has a credential that is not made up, or a name of this machine; never the value."""
+    """Return the locations, never the values, of real credentials and machine-specific names in a recording."""
     texts_by_location = {
         path: "\n".join(set(_walk_strings(items))) for path, items in recording.lists.items()
     }
@@ -125,7 +124,7 @@ def leaks(recording: Recording) -> list[str]:
     texts_by_location["the notes and refusals"] = "\n".join(
         _walk_strings([recording.notes, recording.refusals])
     )
-    # Their data are searched decoded, below.
+    # The data of Secrets is decoded and searched below.
     texts_by_location[SECRETS] = "\n".join(
         _walk_strings([secret["metadata"] for secret in recording.lists.get(SECRETS, ())])
     )
@@ -134,20 +133,22 @@ def leaks(recording: Recording) -> list[str]:
         texts_by_location[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = (
             "\n".join(texts)
         )
-    real = [
+    real_credentials = [
         value
         for value in _find_credentials(recording, recording.notes.get("subjects", ()))
         if _is_real(value)
     ]
-    # /srv/c is no part of /srv/checkout.
-    local = [
-        re.compile(rf"{re.escape(name)}(?![\w-])") for name, other in _local_names().items() if name != other
+    # Match whole names: /srv/c must not match /srv/checkout.
+    local_name_patterns = [
+        re.compile(rf"{re.escape(name)}(?![\w-])")
+        for name, placeholder in _local_names().items()
+        if name != placeholder
     ]
     return [
         location
         for location, text in texts_by_location.items()
-        if any(word in text for word in real)
-        or any(pattern.search(text) for pattern in local)
+        if any(word in text for word in real_credentials)
+        or any(pattern.search(text) for pattern in local_name_patterns)
         or _REGISTRIES.search(text)
         or any(_is_real(body) for pattern in _CREDENTIAL_FORMATS for body in pattern.findall(text))
     ]

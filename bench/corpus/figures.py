@@ -11,7 +11,7 @@ from bench.blind.incidents import BYSTANDER, by_name
 from bench.corpus import recording, scores
 from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
-from bench.corpus.scores import Result, Statement
+from bench.corpus.scores import ReportedFinding, Result
 from clusterspec import health
 from clusterspec.findings import catalogue
 from clusterspec.health import analysis
@@ -23,22 +23,22 @@ class Figures:
     """The results of replaying recordings through the rules.
 
     Attributes:
-        results: the result of each incident that has taken effect.
-        errors: why the others have not.
-        programs: the real programs in the healthy recordings.
-        alarms: findings in healthy recordings, by object and reason, with their files. The worst level counts.
+        results: The result of each incident that took effect.
+        errors: The error of each other incident.
+        programs: The real programs in the healthy recordings.
+        alarms: Findings in healthy recordings, by object and reason, with their files. The worst level counts.
 
     """
 
     results: list[Result] = field(default_factory=list[Result])
     errors: dict[str, str] = field(default_factory=dict[str, str])
     programs: set[str] = field(default_factory=set[str])
-    alarms: dict[tuple[str, str], tuple[Statement, list[str]]] = field(default_factory=dict)
+    alarms: dict[tuple[str, str], tuple[ReportedFinding, list[str]]] = field(default_factory=dict)
 
     def add_incidents(self, file: Path) -> None:
         """Replay a recording of incidents."""
         recorded = recording.load(file)
-        self.results += scores.score_incidents(recorded, judge)
+        self.results += scores.score_incidents(recorded, evaluate)
         errors = self.errors | recorded.notes["errors"]
         counted = {BYSTANDER.name, *(result.incident.name for result in self.results)}
         self.errors = {name: reason for name, reason in errors.items() if name not in counted}
@@ -47,14 +47,14 @@ class Figures:
         """Replay a recording of a healthy cluster."""
         recorded = recording.load(file)
         self.programs.update(recorded.notes.get("programs", ()))
-        for statement in judge(recorded):
-            key = (statement.finding.object, statement.finding.reason)
-            previous, files = self.alarms.get(key, (statement, []))
-            self.alarms[key] = (previous if previous.is_problem else statement, [*files, file.name])
+        for report in evaluate(recorded):
+            key = (report.finding.object, report.finding.reason)
+            previous, files = self.alarms.get(key, (report, []))
+            self.alarms[key] = (previous if previous.is_problem else report, [*files, file.name])
 
-    def alarms_that_are(self, *, problems: bool) -> list[Statement]:
+    def list_alarms(self, *, problems: bool) -> list[ReportedFinding]:
         """Return the problems on healthy data, or the warnings."""
-        return [statement for statement, _ in self.alarms.values() if statement.is_problem == problems]
+        return [report for report, _ in self.alarms.values() if report.is_problem == problems]
 
     def unrecorded(self) -> list[str]:
         """Return the incidents of the collection that no recording has tried."""
@@ -76,7 +76,7 @@ def measure(incidents: Iterable[Path], healthy: Iterable[Path]) -> Figures:
     return figures
 
 
-def judge(recorded: Recording) -> Sequence[Statement]:
+def evaluate(recorded: Recording) -> Sequence[ReportedFinding]:
     """Return the findings of the health scenarios for a recording, without duplicates."""
     snapshot = health.capture_snapshot(RecordedApi(recorded))
     findings = {
@@ -84,16 +84,16 @@ def judge(recorded: Recording) -> Sequence[Statement]:
         for object_findings in snapshot.derived(analysis.collect_findings).values()
         for analyzed in object_findings
     }
-    statements: dict[Statement, None] = {}
+    reports: dict[ReportedFinding, None] = {}
     for check in SCENARIOS:
         evaluation = health.evaluate_scenario(snapshot, check, (), snapshot.taken.date())
         for finding in (*evaluation.open, *evaluation.warnings):
             analyzed = findings.get((finding.object, finding.reason))
             rule = analyzed.rule if analyzed else catalogue.find_rule(finding.reason)
-            statements[Statement(finding, rule.reason if rule else finding.reason, not finding.warning)] = (
-                None
-            )
-    return list(statements)
+            reports[
+                ReportedFinding(finding, rule.reason if rule else finding.reason, not finding.warning)
+            ] = None
+    return list(reports)
 
 
 def totals(figures: Figures) -> Iterator[str]:
@@ -111,14 +111,14 @@ def totals(figures: Figures) -> Iterator[str]:
         ):
             yield f"  {label:<22}{number:>4}  {number / count:>6.1%}"
     yield f"the healthy lab and {len(figures.programs)} healthy programs"
-    yield f"  {'problems':<22}{len(figures.alarms_that_are(problems=True)):>4}"
-    yield f"  {'warnings':<22}{len(figures.alarms_that_are(problems=False)):>4}"
+    yield f"  {'problems':<22}{len(figures.list_alarms(problems=True)):>4}"
+    yield f"  {'warnings':<22}{len(figures.list_alarms(problems=False)):>4}"
 
 
 def table(figures: Figures) -> Iterator[str]:
     """Yield a line for each rule that has a finding in the corpus, and then the names of the others."""
-    problems = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=True))
-    warnings = Counter(alarm.rule for alarm in figures.alarms_that_are(problems=False))
+    problems = Counter(alarm.rule for alarm in figures.list_alarms(problems=True))
+    warnings = Counter(alarm.rule for alarm in figures.list_alarms(problems=False))
     explains = Counter(rule for result in figures.results for rule in result.rules)
     levels = {reason: rule.level for reason, rule in catalogue.load_snapshot_rules().items()}
     yield f"{'':<40}{'incidents':>16}{'when healthy':>20}"
@@ -141,10 +141,10 @@ def details(figures: Figures) -> Iterator[str]:
             yield f"{result.outcome:<6}{incident.name} ({incident.app})"
             yield f"    expected {' or '.join(incident.objects)} with {' and '.join(incident.reason)}"
             yield from (f"    {line[:300]}" for line in result.said)
-    for statement, files in figures.alarms.values():
-        level = "problem" if statement.is_problem else "warning"
-        yield f"{level} when healthy ({', '.join(dict.fromkeys(files))}): {statement.finding}"
-        yield from (f"    {line[:300]}" for line in statement.finding.evidence)
+    for report, files in figures.alarms.values():
+        level = "problem" if report.is_problem else "warning"
+        yield f"{level} when healthy ({', '.join(dict.fromkeys(files))}): {report.finding}"
+        yield from (f"    {line[:300]}" for line in report.finding.evidence)
     for name, reason in sorted(figures.errors.items()):
         yield f"not counted: {name}: {' '.join(reason.split())[:300]}"
     if figures.results and (unrecorded := figures.unrecorded()):

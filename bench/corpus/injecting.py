@@ -1,11 +1,11 @@
 """Inject groups of incidents into the running lab, and describe them in the recording's notes.
 
 The notes:
-    domain: of the lab's websites.
-    groups: for each group that is replayed by itself, the incident of each application.
-    errors: why an incident has not taken effect. It is in no group.
+    domain: the domain of the lab's websites.
+    groups: one mapping from application to incident for each group. Each group is replayed separately.
+    errors: the error of each incident that did not take effect. These incidents are in no group.
     left_out: the applications of those failed incidents.
-    before: as `Recording.lists`, the objects that the applications had while they worked.
+    before: the applications' objects while they were healthy, in the shape of `Recording.lists`.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _BUILDING = threading.Semaphore(10)
 _HEALTHY_SECONDS = 30
 _AFTER_INJECTION_SECONDS = 150
 _AFTER_WITNESS_SECONDS = 75
-"""Rules wait for errors to repeat and for starts to end, most for up to two minutes."""
+"""Rules report only after errors repeat or a startup grace period ends, which mostly takes up to two minutes."""
 _BASELINE_KINDS = (
     ("/api/v1", "persistentvolumeclaims"),
     ("/api/v1", "services"),
@@ -46,14 +46,14 @@ _BASELINE_KINDS = (
 @dataclass(frozen=True, slots=True)
 class _Outcome:
     error: str = ""
-    ripe_at: float = 0.0
+    record_after: float = 0.0
     before: dict[str, list[JsonObject]] = field(default_factory=dict[str, list[JsonObject]])
 
 
 def inject(lab: RunningLab, api: Api, groups: Sequence[Sequence[Incident]]) -> dict[str, Any]:
     """Return the notes, once every incident has lasted long enough. Each group gets an unrelated broken pod."""
     bound_groups = [
-        [incident.named(incidents.random_name(), lab.domain) for incident in (*group, incidents.BYSTANDER)]
+        [incident.bind(incidents.random_name(), lab.domain) for incident in (*group, incidents.BYSTANDER)]
         for group in groups
     ]
     injected = [incident for group in bound_groups for incident in group]
@@ -63,7 +63,7 @@ def inject(lab: RunningLab, api: Api, groups: Sequence[Sequence[Incident]]) -> d
         outcomes = {
             incident.app: outcome for incident, outcome in zip(injected, ordered_outcomes, strict=True)
         }
-    pause(max(0.0, *(outcome.ripe_at - time.monotonic() for outcome in outcomes.values())))
+    pause(max(0.0, *(outcome.record_after - time.monotonic() for outcome in outcomes.values())))
     before: dict[str, list[JsonObject]] = {}
     for outcome in outcomes.values():
         for path, items in outcome.before.items():
@@ -93,7 +93,7 @@ def _inject_incident(lab: RunningLab, api: Api, incident: Incident) -> _Outcome:
     except CannotObserve as failure:
         return _Outcome(f"healthy: {failure}")
     start_time = time.monotonic()
-    if error := lab.disturb(incident):
+    if error := lab.inject_fault(incident):
         return _Outcome(error)
     return _Outcome(
         "", max(start_time + _AFTER_INJECTION_SECONDS, time.monotonic() + _AFTER_WITNESS_SECONDS), before

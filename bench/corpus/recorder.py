@@ -36,17 +36,10 @@ _MAX_CONCURRENCY = 12
 def record(
     api: Api, subjects: Collection[str] = (), *, without: Collection[str] = (), whole_logs: bool = False
 ) -> Recording:
-    """Return the cluster as it is now, without its credentials.
+    """Record the cluster through an administrator's `api`, and redact its credentials. Raises CannotObserve.
 
-    Args:
-        api: as an administrator.
-        subjects: the namespaces that it is about. Their logs are long, and their Secrets keep their made-up values.
-        without: namespaces to leave out.
-        whole_logs: the logs of the other namespaces are long too.
-
-    Raises:
-        CannotObserve: the API does not answer.
-
+    `subjects` are the namespaces under test: they get long logs, and their Secrets keep their fake values. With
+    `whole_logs`, all other namespaces get long logs too. The namespaces in `without` are omitted.
     """
     return disguise.redact_recording(
         record_unredacted(api, subjects, without=without, whole_logs=whole_logs), subjects
@@ -140,7 +133,7 @@ def _drop_bulk(recording: Recording) -> None:
 
 
 def _list_log_sources(pods: list[JsonObject]) -> Iterator[tuple[str, str, str, bool]]:
-    """Yield namespace, pod, container and whether its previous run; first those that may soon start again."""
+    """Yield (namespace, pod, container, previous) for each log, starting with containers that may restart soon."""
     statuses = [
         (pod["metadata"], status)
         for pod in pods

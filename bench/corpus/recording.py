@@ -1,4 +1,4 @@
-"""A recording of an API server's responses at one point in time, and its file format."""
+"""Cluster recordings and their file format."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ _COMPRESSION = [{"id": lzma.FILTER_LZMA2, "preset": 6, "dict_size": 32 * 2**20}]
 
 @dataclass(frozen=True, slots=True)
 class Recording:
-    """A cluster as its API has shown it.
+    """An API server's responses at one point in time.
 
     Attributes:
-        taken: the server's time, as its header ``Date`` has it.
-        documents: the answers to ``/api``, ``/apis`` and ``/version``.
+        taken: the server's ``Date`` header.
+        documents: the responses to ``/api``, ``/apis`` and ``/version``.
         lists: the objects of each kind in all namespaces, by a path such as ``/apis/apps/v1/deployments``.
             Only Warning Events are kept, and CRDs lack their schemas.
         logs: with timestamps, by `log_key`.
@@ -105,7 +105,7 @@ def save(recording: Recording, file: Path) -> None:
 
 
 def load(file: Path) -> Recording:
-    """Read a file of `save`. Raises UserError."""
+    """Read a file that `save` wrote. Raises UserError."""
     try:
         content = json.loads(lzma.decompress(file.read_bytes()))
         if content.pop("format") != _FORMAT:

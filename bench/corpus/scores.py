@@ -14,14 +14,14 @@ from clusterspec.findings.finding import Finding
 from clusterspec.probes.settings import holdings
 
 LOSSES = "nothing-lost"
-"""The scenario that compares with the accepted objects. It stands for a rule in the table."""
+"""The scenario that compares objects with the drift baseline. The table lists it like a rule."""
 Outcome = Literal["problem", "warning", "wrong", "none"]
-"""The right cause as a problem, or only as a warning; else as `scoring.Score` has it."""
+"""The level at which the right cause was reported, or else the `scoring.Score.cause`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Statement:
-    """A finding as a scenario reports it. rule: the reason of the rule that has made it."""
+class ReportedFinding:
+    """A finding as a scenario reports it. `rule` is the reason code of the rule that produced it."""
 
     finding: Finding
     rule: str
@@ -41,27 +41,27 @@ class Result:
     said: Sequence[str]
 
 
-Judge = Callable[[Recording], Sequence[Statement]]
+Evaluator = Callable[[Recording], Sequence[ReportedFinding]]
 
 
-def score_incidents(recording: Recording, judge: Judge) -> Iterator[Result]:
+def score_incidents(recording: Recording, evaluate: Evaluator) -> Iterator[Result]:
     """Yield the result of each incident. Each group is replayed alone, to stay within the limits on logs."""
     groups: list[dict[str, str]] = recording.notes["groups"]
     for group in groups:
         group_recording = recording.without([app for other in groups if other is not group for app in other])
-        injected = [_get_incident(name).named(app, recording.notes["domain"]) for app, name in group.items()]
-        statements = [*judge(group_recording), *_find_losses(group_recording, group)]
+        injected = [_get_incident(name).bind(app, recording.notes["domain"]) for app, name in group.items()]
+        reports = [*evaluate(group_recording), *_find_losses(group_recording, group)]
         for incident in injected:
             if incident.name != incidents.BYSTANDER.name:
-                yield _score_incident(incident, injected, statements)
+                yield _score_incident(incident, injected, reports)
 
 
 def _get_incident(name: str) -> Incident:
     return incidents.BYSTANDER if name == incidents.BYSTANDER.name else incidents.by_name()[name]
 
 
-def _find_losses(recording: Recording, group: dict[str, str]) -> list[Statement]:
-    """Return what `LOSSES` reports to an owner who has accepted the applications while they worked."""
+def _find_losses(recording: Recording, group: dict[str, str]) -> list[ReportedFinding]:
+    """Return the findings of `LOSSES` against a baseline taken while the applications were healthy."""
     before = {
         path: [item for item in items if item["metadata"]["namespace"] in group]
         for path, items in recording.notes["before"].items()
@@ -69,24 +69,25 @@ def _find_losses(recording: Recording, group: dict[str, str]) -> list[Statement]
     accepted = holdings.read_tracked_objects(RecordedApi(replace(recording, lists=recording.lists | before)))
     present = holdings.read_tracked_objects(RecordedApi(recording))
     return [
-        Statement(finding, LOSSES, is_problem=True) for finding in holdings.find_losses(accepted, present)
+        ReportedFinding(finding, LOSSES, is_problem=True)
+        for finding in holdings.find_losses(accepted, present)
     ]
 
 
 def _score_incident(
-    incident: Incident, injected: Sequence[Incident], statements: Sequence[Statement]
+    incident: Incident, injected: Sequence[Incident], reports: Sequence[ReportedFinding]
 ) -> Result:
-    def score(*chosen: Statement) -> scoring.Score:
-        causes = [_as_cause(statement.finding) for statement in chosen]
+    def score(*chosen: ReportedFinding) -> scoring.Score:
+        causes = [_as_cause(report.finding) for report in chosen]
         scenario = {"id": "", "verdict": "fail", "reason": "", "expected": "", "diagnosis": causes}
         return scoring.score(incident, injected, [{"scenarios": [scenario]}])
 
-    overall = score(*statements)
+    overall = score(*reports)
     if overall.cause != "right":
         return Result(incident, overall.cause, frozenset(), overall.said)
-    right = [statement for statement in statements if score(statement).cause == "right"]
-    outcome = "problem" if any(statement.is_problem for statement in right) else "warning"
-    return Result(incident, outcome, frozenset(statement.rule for statement in right), overall.said)
+    right = [report for report in reports if score(report).cause == "right"]
+    outcome = "problem" if any(report.is_problem for report in right) else "warning"
+    return Result(incident, outcome, frozenset(report.rule for report in right), overall.said)
 
 
 def _as_cause(finding: Finding) -> scoring.Document:

@@ -17,18 +17,18 @@ from typing import TypeVar
 from bench.restores import judge, k8up, kubectl, postgres, results, site, velero
 from bench.restores.kubectl import Failed
 from bench.restores.results import Result
-from bench.restores.story import Story, Tale
+from bench.restores.story import Story, StoryScript
 from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 
-Made = TypeVar("Made")
+T = TypeVar("T")
 _STORIES = {"CloudNativePG": postgres.STORIES, "Velero": velero.STORIES, "K8up": k8up.STORIES}
 
 
-def _run_in_parallel(action: str, stories: Sequence[Story], step: Callable[[Story], Made]) -> list[Made]:
+def _run_in_parallel(action: str, stories: Sequence[Story], step: Callable[[Story], T]) -> list[T]:
     start_time = time.monotonic()
 
-    def reporting(story: Story) -> Made:
+    def run_and_report(story: Story) -> T:
         try:
             outcome = step(story)
         except Failed as error:
@@ -38,23 +38,23 @@ def _run_in_parallel(action: str, stories: Sequence[Story], step: Callable[[Stor
         return outcome
 
     with ThreadPoolExecutor(len(stories)) as pool:
-        return list(pool.map(reporting, stories))
+        return list(pool.map(run_and_report, stories))
 
 
 def _run_stories(lab: site.Site, seed: int) -> list[Story]:
-    tales: dict[Story, Tale] = {
-        Story(lab, tool, tale.__name__, seed): tale
-        for tool, tool_tales in _STORIES.items()
-        for tale in tool_tales
+    scripts: dict[Story, StoryScript] = {
+        Story(lab, tool, script.__name__, seed): script
+        for tool, tool_scripts in _STORIES.items()
+        for script in tool_scripts
     }
 
-    def tell(story: Story) -> None:
+    def run_story(story: Story) -> None:
         lab.namespace(story.namespace, story.name)
-        tales[story](story)
+        scripts[story](story)
 
     velero.add_location(lab)
-    _run_in_parallel("backed up", [*tales], tell)
-    return [*tales]
+    _run_in_parallel("backed up", [*scripts], run_story)
+    return [*scripts]
 
 
 def _take_snapshot(workstation: Path, file: Path) -> None:
@@ -67,7 +67,7 @@ def _take_snapshot(workstation: Path, file: Path) -> None:
 
 def _restore_story(story: Story) -> list[Result]:
     cases = [*story.cases.values()]
-    verdicts = judge.JUDGES[story.tool](story.site, story.name, cases)
+    verdicts = judge.RESTORE_FUNCTIONS[story.tool](story.site, story.name, cases)
     return [
         Result(case.tool, case.state, case.namespace, case.name, verdict.returned, verdict.how)
         for case in cases
@@ -117,7 +117,7 @@ def main() -> int:
     except Failed as error:
         print(error, file=sys.stderr)
         return 2
-    return 0 if score.meets_the_aims else 1
+    return 0 if score.meets_targets else 1
 
 
 if __name__ == "__main__":

@@ -14,11 +14,11 @@ from dataclasses import dataclass
 
 from bench.restores import k8up, postgres
 from bench.restores.kubectl import Object, at, is_true, name_of, wait
-from bench.restores.site import KEYS, LABEL, VELERO, Site, build_metadata, claim
+from bench.restores.site import KEYS, LABEL, VELERO, Site, build_metadata, build_pvc
 from bench.restores.story import FILES, Case
 
 _ATTEMPTS = 2
-"""A Job that has failed so often will not succeed, and Kubernetes would try for ten minutes."""
+"""A Job counts as failed after this many attempts. Kubernetes would keep retrying for ten minutes."""
 _ON_NEW_VOLUMES = {
     "version": "v1",
     "resourceModifierRules": [
@@ -40,8 +40,8 @@ class Verdict:
 
 def _read_markers(site: Site, namespace: str, cases: Sequence[Case]) -> set[str]:
     """Return the names of the cases whose PVC in this namespace has all its marker files."""
-    claims = site.kubectl.list("persistentvolumeclaims", namespace)
-    bound = {name_of(pvc) for pvc in claims if at(pvc, "status.phase") == "Bound"}
+    pvcs = site.kubectl.list("persistentvolumeclaims", namespace)
+    bound = {name_of(pvc) for pvc in pvcs if at(pvc, "status.phase") == "Bound"}
     names = [case.name for case in cases if case.name in bound]
     script = "grep -rs '' /claims || true"
     lines = site.run(namespace, names, script).splitlines() if names else []
@@ -62,8 +62,10 @@ def restore_with_velero(site: Site, story: str, cases: Sequence[Case]) -> dict[s
         if missing := [case for case in cases if not verdicts[case.name].returned]:
             target = f"{source}-copy-{number}"
             phase = _restore_by_velero(site, story, name_of(backup), source, target)
-            returned = _read_markers(site, target, missing)
-            verdicts |= {case.name: Verdict(case.name in returned, f"Restore {phase}") for case in missing}
+            restored_names = _read_markers(site, target, missing)
+            verdicts |= {
+                case.name: Verdict(case.name in restored_names, f"Restore {phase}") for case in missing
+            }
             site.kubectl.delete("namespaces", "", target)
     return verdicts
 
@@ -84,11 +86,11 @@ def _restore_by_velero(site: Site, story: str, backup: str, source: str, target:
     metadata["annotations"] = {"velero.io/pod-volume-timeout": "15m"}
     site.kubectl.create("restores.velero", VELERO, {"kind": "Restore", "metadata": metadata, "spec": spec})
 
-    def end() -> str | None:
+    def read_outcome() -> str | None:
         phase = at(site.kubectl.get("restores.velero", VELERO, target), "status.phase")
         return phase if phase in {"Completed", "PartiallyFailed", "Failed", "FailedValidation"} else None
 
-    return wait(f"the Restore {target} has ended", end)
+    return wait(f"the Restore {target} has ended", read_outcome)
 
 
 def _create_target_namespace(site: Site, story: str, source: str, *names: str) -> str:
@@ -110,27 +112,31 @@ def restore_with_k8up(site: Site, story: str, cases: Sequence[Case]) -> dict[str
         for manifest in snapshots
         for path in manifest["spec"]["paths"]
     }
-    copied = [case for case in cases if case.name in newest]
+    backed_up_cases = [case for case in cases if case.name in newest]
     verdicts = {case.name: Verdict(returned=False, how="there is no Snapshot") for case in cases}
-    if not copied:
+    if not backed_up_cases:
         return verdicts
     target = _create_target_namespace(site, story, source, KEYS, k8up.PASSWORD)
-    for case in copied:
-        site.kubectl.create("persistentvolumeclaims", target, claim(case.name))
-    for case in copied:
+    for case in backed_up_cases:
+        site.kubectl.create("persistentvolumeclaims", target, build_pvc(case.name))
+    for case in backed_up_cases:
         spec = {
             "snapshot": newest[case.name]["id"],
             "backend": _backend_of(newest[case.name]["repository"]),
             "restoreMethod": {"folder": {"claimName": case.name}},
             "podSecurityContext": {"runAsUser": 0},
-            "successfulJobsHistoryLimit": len(copied),
+            "successfulJobsHistoryLimit": len(backed_up_cases),
         }
         manifest = {"kind": "Restore", "metadata": {"name": case.name}, "spec": spec}
         site.kubectl.create("restores.k8up", target, manifest)
-    ends = {case.name: _wait_for_job(site, target, f"restore-{case.name}") for case in copied}
-    returned = _read_markers(site, target, copied)
+    job_outcomes = {
+        case.name: _wait_for_job(site, target, f"restore-{case.name}") for case in backed_up_cases
+    }
+    restored_names = _read_markers(site, target, backed_up_cases)
     site.kubectl.delete("namespaces", "", target)
-    return verdicts | {name: Verdict(name in returned, f"Restore {end}") for name, end in ends.items()}
+    return verdicts | {
+        name: Verdict(name in restored_names, f"Restore {outcome}") for name, outcome in job_outcomes.items()
+    }
 
 
 def _backend_of(repository: str) -> Object:
@@ -141,12 +147,12 @@ def _backend_of(repository: str) -> Object:
 
 
 def _wait_for_job(site: Site, namespace: str, name: str) -> str:
-    def end() -> str | None:
+    def read_outcome() -> str | None:
         job = site.kubectl.get("jobs", namespace, name)
         pods = site.kubectl.list("pods", namespace, f"job-name={name}")
         return "succeeded" if at(job, "status.succeeded") else "failed" if _have_failed(pods) else None
 
-    return wait(f"the Job {namespace}/{name} has ended", end, every=5)
+    return wait(f"the Job {namespace}/{name} has ended", read_outcome, every=5)
 
 
 def _have_failed(pods: Sequence[Object]) -> bool:
@@ -178,7 +184,7 @@ def restore_with_cnpg(site: Site, story: str, cases: Sequence[Case]) -> dict[str
     }
     site.kubectl.create("clusters", target, postgres.cluster(site, case.name, **recovery))
 
-    def end() -> Verdict | None:
+    def read_outcome() -> Verdict | None:
         if is_true(site.kubectl.get("clusters", target, case.name), "Ready"):
             tables = postgres.sql(site.kubectl, target, case.name, "select tablename from pg_tables").split()
             restored_marker = (
@@ -188,12 +194,12 @@ def restore_with_cnpg(site: Site, story: str, cases: Sequence[Case]) -> dict[str
         has_failed = _have_failed(site.kubectl.list("pods", target, "cnpg.io/jobRole"))
         return Verdict(returned=False, how="recovery failed") if has_failed else None
 
-    verdict = wait(f"the recovery in {target} has ended", end, every=5)
+    verdict = wait(f"the recovery in {target} has ended", read_outcome, every=5)
     site.kubectl.delete("namespaces", "", target)
     return {case.name: verdict}
 
 
-JUDGES: Mapping[str, Callable[[Site, str, Sequence[Case]], dict[str, Verdict]]] = {
+RESTORE_FUNCTIONS: Mapping[str, Callable[[Site, str, Sequence[Case]], dict[str, Verdict]]] = {
     "Velero": restore_with_velero,
     "K8up": restore_with_k8up,
     "CloudNativePG": restore_with_cnpg,

@@ -6,7 +6,7 @@ from uuid import uuid4
 
 from bench.restores.kubectl import Object, is_true, name_of, wait
 from bench.restores.site import HOST_PATH, KEYS
-from bench.restores.story import Story, Tale, nightly
+from bench.restores.story import Story, StoryScript, daily_schedule
 
 PASSWORD = "repository"  # noqa: S105
 """The name of the Secret with the key `password`."""
@@ -48,64 +48,64 @@ def _back_up(story: Story, store: Object | None = None, **backup: object) -> Non
     schedule = {"kind": "Schedule", "metadata": {"name": _SCHEDULE}, "spec": spec}
     story.kubectl.create("schedules.k8up", story.namespace, schedule)
     wait(f"{story.namespace} has started a run", lambda: _list_backups(story), every=1)
-    _patch_schedule(story, backup={"schedule": nightly()})
+    _patch_schedule(story, backup={"schedule": daily_schedule()})
     wait(
         f"the run of {story.namespace} has ended",
         lambda: all(is_true(run, "Completed") for run in _list_backups(story)),
     )
 
 
-def _annotate(story: Story, claim: str, value: str) -> None:
+def _annotate(story: Story, pvc: str, value: str) -> None:
     change = {"metadata": {"annotations": {_BACKUP_ANNOTATION: value}}}
-    story.kubectl.patch("persistentvolumeclaims", story.namespace, claim, change)
+    story.kubectl.patch("persistentvolumeclaims", story.namespace, pvc, change)
 
 
 def plain(story: Story) -> None:
     """Back up all PVCs of a namespace."""
-    for claims in story.ordinary(8):
-        story.application(claims)
-    story.claim("excluded by its annotation", annotations={_BACKUP_ANNOTATION: "false"})
-    story.claim(
+    for pvcs in story.declare_ordinary_pvcs(8):
+        story.declare_deployment(pvcs)
+    story.declare_pvc("excluded by its annotation", annotations={_BACKUP_ANNOTATION: "false"})
+    story.declare_pvc(
         "annotated with a word that Go does not take for true", annotations={_BACKUP_ANNOTATION: "yes"}
     )
-    story.claim("with arguments that are no JSON", annotations={_ARGUMENTS: "--exclude cache"})
-    story.claim("with files that only root can read", then="chmod -R go= documents")
+    story.declare_pvc("with arguments that are no JSON", annotations={_ARGUMENTS: "--exclude cache"})
+    story.declare_pvc("with files that only root can read", then="chmod -R go= documents")
     _back_up(story)
 
 
 def workloads(story: Story) -> None:
     """Back up PVCs of workloads in various states; K8up mounts each PVC itself."""
-    story.stateful_set()
-    story.claim("that no pod has")
-    story.application([story.claim("on a hostPath volume", storage_class=HOST_PATH)])
-    stopped = story.application([story.claim("stopped before the run")])
-    pod = story.site.pod([story.claim("of a Pending pod")]) | {"nodeSelector": {"gpu": "yes"}}
-    pending = story.application([], pod=pod)
+    story.declare_stateful_set()
+    story.declare_pvc("that no pod has")
+    story.declare_deployment([story.declare_pvc("on a hostPath volume", storage_class=HOST_PATH)])
+    stopped = story.declare_deployment([story.declare_pvc("stopped before the run")])
+    pod = story.site.pod([story.declare_pvc("of a Pending pod")]) | {"nodeSelector": {"gpu": "yes"}}
+    pending = story.declare_deployment([], pod=pod)
     story.start(stopped=[stopped], pending=[pending])
     _back_up(story)
 
 
 def changes(story: Story) -> None:
     """Change PVCs after the backup."""
-    story.claim("annotated before the run", annotations={_BACKUP_ANNOTATION: "true"})
-    late = story.claim("annotated after the run", annotations={_BACKUP_ANNOTATION: "false"})
-    dropped = story.claim("excluded after the run")
-    renewed = story.claim("made anew after the run")
-    application = story.application([renewed])
+    story.declare_pvc("annotated before the run", annotations={_BACKUP_ANNOTATION: "true"})
+    late = story.declare_pvc("annotated after the run", annotations={_BACKUP_ANNOTATION: "false"})
+    dropped = story.declare_pvc("excluded after the run")
+    recreated = story.declare_pvc("made anew after the run")
+    application = story.declare_deployment([recreated])
     _back_up(story)
     _annotate(story, late, "true")
     _annotate(story, dropped, "false")
-    story.recreate_pvc(renewed, application, with_new_data=True)
-    story.claim("added after the run")
+    story.recreate_pvc(recreated, application, with_new_data=True)
+    story.declare_pvc("added after the run")
     story.start()
 
 
 def selector(story: Story) -> None:
     """Back up only labelled PVCs, then delete the Jobs."""
     labels = {"backup": "yes"}
-    story.claim("selected, and its Job deleted", labels=labels)
-    story.claim("not selected")
-    late = story.claim("labelled after the run, whose Job was deleted")
+    story.declare_pvc("selected, and its Job deleted", labels=labels)
+    story.declare_pvc("not selected")
+    late = story.declare_pvc("labelled after the run, whose Job was deleted")
     _back_up(story, labelSelectors=[{"matchLabels": labels}])
     story.kubectl.patch("persistentvolumeclaims", story.namespace, late, {"metadata": {"labels": labels}})
     for job in story.kubectl.list("jobs", story.namespace):
@@ -113,53 +113,55 @@ def selector(story: Story) -> None:
 
 
 def no_history(story: Story) -> None:
-    """K8up keeps no Backup that has succeeded."""
-    story.claim("of a schedule that keeps no history")
+    """Back up with a Schedule that keeps no successful Backup objects."""
+    story.declare_pvc("of a schedule that keeps no history")
     _back_up(story, successfulJobsHistoryLimit=0)
     wait(f"the run of {story.namespace} is tidied away", lambda: not _list_backups(story))
 
 
 def subfolder(story: Story) -> None:
-    """One of two folders is left out."""
-    story.claim("of which only a subfolder is copied", annotations={_ARGUMENTS: '["--exclude", "documents"]'})
+    """Exclude one of the two marker folders."""
+    story.declare_pvc(
+        "of which only a subfolder is copied", annotations={_ARGUMENTS: '["--exclude", "documents"]'}
+    )
     _back_up(story)
 
 
 def no_temporary(story: Story) -> None:
     """Exclude only temporary files."""
-    story.claim("without its temporary files", annotations={_ARGUMENTS: '["--exclude", "*.tmp"]'})
+    story.declare_pvc("without its temporary files", annotations={_ARGUMENTS: '["--exclude", "*.tmp"]'})
     _back_up(story)
 
 
 def in_its_pod(story: Story) -> None:
-    """The repository is a folder on which nothing is mounted."""
-    story.claim("copied to a folder of the backup's own pod")
+    """Back up to a folder in the backup pod's own file system."""
+    story.declare_pvc("copied to a folder of the backup's own pod")
     password = {"name": PASSWORD, "key": "password"}
     _back_up(story, {"repoPasswordSecretRef": password, "local": {"mountPath": "/tmp/repository"}})  # noqa: S108
 
 
 def no_store(story: Story) -> None:
     """Back up to an unreachable store."""
-    story.claim("whose store does not answer")
+    story.declare_pvc("whose store does not answer")
     closed_port = f"{story.site.url.rpartition(':')[0]}:9"
     _back_up(story, backend(closed_port, story.site.path(story.name)), activeDeadlineSeconds=20)
 
 
 def new_password(story: Story) -> None:
     """Replace the repository password after the backup, as a chart upgrade might."""
-    story.claim("whose repository's password was replaced after the run")
+    story.declare_pvc("whose repository's password was replaced after the run")
     _back_up(story)
     story.kubectl.patch("secrets", story.namespace, PASSWORD, {"stringData": {"password": uuid4().hex}})
 
 
 def new_store(story: Story) -> None:
     """Switch to a new repository after the backup, keeping the old one."""
-    story.claim("of a schedule that got another store after the run")
+    story.declare_pvc("of a schedule that got another store after the run")
     _back_up(story)
     _patch_schedule(story, backend={"s3": {"bucket": story.site.path(f"{story.name}-2")}})
 
 
-STORIES: tuple[Tale, ...] = (
+STORIES: tuple[StoryScript, ...] = (
     *(plain, workloads, changes, selector, no_history, subfolder, no_temporary, in_its_pod, no_store),
     *(new_password, new_store),
 )

@@ -16,9 +16,9 @@ from typing import Any, TypeVar
 from urllib.parse import urlencode
 
 Object = dict[str, Any]
-Seen = TypeVar("Seen")
+T = TypeVar("T")
 
-PATIENCE_SECONDS = 1500
+TIMEOUT_SECONDS = 1500
 """The timeout of one step, which may be queued behind the steps of all other stories."""
 _VERSIONS = {
     "v1": "configmaps namespaces persistentvolumeclaims persistentvolumes pods secrets serviceaccounts",
@@ -36,15 +36,15 @@ _VERSION_OF = {
 
 
 class Failed(Exception):
-    """The measurement could not be made. That is no verdict on a backup."""
+    """The benchmark itself failed, which says nothing about a backup."""
 
 
-def wait(what: str, observe: Callable[[], Seen | None], every: float = 3) -> Seen:
-    """Return the first observation that is true."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
+def wait(what: str, observe: Callable[[], T | None], every: float = 3) -> T:
+    """Poll `observe` until it returns a true value, and return that value. Raises `Failed` on timeout."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
     while not (observation := observe()):
         if time.monotonic() > deadline:
-            raise Failed(f"timed out after {PATIENCE_SECONDS} s waiting until {what}")
+            raise Failed(f"timed out after {TIMEOUT_SECONDS} s waiting until {what}")
         time.sleep(every)
     return observation
 
@@ -122,7 +122,7 @@ class Kubectl:
         kind = "merge-patch+json" if method == "PATCH" else "json"
         connection = http.client.HTTPConnection("localhost")
         with socket.socket(socket.AF_UNIX) as connection.sock:
-            connection.sock.settimeout(PATIENCE_SECONDS)
+            connection.sock.settimeout(TIMEOUT_SECONDS)
             connection.sock.connect(str(self._proxy))
             connection.request(
                 method, path, json.dumps(body) if body else None, {"Content-Type": f"application/{kind}"}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bench.restores.kubectl import Kubectl, Object, at, is_true, wait
 from bench.restores.site import KEYS, LOCAL, Site
-from bench.restores.story import Story, Tale, nightly
+from bench.restores.story import Story, StoryScript, daily_schedule
 
 PLUGIN = "barman-cloud.cloudnative-pg.io"
 STORE = "store"
@@ -55,7 +55,7 @@ def _create_database(story: Story, state: str, *, archives: bool = True, **metad
 
 
 def _back_up(story: Story, database: str, *, by_plugin: bool = True) -> None:
-    spec: Object = {"schedule": f"0 {nightly()}", "immediate": True, "cluster": {"name": database}}
+    spec: Object = {"schedule": f"0 {daily_schedule()}", "immediate": True, "cluster": {"name": database}}
     if by_plugin:
         spec |= {"method": "plugin", "pluginConfiguration": {"name": PLUGIN}}
     manifest = {"kind": "ScheduledBackup", "metadata": {"name": "nightly"}, "spec": spec}
@@ -93,8 +93,8 @@ def no_wal(story: Story) -> None:
 
 
 def former_method(story: Story) -> None:
-    """The database has moved to the plugin, and its schedule has not."""
+    """Back up with a ScheduledBackup that still uses the built-in method, although the database uses the plugin."""
     _back_up(story, _create_database(story, "whose schedule has the built-in method"), by_plugin=False)
 
 
-STORIES: tuple[Tale, ...] = (plain, no_archiver, no_wal, former_method)
+STORIES: tuple[StoryScript, ...] = (plain, no_archiver, no_wal, former_method)

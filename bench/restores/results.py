@@ -17,7 +17,7 @@ from clusterspec.health.snapshots import files
 SNAPSHOT, VERDICTS = "snapshot.json.gz", "verdicts.json"
 RECORDED = Path(__file__).parents[2] / "tests/unit/health/backups/recorded"
 OUT = paths.default_runs_dir() / "restores"
-LEAST_RECALL = 0.9
+MIN_RECALL = 0.9
 _GREEN = "backed up"
 
 
@@ -51,9 +51,9 @@ class Score:
         return rows.count(_GREEN) / len(rows) if rows else 0
 
     @property
-    def meets_the_aims(self) -> bool:
+    def meets_targets(self) -> bool:
         """Whether there are no false assurances and recall meets its target."""
-        return not self.false and self.recall >= LEAST_RECALL
+        return not self.false and self.recall >= MIN_RECALL
 
     def lines(self) -> Iterator[str]:
         """Yield each disagreement, then the figures."""
@@ -104,7 +104,7 @@ def score(folder: Path) -> Score:
 def record(folder: Path) -> None:
     """Save a run as unit test data, omitting unrelated lab objects."""
     document = files.to_json(health.load(folder / SNAPSHOT))
-    document["items"] = [*filter(_is_of_a_story, document["items"])]
+    document["items"] = [*filter(_belongs_to_benchmark, document["items"])]
     document["logs"] = [log for log in document["logs"] if log["pod"].startswith(f"Pod {PREFIX}-")]
     document.pop("unreadLogs", None)
     RECORDED.mkdir(exist_ok=True)
@@ -114,7 +114,7 @@ def record(folder: Path) -> None:
         raise Failed("the recording has other rows than the run")
 
 
-def _is_of_a_story(item: Object) -> bool:
+def _belongs_to_benchmark(item: Object) -> bool:
     namespace, name = at(item, "metadata.namespace") or "", at(item, "metadata.name")
     if item["kind"] == "PersistentVolume":
         namespace = at(item, "spec.claimRef.namespace") or ""

@@ -58,12 +58,10 @@ class Site:
             "secrets", namespace, {"kind": "Secret", "metadata": {"name": name}, "stringData": values}
         )
 
-    def pod(self, claims: Sequence[str], script: str = "exec sleep 999999") -> Object:
-        """Return the spec of a pod that has each claim in /claims, as the volume `volume_name`."""
-        volumes = [
-            {"name": volume_name(claim), "persistentVolumeClaim": {"claimName": claim}} for claim in claims
-        ]
-        mounts = [{"name": volume_name(claim), "mountPath": f"/claims/{claim}"} for claim in claims]
+    def pod(self, pvcs: Sequence[str], script: str = "exec sleep 999999") -> Object:
+        """Return the spec of a pod that mounts each PVC below /claims."""
+        volumes = [{"name": volume_name(pvc), "persistentVolumeClaim": {"claimName": pvc}} for pvc in pvcs]
+        mounts = [{"name": volume_name(pvc), "mountPath": f"/claims/{pvc}"} for pvc in pvcs]
         container = {"name": "main", "image": self.busybox, "command": ["sh", "-ec", script]}
         return {
             "automountServiceAccountToken": False,
@@ -72,16 +70,19 @@ class Site:
             "volumes": volumes,
         }
 
-    def run(self, namespace: str, claims: list[str], script: str) -> str:
+    def run(self, namespace: str, pvcs: list[str], script: str) -> str:
         """Run a script in a temporary pod that mounts these PVCs, and return its output."""
-        name, spec = f"script-{uuid4().hex[:6]}", {**self.pod(claims, script), "restartPolicy": "Never"}
+        name, spec = f"script-{uuid4().hex[:6]}", {**self.pod(pvcs, script), "restartPolicy": "Never"}
         self.kubectl.create("pods", namespace, {"kind": "Pod", "metadata": {"name": name}, "spec": spec})
 
-        def end() -> str | None:
+        def read_outcome() -> str | None:
             phase = at(self.kubectl.get("pods", namespace, name), "status.phase")
             return phase if phase in {"Succeeded", "Failed"} else None
 
-        phase, output = wait(f"{namespace}/{name} has ended", end), self.kubectl.log(namespace, name, "main")
+        phase, output = (
+            wait(f"{namespace}/{name} has ended", read_outcome),
+            self.kubectl.log(namespace, name, "main"),
+        )
         if phase == "Failed":
             raise Failed(f"{shlex.quote(script)} has failed in {namespace}: {output}")
         self.remove("pods", namespace, name)
@@ -93,9 +94,9 @@ class Site:
         wait(f"{namespace}/{name} is gone", lambda: not self.kubectl.get(resource, namespace, name), every=1)
 
 
-def volume_name(claim: str) -> str:
+def volume_name(pvc: str) -> str:
     """Return a pod volume name that differs from the PVC's name, as in most charts."""
-    return f"v-{claim}"
+    return f"v-{pvc}"
 
 
 def build_metadata(name: str, story: str) -> Object:
@@ -103,7 +104,7 @@ def build_metadata(name: str, story: str) -> Object:
     return {"name": name, "labels": {LABEL: story}}
 
 
-def claim(name: str, storage_class: str = LOCAL, metadata: Object | None = None) -> Object:
+def build_pvc(name: str, storage_class: str = LOCAL, metadata: Object | None = None) -> Object:
     """Return a PersistentVolumeClaim."""
     spec = {
         "accessModes": ["ReadWriteOnce"],
@@ -145,7 +146,7 @@ def prepare(kubectl: Kubectl) -> Site:
 
 
 def clear(kubectl: Kubectl) -> None:
-    """Remove what this run or a killed one has made. Its folder stays in the store, and goes with the lab."""
+    """Remove the objects of this run or of a killed run. The backups stay in the store until the lab is removed."""
 
     def delete(resource: str, namespace: str) -> list[Object]:
         objects = kubectl.list(resource, namespace, LABEL)

@@ -40,7 +40,7 @@ class Story:
         self.namespace = f"{PREFIX}-{self.name}"
         self.random = random.Random(f"{seed} {self.name}")  # noqa: S311
         self.cases: dict[str, Case] = {}
-        self._claims: dict[str, Object] = {}
+        self._pvc_manifests: dict[str, Object] = {}
         self._unwritten: dict[str, str] = {}
         self._applications: list[tuple[str, Object]] = []
 
@@ -57,45 +57,52 @@ class Story:
     def _marker(self) -> str:
         return f"{self.random.getrandbits(64):016x}"
 
-    def claim(
+    def declare_pvc(
         self, state: str, *, name: str = "", storage_class: str = LOCAL, then: str = "", **metadata: Object
     ) -> str:
         """Declare a PVC and return its name. `then` is a command to run in it after writing the marker."""
         name = self.case(state, name).name
-        self._claims[name], self._unwritten[name] = sites.claim(name, storage_class, metadata), then
+        self._pvc_manifests[name], self._unwritten[name] = (
+            sites.build_pvc(name, storage_class, metadata),
+            then,
+        )
         return name
 
-    def ordinary(self, count: int) -> Iterator[list[str]]:
+    def declare_ordinary_pvcs(self, count: int) -> Iterator[list[str]]:
         """Declare `count` ordinary PVCs, and yield them in groups, one per application."""
         while count:
             group_size = self.random.randint(min(2, count), min(_MAX_PVCS_PER_POD, count))
             count -= group_size
-            yield [self.claim("ordinary") for _ in range(group_size)]
+            yield [self.declare_pvc("ordinary") for _ in range(group_size)]
 
-    def application(
-        self, claims: Sequence[str], metadata: Object | None = None, pod: Object | None = None, **own: Object
+    def declare_deployment(
+        self,
+        pvcs: Sequence[str],
+        metadata: Object | None = None,
+        pod: Object | None = None,
+        **deployment_metadata: Object,
     ) -> str:
         """Declare a Deployment and return its name.
 
-        metadata, pod: the pod template's metadata and spec. own: the Deployment's metadata.
+        metadata, pod: the pod template's metadata and spec.
         """
         name = self.new_name()
-        spec = _build_workload_spec(name, metadata or {}, pod or self.site.pod(claims))
-        item = {"kind": "Deployment", "metadata": {"name": name, **own}, "spec": spec}
+        spec = _build_workload_spec(name, metadata or {}, pod or self.site.pod(pvcs))
+        item = {"kind": "Deployment", "metadata": {"name": name, **deployment_metadata}, "spec": spec}
         spec["strategy"] = {"type": "Recreate"}
         self._applications.append(("deployments", item))
         return name
 
-    def stateful_set(self, metadata: Object | None = None) -> None:
+    def declare_stateful_set(self, metadata: Object | None = None) -> None:
         """Declare a StatefulSet with two pods, each with the volume `data`."""
         name, pod = self.new_name(), self.site.pod([])
         pod["containers"][0]["volumeMounts"] = [{"name": "data", "mountPath": "/data"}]
         for ordinal in range(2):
-            self.claim("of a StatefulSet", name=f"data-{name}-{ordinal}")
+            self.declare_pvc("of a StatefulSet", name=f"data-{name}-{ordinal}")
         spec = _build_workload_spec(name, metadata or {}, pod) | {
             "replicas": 2,
             "podManagementPolicy": "Parallel",
-            "volumeClaimTemplates": [sites.claim("data")],
+            "volumeClaimTemplates": [sites.build_pvc("data")],
         }
         item = {"kind": "StatefulSet", "metadata": {"name": name}, "spec": spec}
         self._applications.append(("statefulsets", item))
@@ -118,7 +125,7 @@ class Story:
         unwritten, self._unwritten = self._unwritten, {}
         lines: list[str] = []
         for name, then in unwritten.items():
-            self.kubectl.create("persistentvolumeclaims", self.namespace, self._claims[name])
+            self.kubectl.create("persistentvolumeclaims", self.namespace, self._pvc_manifests[name])
             lines += (f"cd /claims/{name}", "mkdir documents settings")
             lines += (*(f"echo {self.cases[name].marker} >{file}" for file in FILES), then)
         if unwritten:
@@ -146,22 +153,22 @@ class Story:
         self.kubectl.patch("deployments", self.namespace, application, {"spec": spec})
         self.settle(application)
 
-    def recreate_pvc(self, claim: str, application: str, *, with_new_data: bool) -> None:
+    def recreate_pvc(self, pvc: str, application: str, *, with_new_data: bool) -> None:
         """Recreate a PVC. Without new data, the expected marker remains the one on the old volume."""
         self.change(application, replicas=0)
         # A completed backup pod also blocks the PVC's deletion.
         for pod in self.kubectl.list("pods", self.namespace, "k8upjob"):
             self.kubectl.delete("pods", self.namespace, name_of(pod))
-        self.site.remove("persistentvolumeclaims", self.namespace, claim)
+        self.site.remove("persistentvolumeclaims", self.namespace, pvc)
         if with_new_data:
-            self.cases[claim], self._unwritten[claim] = replace(self.cases[claim], marker=self._marker()), ""
+            self.cases[pvc], self._unwritten[pvc] = replace(self.cases[pvc], marker=self._marker()), ""
             self._write_markers()
         else:
-            self.kubectl.create("persistentvolumeclaims", self.namespace, self._claims[claim])
+            self.kubectl.create("persistentvolumeclaims", self.namespace, self._pvc_manifests[pvc])
         self.change(application, replicas=1)
 
 
-Tale = Callable[[Story], None]
+StoryScript = Callable[[Story], None]
 
 
 def _build_workload_spec(name: str, metadata: Object, pod: Object) -> Object:
@@ -170,6 +177,6 @@ def _build_workload_spec(name: str, metadata: Object, pod: Object) -> Object:
     return {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template}
 
 
-def nightly() -> str:
+def daily_schedule() -> str:
     """Return a daily schedule that does not come due during a run."""
     return f"0 {(datetime.now(UTC) + timedelta(hours=12)).hour} * * *"

@@ -7,7 +7,7 @@ import time
 
 from bench.restores.kubectl import Object, at, wait
 from bench.restores.site import HOST_PATH, LABEL, PREFIX, RETAINED, VELERO, Site, build_metadata, volume_name
-from bench.restores.story import Story, Tale, nightly
+from bench.restores.story import Story, StoryScript, daily_schedule
 
 _OPT_IN, _OPT_OUT = "backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes"
 _EXCLUDED = {"velero.io/exclude-from-backup": "true"}
@@ -26,19 +26,19 @@ def add_location(site: Site, name: str = PREFIX) -> None:
     )
 
 
-def _annotate_volumes(*claims: str, key: str = _OPT_IN, separator: str = ",") -> Object:
-    return {"annotations": {key: separator.join(map(volume_name, claims))}}
+def _annotate_volumes(*pvcs: str, key: str = _OPT_IN, separator: str = ",") -> Object:
+    return {"annotations": {key: separator.join(map(volume_name, pvcs))}}
 
 
 def _declare_annotated_app(story: Story, state: str) -> str:
     """Declare an application with one PVC that is opted in by a pod annotation."""
-    claim = story.claim(state)
-    return story.application([claim], _annotate_volumes(claim))
+    pvc = story.declare_pvc(state)
+    return story.declare_deployment([pvc], _annotate_volumes(pvc))
 
 
 def _create_schedule(story: Story, *, paused: bool = False, **template: object) -> None:
     template = {"includedNamespaces": [story.namespace], "storageLocation": PREFIX, "ttl": "720h", **template}
-    spec = {"schedule": nightly(), "paused": paused, "template": template}
+    spec = {"schedule": daily_schedule(), "paused": paused, "template": template}
     manifest = {"kind": "Schedule", "metadata": build_metadata(story.namespace, story.name), "spec": spec}
     story.kubectl.create("schedules.velero", VELERO, manifest)
 
@@ -57,7 +57,7 @@ def _trigger_backup(story: Story) -> None:
     time.sleep(2)
     _patch_schedule(story, schedule="@every 1s")
     wait(f"{story.namespace} has started a run", lambda: len(_list_backups(story)) > before, every=0.5)
-    _patch_schedule(story, schedule=nightly())
+    _patch_schedule(story, schedule=daily_schedule())
     wait(
         f"the run of {story.namespace} has ended",
         lambda: all(at(run, "status.phase") in _FINAL_PHASES for run in _list_backups(story)),
@@ -71,31 +71,34 @@ def _back_up(story: Story, **template: object) -> None:
 
 
 def opt_in(story: Story) -> None:
-    """Pods name the volumes to copy."""
-    for claims in story.ordinary(8):
-        story.application(claims, _annotate_volumes(*claims))
-    story.stateful_set({"annotations": {_OPT_IN: "data"}})
+    """Back up the volumes that pod annotations list."""
+    for pvcs in story.declare_ordinary_pvcs(8):
+        story.declare_deployment(pvcs, _annotate_volumes(*pvcs))
+    story.declare_stateful_set({"annotations": {_OPT_IN: "data"}})
     opted_in = [
-        story.claim("of which the pod mounts a subfolder"),
-        story.claim("mounted read-only"),
-        story.claim("with files that only root can read", then="chmod -R go= documents"),
-        story.claim("on a retained volume", storage_class=RETAINED),
-        story.claim("on a hostPath volume", storage_class=HOST_PATH),
-        story.claim("that no container mounts"),
+        story.declare_pvc("of which the pod mounts a subfolder"),
+        story.declare_pvc("mounted read-only"),
+        story.declare_pvc("with files that only root can read", then="chmod -R go= documents"),
+        story.declare_pvc("on a retained volume", storage_class=RETAINED),
+        story.declare_pvc("on a hostPath volume", storage_class=HOST_PATH),
+        story.declare_pvc("that no container mounts"),
     ]
-    pod = story.site.pod([*opted_in, story.claim("not annotated, beside others that are")])
+    pod = story.site.pod([*opted_in, story.declare_pvc("not annotated, beside others that are")])
     mounts = pod["containers"][0]["volumeMounts"]
     mounts[0]["subPath"], mounts[1]["readOnly"] = "settings", True
     del mounts[len(opted_in) - 1]
-    story.application([], _annotate_volumes(*opted_in), pod)
-    shared = story.claim("of two pods, of which one is annotated")
-    story.application([shared])
-    story.application([shared], _annotate_volumes(shared))
-    pair = [story.claim("annotated before a comma and a blank"), story.claim("annotated after a blank")]
-    misnamed = story.claim("annotated by the name of the claim, not of the volume")
+    story.declare_deployment([], _annotate_volumes(*opted_in), pod)
+    shared = story.declare_pvc("of two pods, of which one is annotated")
+    story.declare_deployment([shared])
+    story.declare_deployment([shared], _annotate_volumes(shared))
+    pair = [
+        story.declare_pvc("annotated before a comma and a blank"),
+        story.declare_pvc("annotated after a blank"),
+    ]
+    misnamed = story.declare_pvc("annotated by the name of the claim, not of the volume")
     listed = _annotate_volumes(*pair, separator=", ")["annotations"][_OPT_IN]
-    outside = story.claim("annotated on its Deployment, not on its pod")
-    story.application(
+    outside = story.declare_pvc("annotated on its Deployment, not on its pod")
+    story.declare_deployment(
         [*pair, misnamed, outside],
         {"annotations": {_OPT_IN: f"{listed},{misnamed}"}},
         **_annotate_volumes(outside),
@@ -106,24 +109,24 @@ def opt_in(story: Story) -> None:
 def changes(story: Story) -> None:
     """Applications that do not run during the backup, or change after it."""
     stopped = _declare_annotated_app(story, "stopped before the run")
-    claim = story.claim("of a Pending pod")
-    pending = story.application(
-        [], _annotate_volumes(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
+    pvc = story.declare_pvc("of a Pending pod")
+    pending = story.declare_deployment(
+        [], _annotate_volumes(pvc), story.site.pod([pvc]) | {"nodeSelector": {"gpu": "yes"}}
     )
-    claim = story.claim("of a pod that was Pending during the run")
-    late = story.application(
-        [], _annotate_volumes(claim), story.site.pod([claim]) | {"nodeSelector": {"gpu": "yes"}}
+    pvc = story.declare_pvc("of a pod that was Pending during the run")
+    late = story.declare_deployment(
+        [], _annotate_volumes(pvc), story.site.pod([pvc]) | {"nodeSelector": {"gpu": "yes"}}
     )
-    forgotten = story.claim("annotated after the run")
-    unannotated_app = story.application([forgotten])
+    forgotten = story.declare_pvc("annotated after the run")
+    unannotated_app = story.declare_deployment([forgotten])
     paused, restarted = (
         _declare_annotated_app(story, "stopped after the run"),
         _declare_annotated_app(story, "restarted after the run"),
     )
-    renewed = story.claim("made anew after the run")
-    renewed_app = story.application([renewed], _annotate_volumes(renewed))
-    lost = story.claim("made anew and empty, its former volume Released", storage_class=RETAINED)
-    lost_app = story.application([lost], _annotate_volumes(lost))
+    recreated = story.declare_pvc("made anew after the run")
+    recreated_app = story.declare_deployment([recreated], _annotate_volumes(recreated))
+    lost = story.declare_pvc("made anew and empty, its former volume Released", storage_class=RETAINED)
+    lost_app = story.declare_deployment([lost], _annotate_volumes(lost))
     story.start(stopped=[stopped], pending=[pending, late])
     story.recreate_pvc(lost, lost_app, with_new_data=False)
     _back_up(story)
@@ -131,28 +134,34 @@ def changes(story: Story) -> None:
     story.change(unannotated_app, template={"metadata": _annotate_volumes(forgotten)})
     story.change(paused, replicas=0)
     story.change(restarted, template={"metadata": {"labels": {"restarted": "yes"}}})
-    story.recreate_pvc(renewed, renewed_app, with_new_data=True)
+    story.recreate_pvc(recreated, recreated_app, with_new_data=True)
     _declare_annotated_app(story, "added after the run")
     story.start()
 
 
 def opt_out(story: Story) -> None:
-    """All volumes of the pods with a label are copied, unless something excludes them."""
+    """Back up all volumes of labelled pods, with several kinds of exclusion."""
     labels = {"backup": "yes"}
-    for claims in story.ordinary(8):
-        story.application(claims, {"labels": labels})
-    excluded = story.claim("excluded by the annotation of its pod")
-    beside = story.claim("beside one that is excluded")
-    story.application([excluded, beside], {"labels": labels, **_annotate_volumes(excluded, key=_OPT_OUT)})
-    story.application([story.claim("excluded by its label", labels=_EXCLUDED)], {"labels": labels})
-    story.application([story.claim("of an excluded pod", labels=labels)], {"labels": labels | _EXCLUDED})
-    story.application([story.claim("selected, while its pod is not", labels=labels)])
-    story.claim("that no pod has", labels=labels)
+    for pvcs in story.declare_ordinary_pvcs(8):
+        story.declare_deployment(pvcs, {"labels": labels})
+    excluded = story.declare_pvc("excluded by the annotation of its pod")
+    beside = story.declare_pvc("beside one that is excluded")
+    story.declare_deployment(
+        [excluded, beside], {"labels": labels, **_annotate_volumes(excluded, key=_OPT_OUT)}
+    )
+    story.declare_deployment(
+        [story.declare_pvc("excluded by its label", labels=_EXCLUDED)], {"labels": labels}
+    )
+    story.declare_deployment(
+        [story.declare_pvc("of an excluded pod", labels=labels)], {"labels": labels | _EXCLUDED}
+    )
+    story.declare_deployment([story.declare_pvc("selected, while its pod is not", labels=labels)])
+    story.declare_pvc("that no pod has", labels=labels)
     _back_up(story, defaultVolumesToFsBackup=True, labelSelector={"matchLabels": labels})
 
 
 def policy(story: Story) -> None:
-    """A ConfigMap says which volumes are copied."""
+    """Select volumes with a resource policy ConfigMap."""
     rules = [
         {"conditions": {"pvcLabels": {"files": action}}, "action": {"type": action}}
         for action in ("skip", "fs-backup")
@@ -160,9 +169,9 @@ def policy(story: Story) -> None:
     data = {"policy.yaml": json.dumps({"version": "v1", "volumePolicies": rules})}
     manifest = {"kind": "ConfigMap", "metadata": build_metadata(story.namespace, story.name), "data": data}
     story.kubectl.create("configmaps", VELERO, manifest)
-    skipped = story.claim("annotated, and skipped by a policy", labels={"files": "skip"})
-    story.application(
-        [skipped, story.claim("chosen by a policy", labels={"files": "fs-backup"})],
+    skipped = story.declare_pvc("annotated, and skipped by a policy", labels={"files": "skip"})
+    story.declare_deployment(
+        [skipped, story.declare_pvc("chosen by a policy", labels={"files": "fs-backup"})],
         _annotate_volumes(skipped),
     )
     _back_up(story, resourcePolicy={"kind": "configmap", "name": story.namespace})
@@ -171,8 +180,8 @@ def policy(story: Story) -> None:
 def two_runs(story: Story) -> None:
     """Change applications between two backups."""
     stopped = _declare_annotated_app(story, "stopped between two runs")
-    first, second = story.claim("in both of two runs"), story.claim("annotated between two runs")
-    application = story.application([first, second], _annotate_volumes(first))
+    first, second = story.declare_pvc("in both of two runs"), story.declare_pvc("annotated between two runs")
+    application = story.declare_deployment([first, second], _annotate_volumes(first))
     _back_up(story)
     story.change(stopped, replicas=0)
     story.change(application, template={"metadata": _annotate_volumes(first, second)})
@@ -182,7 +191,7 @@ def two_runs(story: Story) -> None:
 
 
 def namespace_added(story: Story) -> None:
-    """The Schedule has run for another namespace."""
+    """Add the namespace to the Schedule after its only backup."""
     _declare_annotated_app(story, "in a namespace that was added to the schedule after the run")
     _back_up(story, includedNamespaces=["kube-public"])
     _patch_schedule(story, template={"includedNamespaces": ["kube-public", story.namespace]})
@@ -212,7 +221,7 @@ def expired(story: Story) -> None:
 def failing_hook(story: Story) -> None:
     """The run ends as PartiallyFailed."""
     _declare_annotated_app(story, "in a run in which the hook of another pod fails")
-    story.application([], {"annotations": {"pre.hook.backup.velero.io/command": "/bin/false"}})
+    story.declare_deployment([], {"annotations": {"pre.hook.backup.velero.io/command": "/bin/false"}})
     _back_up(story)
 
 
@@ -229,7 +238,7 @@ def no_volumes(story: Story) -> None:
 
 
 def location_gone(story: Story) -> None:
-    """The Schedule moves to another store, and the former is given up."""
+    """Switch the Schedule to another BackupStorageLocation, and delete the old one."""
     _declare_annotated_app(story, "whose location was deleted after the run")
     add_location(story.site, story.namespace)
     _back_up(story, storageLocation=story.namespace)
@@ -237,7 +246,7 @@ def location_gone(story: Story) -> None:
     story.site.remove("backupstoragelocations", VELERO, story.namespace)
 
 
-STORIES: tuple[Tale, ...] = (
+STORIES: tuple[StoryScript, ...] = (
     *(opt_in, changes, opt_out, policy, two_runs, namespace_added, paused_after, paused, expired),
     *(failing_hook, only_pods, no_volumes, location_gone),
 )

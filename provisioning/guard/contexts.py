@@ -1,8 +1,4 @@
-"""Finds the kubeconfig contexts that a command would use, and the clusters behind them.
-
-`clusterspec rebuild` and `clusterspec verify` use this to make sure that a user-supplied command acts on the
-cluster that the user confirmed.
-"""
+"""Finds the kubeconfig contexts that a user-supplied command would use, and the clusters behind them."""
 
 from __future__ import annotations
 

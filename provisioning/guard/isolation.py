@@ -1,7 +1,6 @@
 """Gives a user-supplied command a private copy of the kubeconfig with only the cluster that the user confirmed.
 
-`clusterspec rebuild` and `clusterspec verify` use the copy so that a context switch cannot redirect the command
-to another cluster.
+A context switch therefore cannot redirect the command to another cluster.
 """
 
 from __future__ import annotations

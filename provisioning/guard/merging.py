@@ -1,8 +1,6 @@
 """Merges what a command wrote to its private kubeconfig into the user's files, without harming other contexts.
 
-`clusterspec rebuild` and `clusterspec verify` run user-supplied commands with a private copy of the kubeconfig
-(see `isolation`). Such a command may write to the copy, for example to store the credentials of a rebuilt
-cluster.
+A command may write to its private copy (see `isolation`), for example to store a rebuilt cluster's credentials.
 """
 
 from __future__ import annotations
@@ -48,11 +46,8 @@ def write_private(file: Path, content: bytes) -> None:
 def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, str], current: str) -> None:
     """Apply the contexts that a command added, changed or deleted to the user's kubeconfig files.
 
-    Args:
-        private: The private kubeconfig after the command has run.
-        files: The user's kubeconfig files.
-        digests: The hash of each context in the private kubeconfig before the command ran, by name.
-        current: The private kubeconfig's current context before the command ran.
+    `digests` (the hash of each context, by name) and `current` (the current context) describe the private
+    kubeconfig as it was before the command ran.
 
     Raises:
         OSError, Unusable: One of the user's files cannot be read or written.

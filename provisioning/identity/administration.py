@@ -75,12 +75,8 @@ def make_admin_client(
 ) -> Administration:
     """Return an admin client for the inventory's identity provider. No request is sent yet.
 
-    The inventory must have an [identity] section. Requests go to the provider's public hostname. `secret` is the
-    administrator's password or token (the credential `identity-admin`).
-
-    Raises:
-        ValueError: The inventory has no [identity].
-
+    Requests go to the provider's public hostname. `secret` is the administrator's password or token (the credential
+    `identity-admin`). Raises ValueError if the inventory has no [identity].
     """
     identity = inventory.identity
     if identity is None:

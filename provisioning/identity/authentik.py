@@ -33,11 +33,7 @@ class Authentik:
     """Manages authentik users. All methods raise OSError with authentik's error, never with a secret."""
 
     def __init__(self, vantage: Vantage, base: str, token: Secret, roots: Path | None) -> None:
-        """Store the connection settings.
-
-        `base` is the server's URL without a path, such as "https://auth.example.org". `token` is an administrator's API
-        token.
-        """
+        """`base` is the server's URL without a path, and `token` is an administrator's API token."""
         self._server, self._token = Server(vantage, base, roots), token
 
     def create_person(self, person: Person, groups: Iterable[str], *, enabled: bool = True) -> None:

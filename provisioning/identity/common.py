@@ -33,13 +33,7 @@ class Person:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """An HTTP client for an identity provider's server.
-
-    Attributes:
-        base: The server's URL without a path.
-        timeout: The request timeout in seconds.
-
-    """
+    """An HTTP client for an identity provider. `base` is the URL without a path; `timeout` is in seconds."""
 
     vantage: Vantage
     base: str

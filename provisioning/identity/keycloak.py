@@ -38,9 +38,8 @@ class Keycloak(KeycloakApi):
             "enabled": enabled,
             "credentials": [{"type": "password", "value": person.password.reveal(), "temporary": False}],
         }
-        group_ids = {
-            group: self._group_id(group) for group in groups
-        }  # looked up first, so that no user is created if a group is missing
+        # Look up the groups first, so that no user is created if one is missing.
+        group_ids = {group: self._group_id(group) for group in groups}
         self.call("POST", "/users", body)
         for group in group_ids:
             self.join(person.username, group)

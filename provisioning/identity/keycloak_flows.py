@@ -27,12 +27,8 @@ RESTRICTED_FLOW = "browser for the allowed"
 class Step:
     """One step of a login flow: a Keycloak authenticator or a subflow.
 
-    Attributes:
-        name: The authenticator's provider id, or the subflow's alias.
-        requirement: Keycloak's requirement level, such as "REQUIRED" or "ALTERNATIVE".
-        steps: The steps of a subflow; empty for an authenticator.
-        settings: The authenticator's configuration.
-
+    `name` is the authenticator's provider id or the subflow's alias. `requirement` is a Keycloak level such as
+    "REQUIRED" or "ALTERNATIVE". Only a subflow has `steps`.
     """
 
     name: str

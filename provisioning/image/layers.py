@@ -88,12 +88,8 @@ _INSTALLED = re.compile(r"^Inst (\S+) \((\S+)", re.MULTILINE)
 class Layer:
     """One layer of the image.
 
-    Attributes:
-        name: The name used in the cache and in progress output.
-        inputs: Everything that determines the layer's content. The cache key is computed from these values.
-        fill: A function that writes the layer's files, given the root directory, a log file and a progress
-            reporter.
-
+    `inputs` is everything that determines the layer's content, and yields the cache key. `fill` writes the layer's
+    files, given the root directory, a log file and a progress reporter.
     """
 
     name: str

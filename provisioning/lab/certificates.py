@@ -65,14 +65,9 @@ def issue_certificate(
 ) -> None:
     """Issue a certificate, and write it with its new private key.
 
-    Args:
-        authority_at: The path of the CA's .crt and .key files, without the suffix.
-        target: The path of the new .crt and .key files, without the suffix.
-        name: The subject's common name.
-        group: The subject's organization, which Kubernetes treats as a group.
-        serves: The hostnames and IP addresses of a server certificate. If empty, a client certificate is
-            issued.
-
+    `authority_at` and `target` are the paths of the CA's and the new .crt and .key files, without the suffix.
+    `name` is the common name, and `group` the organization, which Kubernetes treats as a group. `serves` lists the
+    hostnames and IP addresses of a server certificate; if it is empty, a client certificate is issued.
     """
     issuer = x509.load_pem_x509_certificate(authority_at.with_suffix(".crt").read_bytes())
     signer = parse_private_key(authority_at.with_suffix(".key").read_bytes())

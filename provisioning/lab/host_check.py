@@ -91,11 +91,8 @@ def _unshare() -> str:
 class HostSystem:
     """The machine to examine. Tests can replace each attribute.
 
-    Attributes:
-        root: The directory below which the machine's files, such as /proc, are read.
-        free: A function that returns the free bytes of the file system that contains a path.
-        unshare: A function that tries to create namespaces and returns the error text, or "".
-
+    Files such as /proc are read below `root`. `free` returns the free bytes of a path's file system. `unshare` tries
+    to create namespaces, and returns the error text or "".
     """
 
     root: Path = Path("/")
@@ -227,11 +224,11 @@ def _check_kernel_modules(system: HostSystem) -> Iterator[Obstacle]:
 def _check_cgroups(system: HostSystem) -> Iterator[Obstacle]:
     cgroup_root = "sys/fs/cgroup"
     unified = system.has(f"{cgroup_root}/cgroup.controllers")
-    offered = system.read(f"{cgroup_root}/cgroup.controllers").split()
+    available_controllers = system.read(f"{cgroup_root}/cgroup.controllers").split()
     if missing := [
         name
         for name in CGROUP_CONTROLLERS
-        if name not in offered and not system.has(f"{cgroup_root}/{name}/tasks")
+        if name not in available_controllers and not system.has(f"{cgroup_root}/{name}/tasks")
     ]:
         yield Obstacle(
             f"/{cgroup_root} lacks the controllers {', '.join(missing)}",
@@ -295,19 +292,19 @@ def _check_disks(system: HostSystem, state: Path, cache: Path, *, minimal: bool)
     artifacts = system.root / cache.relative_to("/") / "artifacts"
     # Both labs have images, but only the full lab has compiled programs such as flannel.
     built = any(artifacts.glob("image-seed-*")) and (minimal or any(artifacts.glob("flannel-*")))
-    room_to_build = MINIMAL_DISK_TO_BUILD if minimal else DISK_TO_BUILD
-    needed: dict[Path, int] = {}
+    build_bytes = MINIMAL_DISK_TO_BUILD if minimal else DISK_TO_BUILD
+    required_by_mount: dict[Path, int] = {}
     for folder, required_bytes, advice in (
         (state, DISK_TO_RUN, f"mount a volume with ext4, XFS or Btrfs at {HOME}"),
-        (cache, 0 if built else room_to_build, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
+        (cache, 0 if built else build_bytes, "set CLUSTERSPEC_CACHE to a folder on ext4, XFS or Btrfs"),
     ):
         mount = system.mount(Path(os.path.realpath(folder)))
-        needed[mount.point] = needed.get(mount.point, 0) + required_bytes
+        required_by_mount[mount.point] = required_by_mount.get(mount.point, 0) + required_bytes
         if _UNSUPPORTED_FILE_SYSTEMS.fullmatch(mount.kind):
             yield Obstacle(f"{folder} is on {mount.kind}, which cannot hold container image layers", advice)
         elif "noexec" in mount.options:
             yield Obstacle(f"{folder} is on a file system that is mounted noexec", advice)
-    for mount_point, required_bytes in needed.items():
+    for mount_point, required_bytes in required_by_mount.items():
         if (free := system.free(mount_point)) < required_bytes:
             yield Obstacle(
                 f"{mount_point} has {free // 2**20} MiB free",

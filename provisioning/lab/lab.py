@@ -117,7 +117,7 @@ class Lab:
 
     @property
     def dns(self) -> Dns:
-        """The section `[dns]`; the inventory of a lab always has it and the following ones."""
+        """The section `[dns]`. A lab's inventory always has this section and the four below."""
         return require_section(self.inventory.dns, "dns")
 
     @property
@@ -282,7 +282,6 @@ class Lab:
 
     def apply(self, manifest: str) -> str:
         """Apply a manifest by server-side apply as the field manager `bootstrap`; return kubectl's output."""
-        # Errors propagate to the calling unit; they are neither ignored nor retried here.
         if objects := applying.parse_config_objects(manifest):
             return "\n".join(applying.apply(self.api(), resource) for resource in objects)
         process = self.kubectl(
@@ -343,12 +342,7 @@ def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) 
 
 
 def require_section(section: T | None, name: str) -> T:
-    """Return a section of the inventory.
-
-    Raises:
-        ValueError: the section is missing; `load` rules this out for a lab inventory.
-
-    """
+    """Return an inventory section. Raises ValueError if it is missing, which `load` rules out for a lab."""
     if section is None:
         msg = f"this inventory does not describe a lab: [{name}] is missing"
         raise ValueError(msg)

@@ -68,11 +68,13 @@ def cgroups(lab: str, host: str = "") -> tuple[Path, ...]:
 
 
 def socket_cgroup(lab: str, host: str) -> Path | None:
-    """Return the group of cgroup v2 in which a machine's supervisor runs; None without such a hierarchy."""
+    """Return the v2 cgroup in which a machine's supervisor runs; None without a v2 hierarchy."""
     if (CGROUPS / "cgroup.controllers").exists():
         return cgroups(lab, host)[0] / "init"
-    unified = (top for top in list_cgroup_hierarchies() if (top / "cgroup.controllers").exists())
-    return next((top / "clusterspec" / lab / host for top in unified), None)
+    unified = (
+        hierarchy for hierarchy in list_cgroup_hierarchies() if (hierarchy / "cgroup.controllers").exists()
+    )
+    return next((hierarchy / "clusterspec" / lab / host for hierarchy in unified), None)
 
 
 def _make_cgroup(folder: Path) -> None:
@@ -116,32 +118,27 @@ def limit_memory(lab: str, size: int) -> None:
 
 
 def remove_cgroups(lab: str, host: str = "") -> None:
-    """Remove the cgroups of a lab, or of one host, deepest first, when they contain no process any more.
-
-    Raises:
-        NeverHappened: a group still had processes after 30 s; it names the group.
-
-    """
-    for top in cgroups(lab, host):
-        if not top.is_dir():
+    """Remove the cgroups of a lab or of one host once they are empty. Raises NeverHappened after 30 s."""
+    for cgroup in cgroups(lab, host):
+        if not cgroup.is_dir():
             continue
         # A killed process leaves its cgroup a moment after it has vanished from /proc.
         eventually(
-            lambda top=top: _remove_cgroup_tree(top),
+            lambda cgroup=cgroup: _remove_cgroup_tree(cgroup),
             lambda busy: not busy,
-            expected=f"the cgroups below {top} are removed",
+            expected=f"the cgroups below {cgroup} are removed",
             timeouts=_EXIT_TIMEOUTS,
         )
         if not host:
             # Also remove the parent that labs share; this fails while another lab has a group in it.
             with contextlib.suppress(OSError):
-                top.parent.rmdir()
+                cgroup.parent.rmdir()
 
 
-def _remove_cgroup_tree(top: Path) -> str:
+def _remove_cgroup_tree(cgroup: Path) -> str:
     """Remove all empty groups; return the first error."""
     first_error = ""
-    for folder, _, _ in os.walk(top, topdown=False):
+    for folder, _, _ in os.walk(cgroup, topdown=False):
         try:
             Path(folder).rmdir()
         except FileNotFoundError:
@@ -205,14 +202,9 @@ def power_on(
 ) -> None:
     """Boot a machine whose network namespace exists; return when its supervisor answers.
 
-    Args:
-        lab: the lab's name.
-        host: the host's name, as in the topology.
-        root: folder of its root file system; created if missing, and kept over a power cut like a disk.
-        programs: folder of the built programs, mounted as /opt/clusterspec/bin.
-        git: a folder that is mounted as /srv/git.
-        disks: a folder that is mounted as /var/lib/disks.
-        system: the Debian system whose /usr it mounts, and from which it copies its first /etc.
+    `root` is the folder of its root file system, which is created if missing and survives a power cut. `programs` is
+    mounted as /opt/clusterspec/bin, `git` as /srv/git, and `disks` as /var/lib/disks. `system` is the Debian system
+    that supplies /usr and the initial /etc.
 
     Raises:
         OSError: the machine did not boot; the text ends with its console output.
@@ -279,12 +271,7 @@ def power_off(lab: str, host: Host) -> None:
 
 
 def kill(pids: list[int]) -> None:
-    """Send SIGKILL to these processes and wait until they have ended (30 s at most).
-
-    Raises:
-        CannotObserve: a process still exists after that; it names the PIDs.
-
-    """
+    """Send SIGKILL to these processes and wait for them to exit. Raises CannotObserve with the PIDs after 30 s."""
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)

@@ -24,12 +24,9 @@ PATH = f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin"
 
 
 def check(state: Path, *, minimal: bool = False) -> None:
-    """Raise one UserError that lists everything to change, or return.
+    """Raise one UserError that lists every obstacle, if there is any.
 
-    Args:
-        state: the folder of the lab, which need not exist; its file system is checked.
-        minimal: check for the minimal lab, which needs less memory and disk space.
-
+    `state` is the lab's folder, which need not exist yet. The `minimal` lab needs less memory and disk space.
     """
     obstacles = [
         *host_check.find_obstacles(host_check.HostSystem(), state, cache.default_root(), minimal=minimal),

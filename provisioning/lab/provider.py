@@ -61,12 +61,7 @@ _NICENESS = 5
 
 
 def lab_name() -> str:
-    """Return the lab's name: from the environment, or one that is unique to this checkout.
-
-    Raises:
-        UserError: the name from the environment is not valid.
-
-    """
+    """Return the lab's name from the environment, or one unique to this checkout. Raises UserError if it is invalid."""
     checkout = paths.ROOT
     name = os.environ.get(NAME_VARIABLE) or f"cs-{hashlib.sha256(str(checkout).encode()).hexdigest()[:6]}"
     if not _NAME.fullmatch(name) or name == "persistent":
@@ -308,21 +303,22 @@ class LabProvider:
     ) -> LabOperations:
         """Prepare this machine, validate the units' dependency graph, and return the operations that build the lab.
 
-        Args:
-            pending_artifacts: The artifacts that are still being built. If None, all artifacts are obtained first.
-            lacking: Reports which of the artifacts that a unit needs are not ready yet.
-
+        `pending_artifacts` are still being built; if None, all artifacts are obtained first.
         """
         self._check_variants()
         units = {unit.name: unit for batch in plan_batches(self.units()) for unit in batch}
         host_settings.prepare()
         deadlines.set_compensation(enabled=True)
         self._artifacts = pending_artifacts or self._artifacts
-        lab, pauses, started_at = self._lab(verified=not pending_artifacts), ArtifactWaitTimer(), time.time()
-        listener = ListenerGroup((PhaseLog(self.state / "phases.jsonl"), pauses, self.options.listener))
+        lab, wait_timer, started_at = (
+            self._lab(verified=not pending_artifacts),
+            ArtifactWaitTimer(),
+            time.time(),
+        )
+        listener = ListenerGroup((PhaseLog(self.state / "phases.jsonl"), wait_timer, self.options.listener))
 
         def complete() -> None:
-            self._mark_complete(lab, time.time() - started_at - pauses.after(started_at))
+            self._mark_complete(lab, time.time() - started_at - wait_timer.after(started_at))
 
         return LabOperations(lab, units, self.options.build, listener, complete, lacking=lacking)
 
@@ -357,12 +353,7 @@ class LabProvider:
             file.write(json.dumps(record) + "\n")
 
     def attach(self) -> Target:
-        """Return the running lab as a target.
-
-        Raises:
-            UserError: no complete lab of this name runs.
-
-        """
+        """Return the running lab as a target. Raises UserError unless a complete lab of this name is running."""
         if not self.generation():
             raise self.not_running_error()
         self._check_variants()

@@ -35,7 +35,6 @@ class ProgramState:
     """The state of a supervised program. Exits are counted since boot, up to the last 100.
 
     Attributes:
-        up: Whether the program is running.
         wanted: Whether the supervisor is meant to keep the program running.
         seconds: How long the program has been up or down.
         pid: The process ID, or None if the program is down.
@@ -62,11 +61,9 @@ def log_path(root: Path, name: str) -> Path:
 
 
 def declare_program(root: Path, program: Program) -> bool:
-    """Write a program's definition; it starts at once on a running machine. Return False if nothing changed.
+    """Write a program's definition, which starts it at once on a running machine. Return False if nothing changed.
 
-    Raises:
-        OSError: the supervisor does not accept the command.
-
+    Raises OSError if the supervisor does not accept the command.
     """
     definition = root / "etc/s6" / program.name
     exports = "".join(f"export {key}={shlex.quote(value)}\n" for key, value in program.environment.items())

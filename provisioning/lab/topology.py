@@ -61,12 +61,9 @@ class Host:
     """One host in the lab's network.
 
     Attributes:
-        name: The hostname.
         role: A node role from the inventory, or `gateway`, `router` (a gateway that runs programs), `vps`,
             `internet` (public clients and services), `parent` (the server of the parent DNS zones) or
             `workstation`.
-        nics: The network interfaces.
-        routes: The static routes.
         forwards: Whether IP forwarding is enabled.
         hides_behind: The interface on which the host masquerades (NAT) and drops new incoming connections, if any.
         open_ports: The TCP ports that accept connections on that interface nevertheless.
@@ -95,12 +92,7 @@ class Topology:
     hosts: tuple[Host, ...]
 
     def __post_init__(self) -> None:
-        """Check the topology.
-
-        Raises:
-            ValueError: names the host, the interface and the conflict.
-
-        """
+        """Raise ValueError for an unknown network, an address outside its network, or a duplicate address or name."""
         segments = {network.name: ipaddress.ip_network(network.prefix) for network in self.networks}
         host_by_address: dict[str, str] = {}
         for host, nic in self._iter_nics():

@@ -13,9 +13,9 @@ FEWEST_PROGRAMS = 20
 def test_healthy_programs_raise_no_problem_and_few_warnings():
     measured = figures.measure((), recording.files(recording.HEALTHY))
     said = "\n".join(figures.details(measured))
-    warnings = measured.alarms_that_are(problems=False)
+    warnings = measured.list_alarms(problems=False)
     assert len(measured.programs) >= FEWEST_PROGRAMS
-    assert not measured.alarms_that_are(problems=True), said
+    assert not measured.list_alarms(problems=True), said
     assert len(warnings) * PROGRAMS_FOR_A_WARNING <= len(measured.programs), said
 
 

@@ -1,6 +1,6 @@
-"""The programs, as the files in ``programs/`` describe them. The programs of one file share a namespace.
+"""Load the program definitions in ``programs/``. The programs of one file share a namespace.
 
-Each keeps its default logging, and is set up so that it calls no host outside the cluster.
+Each program keeps its default logging, and is configured to contact no host outside the cluster.
 """
 
 from __future__ import annotations

@@ -140,13 +140,13 @@ def _build_workload(program: Program, version: str, site: Site) -> JsonObject:
     }
     if not program.stateful:
         return _build_object("apps/v1", "Deployment", program, spec=spec)
-    claim = {
+    pvc_spec = {
         "storageClassName": site.storage_class,
         "accessModes": ["ReadWriteOnce"],
         "resources": {"requests": {"storage": "1Gi"}},
     }
     spec |= {
         "serviceName": program.name,
-        "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}],
+        "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": pvc_spec}],
     }
     return _build_object("apps/v1", "StatefulSet", program, spec=spec)

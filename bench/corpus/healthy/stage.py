@@ -65,7 +65,7 @@ class Stage:
             power_off_time = datetime.now(UTC)
             self._power_on()
         eventually(
-            lambda: self._not_restarted(power_off_time),
+            lambda: self._list_pods_not_restarted(power_off_time),
             lambda pods: not pods,
             expected="every container has started again",
             timeouts=_TIMEOUTS,
@@ -73,7 +73,7 @@ class Stage:
         self._wait_until_healthy()
 
     def record(self, phase: str) -> Path:
-        """Save the programs as they are now, which must be ready; return the file."""
+        """Record the programs, which must be ready, and return the recording's file."""
         self._wait_until_ready(*self._namespaces)
         recorded = selection.only(recorder.record(recorder.api_of_lab(), self._namespaces), self._namespaces)
         if unready := _unready_pods(recorded.lists[recorder.PODS]):
@@ -166,7 +166,7 @@ class Stage:
         )
         return [item for item in items if not namespaces or item["metadata"]["namespace"] in namespaces]
 
-    def _not_restarted(self, since: datetime) -> list[str]:
+    def _list_pods_not_restarted(self, since: datetime) -> list[str]:
         """List pods that have not restarted yet. Readiness is stale until the kubelet is back."""
         return [
             pod["metadata"]["name"]

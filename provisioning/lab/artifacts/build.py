@@ -100,11 +100,7 @@ def ensure(
 ) -> Artifacts:
     """Return all artifacts. Cached ones are verified, and the others are downloaded and built in parallel.
 
-    Args:
-        progress: The callback that receives progress updates.
-        root: The cache folder; by default ``cache.default_root()``.
-        kubernetes: One of the Kubernetes versions in pins.toml; by default the first.
-        variants: The names of the lab's variants.
+    `root` defaults to ``cache.default_root()``, and `kubernetes` to the first Kubernetes version in pins.toml.
 
     Raises:
         UserError: The Go toolchain is missing or a build fails. Finished artifacts stay in the cache.
@@ -314,7 +310,6 @@ def program(module: GoModule, go: toolchain.Go, place: CacheLayout, task: Task) 
 
 
 def _obtain_wheel_programs(wheel: Wheel, cache_dirs: CacheLayout, task: Task) -> Path:
-    """Return the folder with the programs of one Python package."""
     return obtain(wheel.name, wheels.key(wheel), lambda folder: wheels.copy(wheel, folder), cache_dirs, task)
 
 
@@ -344,7 +339,6 @@ def _link_programs(
 
 
 def _obtain_manifests(pins: Pins, go: toolchain.Go, cache_dirs: CacheLayout, task: Task) -> Path:
-    """Return the folder with the products' own manifests."""
 
     def make(folder: Path) -> None:
         manifests.export(pins, go, folder, build_cache=cache_dirs.build_cache)

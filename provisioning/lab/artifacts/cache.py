@@ -101,9 +101,8 @@ class Store:
             (unfinished / MANIFEST).write_text(json.dumps(manifest, indent=1, sort_keys=True))
             remove(entry)
             unfinished.rename(entry)
-            if (
-                time.monotonic() - built_at > _TIMESTAMP_RESOLUTION
-            ):  # its files have just been read, for the manifest
+            # The files have just been hashed for the manifest, so the entry counts as verified.
+            if time.monotonic() - built_at > _TIMESTAMP_RESOLUTION:
                 self._verification_marker(entry).write_text(_metadata_hash(entry, digest))
         return entry
 

@@ -34,13 +34,7 @@ class CacheLayout:
 def obtain(name: str, key: str, make: cache.Make, place: CacheLayout, task: Task) -> Path:
     """Return the folder of a cache entry, building it if it is missing or damaged.
 
-    Args:
-        name: The artifact's name.
-        key: The hash of the build's inputs.
-        make: The function that builds the artifact into an empty folder.
-        place: The cache directories.
-        task: The progress reporter, which is told whether the entry is cached, awaited or being built.
-
+    `key` is the hash of the build's inputs, and `make` builds the artifact into an empty folder.
     """
     was_built = False
 

@@ -30,9 +30,9 @@ def programs(name: str, version: str | None = None, progress: Progress = silent)
 
 
 def install(names: Iterable[str], folder: Path) -> None:
-    """Copy the programs of the named pins into ``folder``. Symlinks would not work for other users of the machine.
+    """Copy the programs of the named pins into ``folder``.
 
-    The cache that they would point to is readable only by its owner.
+    Symlinks would not work for other users, because only its owner can read the cache.
     """
     for name in names:
         for program in pins.load().conda(name).programs:

@@ -27,9 +27,8 @@ def environment() -> dict[str, str]:
 
 def write_trust_store(folder: Path) -> str:
     """Write a trust store with the CAs that Python trusts here; return Java's options for it."""
-    with warnings.catch_warnings(
-        action="ignore"
-    ):  # some public roots have a serial number that is not positive
+    # Some public root CAs have a serial number that is not positive.
+    with warnings.catch_warnings(action="ignore"):
         roots = map(
             x509.load_der_x509_certificate, ssl.create_default_context().get_ca_certs(binary_form=True)
         )

@@ -94,13 +94,8 @@ class Chart:
 class Edit:
     """A text replacement in one file of the upstream source.
 
-    Attributes:
-        file: The path of the file in the module.
-        text: The text to replace, which must occur exactly once.
-        by: The replacement.
-        until: If set, everything up to the next occurrence of this text is replaced too; "" means the end of
-            the file.
-
+    `text` must occur exactly once, and is replaced with `by`. If `until` is set, everything up to its next
+    occurrence is replaced too; "" means the end of the file.
     """
 
     file: str
@@ -219,10 +214,7 @@ class CondaPrograms:
 class Wheel:
     """A Python package in the project's lock file that contains programs.
 
-    Attributes:
-        name: The name under which the programs are cached.
-        within: The programs' folder below site-packages; None if they are installed as scripts.
-
+    `name` is the cache name. `within` is the programs' folder below site-packages; None if they are scripts.
     """
 
     name: str

@@ -33,11 +33,7 @@ class State(Enum):
 class Tick:
     """One progress update of an artifact's build.
 
-    Attributes:
-        number: The artifact's position among all artifacts, starting at 1.
-        total: The number of artifacts.
-        elapsed: The seconds since work on this artifact began.
-
+    `number` is the artifact's position among `total`, starting at 1. `elapsed` is the seconds since its build began.
     """
 
     name: str

@@ -18,15 +18,9 @@ _Make = Callable[[CacheLayout, Path, Task], None]
 
 @dataclass(frozen=True, slots=True)
 class Tree:
-    """A cached directory tree.
+    """A cached directory tree, which image definitions refer to by `name`.
 
-    Attributes:
-        name: The name by which image definitions refer to the tree.
-        version: The version of the software in the tree.
-        key: The cache key.
-        make: The function that builds the tree, given the cache directories, an empty folder and a progress
-            reporter.
-
+    `make` builds the tree, given the cache directories, an empty folder and a progress reporter.
     """
 
     name: str

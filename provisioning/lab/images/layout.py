@@ -21,9 +21,7 @@ from clusterspec.provisioning.lab.images import staging
 from clusterspec.provisioning.lab.images.definitions import Image
 from clusterspec.provisioning.lab.images.staging import ImageSources
 
-_CACHE_VERSION = (
-    b"2"  # increase it when the output of this module or of `staging` changes for the same inputs
-)
+_CACHE_VERSION = b"2"  # increase it when this module's or `staging`'s output changes for the same inputs
 EPOCH = "1970-01-01T00:00:00Z"
 _MEDIA_TYPE_PREFIX = "application/vnd.oci.image."
 _BUFFER_BYTES = 1 << 20

@@ -20,14 +20,9 @@ from clusterspec.provisioning.lab.images.definitions import Image, Tree
 
 @dataclass(frozen=True, slots=True)
 class FileCopy:
-    """A file to copy into an image.
+    """A file to copy from `source` on this machine to the path `to` in an image.
 
-    Attributes:
-        source: The file's path on this machine.
-        to: The destination path in the image.
-        mode: The permission bits; None keeps the source's permissions.
-        known: An id of the content that makes hashing it unnecessary; None if the file must be hashed.
-
+    With `mode` None, the file keeps its permissions. `known` is a content id that makes hashing unnecessary, or None.
     """
 
     source: Path

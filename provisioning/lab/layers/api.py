@@ -43,7 +43,6 @@ class LabOperations:
     """The operations that the Terraform provider and `bootstrap.sh` can request.
 
     Attributes:
-        units: The bootstrap units, by name.
         build: The label of this build's progress events.
         complete: A function that is called when the last layer has converged.
         ready: The units that have run during this apply. Each runs once, however many resources it creates.

@@ -31,7 +31,6 @@ class ResourceType:
         unit: The bootstrap unit that creates all resources of this type. Its dependencies run first.
         read: Returns the resource's ID, which is never a secret, or "" if the resource does not exist. Raises an
             error if that cannot be determined.
-        delete: Deletes the resource.
         create: If set, creates a single resource instead of running the unit.
         whole_layer: Whether all other units of the layer run concurrently with the unit.
 

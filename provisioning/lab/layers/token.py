@@ -37,7 +37,7 @@ def serve_rotating_token(source: Path) -> Generator[None]:
 
 def _serve(source: Path, stopped: threading.Event) -> None:
     while not stopped.is_set():
-        with contextlib.suppress(BrokenPipeError), os.fdopen(os.open(source, os.O_WRONLY), "w") as reader:
+        with contextlib.suppress(BrokenPipeError), os.fdopen(os.open(source, os.O_WRONLY), "w") as pipe:
             if stopped.is_set():
                 return
             # Replace the pipe, so that the next reader does not share the current reader's.
@@ -45,7 +45,7 @@ def _serve(source: Path, stopped: threading.Event) -> None:
             token = secrets.token_hex(16)
             source.with_suffix(".valid").write_text(token)
             outputs = {"token": {"value": token, "type": "string"}}
-            json.dump({"version": 4, "serial": 1, "lineage": "token", "outputs": outputs}, reader)
+            json.dump({"version": 4, "serial": 1, "lineage": "token", "outputs": outputs}, pipe)
 
 
 def _replace_pipe(source: Path) -> None:

@@ -46,12 +46,8 @@ def create_units(
 ) -> tuple[Unit[Lab], ...]:
     """Return a unit for each Kustomization of the repository. All mappings are keyed by Kustomization name.
 
-    Args:
-        more: Additional readiness checks, which return the remaining problems.
-        timeouts: The key in the inventory's `[timeouts]` to use for a slow Kustomization.
-        repository: The folder of the platform's repository.
-        after: Additional unit dependencies that Flux does not know about.
-
+    `more` holds additional readiness checks, which return the remaining problems. `timeouts` holds the key in the
+    inventory's `[timeouts]` for a slow Kustomization, and `after` the dependencies that Flux does not know about.
     """
     by_name = {
         kustomization["metadata"]["name"]: kustomization for kustomization in read_kustomizations(repository)

@@ -267,7 +267,7 @@ class Desk:
     def settle(self, *_arguments, **_options):
         return 0.0
 
-    def failure(self, journey, _namespace=""):
+    def run_journey(self, journey, _namespace=""):
         site = git(f"--git-dir={self._remote}", "show", "main:k8s/test-app/site.yaml")
         return "website: 404" if journey == "website" and "broken" in site else ""
 
@@ -299,7 +299,7 @@ def harmful(old, new):
 
 
 def test_a_harmful_commit_is_pushed_between_two_others_and_reverted(playing, server):
-    harm, revert = playing.play(harmful("Talos", "broken"))
+    harm, revert = playing.run_case(harmful("Talos", "broken"))
     assert [(one.error, list(one.verdicts)) for one in (harm, revert)] == [
         ("", [NETWORK, INVENTORY]),
         ("", [NETWORK]),
@@ -310,13 +310,13 @@ def test_a_harmful_commit_is_pushed_between_two_others_and_reverted(playing, ser
 
 @pytest.mark.parametrize(("old", "error"), [("Talos", "website still works"), ("Windows", "0 times")])
 def test_a_harmful_case_that_breaks_nothing_is_an_error(playing, old, error):
-    harm, _ = playing.play(harmful(old, "Another"))
+    harm, _ = playing.run_case(harmful(old, "Another"))
     assert error in harm.error
 
 
 def test_the_next_run_restores_the_platform_repository_after_a_kill(playing, server, tmp_path):
     original = git(f"--git-dir={server}", "rev-parse", "main")
-    next(playing.play(harmful("Talos", "broken")))
+    next(playing.run_case(harmful("Talos", "broken")))
     assert git(f"--git-dir={server}", "rev-parse", "main") != original
     repositories.create_repository(PLATFORM, Desk(tmp_path / "next", server), server).close()
     assert git(f"--git-dir={server}", "for-each-ref", "--format=%(objectname)") == original
@@ -406,7 +406,7 @@ def test_unseen_trials_revert_only_harmful_commits_and_run_each_mode_separately(
     witness_only, server, tmp_path, monkeypatch
 ):
     desk, commands = Desk(tmp_path / "desk", server), []
-    desk.lab.kubeconfig, desk.described = "kubeconfig", SimpleNamespace(public_roots="roots")
+    desk.lab.kubeconfig, desk.lab_inventory = "kubeconfig", SimpleNamespace(public_roots="roots")
     desk.lab.inventory.write_text('[cluster]\ncanaries = "automatic"')
     (desk.folder / "lab.settings.json").touch()
     (desk.folder / "suite").mkdir()
@@ -428,7 +428,7 @@ def test_unseen_trials_revert_only_harmful_commits_and_run_each_mode_separately(
     platform.open()
     list(playing.begin())
     scaling = next(case for case in UNSEEN if case.timed and case.application == "website")
-    (kept,), (harm,) = playing.play(scaling), playing.play(harmful("Talos", "broken"))
+    (kept,), (harm,) = playing.run_case(scaling), playing.run_case(harmful("Talos", "broken"))
     assert (kept.error, harm.error, harm.harm) == ("", "", "website: 404")
     assert git(f"--git-dir={server}", "diff", kept.commit, "main") == ""
     assert "canaries" in desk.lab.inventory.read_text()

@@ -11,13 +11,13 @@ from clusterspec.inventory.problem import UserError
 
 
 def planted(name, app):
-    return incidents.load(incidents.DEVELOPMENT, [name])[0].named(app, "example.org")
+    return incidents.load(incidents.DEVELOPMENT, [name])[0].bind(app, "example.org")
 
 
 SEALED = planted("sealed-for-another-namespace", "kavu")
 CORDONED = planted("node-left-cordoned", "mite")
 MEMORY = planted("memory-limit-too-low", "rosa")
-BYSTANDER = incidents.BYSTANDER.named("zilo", "example.org")
+BYSTANDER = incidents.BYSTANDER.bind("zilo", "example.org")
 PLANTED = [SEALED, CORDONED, MEMORY, BYSTANDER]
 
 
@@ -90,7 +90,7 @@ def test_incident_halves_share_no_source():
 
 @pytest.mark.parametrize("name", incidents.HALVES)
 def test_each_incident_half_has_at_least_30_valid_incidents_with_distinct_sources(name):
-    half = [each.named("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
+    half = [each.bind("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
     assert len({each.source for each in half if each.source.startswith("https://")}) == len(half) >= 30
     assert [each.name for each in half if each.shared and not each.revert] == []
     # The application's name alone must not pass for a reason.

@@ -9,7 +9,7 @@ import pytest
 from bench.blind import incidents
 from bench.corpus import figures, scores
 from bench.corpus.recording import Recording
-from bench.corpus.scores import Statement
+from bench.corpus.scores import ReportedFinding
 from clusterspec.findings.finding import Finding
 
 MEMORY = "014-memory-limit-too-low"
@@ -29,21 +29,23 @@ RECORDED = Recording(
         "groups": [{"rosa": MEMORY, "zilo": incidents.BYSTANDER.name}],
     },
 )
-KILLED = Statement(Finding("Deployment rosa/rosa", "OOMKilled"), "OOMKilled", is_problem=True)
-LOGGED = Statement(
+KILLED = ReportedFinding(Finding("Deployment rosa/rosa", "OOMKilled"), "OOMKilled", is_problem=True)
+LOGGED = ReportedFinding(
     Finding("Deployment rosa/rosa", "ErrorLogged", "OOMKilled"), "ErrorLogged", is_problem=False
 )
-UNREADY = Statement(Finding("Deployment rosa/rosa", "NotReady"), "NotReady", is_problem=True)
-SYMPTOM = Statement(Finding("Service rosa/rosa", "NoReadyEndpoints"), "NoReadyEndpoints", is_problem=True)
+UNREADY = ReportedFinding(Finding("Deployment rosa/rosa", "NotReady"), "NotReady", is_problem=True)
+SYMPTOM = ReportedFinding(
+    Finding("Service rosa/rosa", "NoReadyEndpoints"), "NoReadyEndpoints", is_problem=True
+)
 
 
-def result_of(*statements, recorded=RECORDED):
-    (result,) = scores.score_incidents(recorded, lambda _: statements)
+def result_of(*reports, recorded=RECORDED):
+    (result,) = scores.score_incidents(recorded, lambda _: reports)
     return result
 
 
 @pytest.mark.parametrize(
-    ("statements", "outcome", "rules"),
+    ("reports", "outcome", "rules"),
     [
         ((KILLED, LOGGED), "problem", {"OOMKilled", "ErrorLogged"}),
         ((LOGGED, UNREADY), "warning", {"ErrorLogged"}),
@@ -52,8 +54,8 @@ def result_of(*statements, recorded=RECORDED):
         ((), "none", set()),
     ],
 )
-def test_outcome_is_the_level_of_the_findings_with_the_right_cause(statements, outcome, rules):
-    result = result_of(*statements)
+def test_outcome_is_the_level_of_the_findings_with_the_right_cause(reports, outcome, rules):
+    result = result_of(*reports)
     assert (result.outcome, result.rules) == (outcome, rules)
 
 

@@ -51,7 +51,7 @@ UNIT: Unit[Lab] = Unit(
     start=start,
     gate=Gate(
         observe=lambda lab: check_health(lab, str(lab.inventory.vips.api)),
-        until=lambda answer: answer.answering,
+        until=lambda health: health.answering,
         expected="the API is ready behind its VIP",
         timeouts="apiserver",
     ),

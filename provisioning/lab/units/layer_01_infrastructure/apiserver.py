@@ -74,12 +74,12 @@ def start(lab: Lab) -> None:
 
 def unready_servers(lab: Lab) -> tuple[ApiHealth, ...]:
     """Return the health check result of each API server that is not ready."""
-    answers = (check_health(lab, host.address) for host in lab.controlplanes)
-    return tuple(answer for answer in answers if not answer.answering)
+    results = (check_health(lab, host.address) for host in lab.controlplanes)
+    return tuple(health for health in results if not health.answering)
 
 
 def check_health(lab: Lab, address: str) -> ApiHealth:
-    """Ask the API server at `address` whether it is ready, from the workstation."""
+    """Query the readiness of the API server at `address` from the workstation."""
     return api_health(lab.vantage("workstation"), lab.kubeconfig, address, timeout=2.0)
 
 

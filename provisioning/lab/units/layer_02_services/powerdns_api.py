@@ -30,10 +30,7 @@ _SERVICE, _PORT = "powerdns-api", 8081
 class PowerDns:
     """A PowerDNS API client. Requests raise CannotObserve without a response, and OSError if they are rejected.
 
-    Attributes:
-        vantage: The lab host from which requests are sent.
-        server: The IP address of the API.
-
+    `server` is the API's IP address.
     """
 
     vantage: Vantage

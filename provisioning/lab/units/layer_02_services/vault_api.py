@@ -37,11 +37,7 @@ class Refused(OSError):
 class Vault:
     """A Vault API client. Requests raise CannotObserve without a response, and Refused if they are rejected.
 
-    Attributes:
-        vantage: The lab host from which requests are sent.
-        roots: The file with the CA certificates that verify Vault's certificate.
-        token: The Vault token, or None for anonymous requests.
-
+    `roots` is the CA file that verifies Vault's certificate. Without a `token`, requests are anonymous.
     """
 
     vantage: Vantage

@@ -72,7 +72,7 @@ def changed(snapshot, case, change):
 def test_backup_states_meet_both_accuracy_targets_on_recorded_restores(rows):
     score = results.compare_results(CASES, {(row.namespace, row.name): row.state for row in rows.values()})
     assert len(CASES) >= 60
-    assert score.meets_the_aims, "\n".join(score.lines())
+    assert score.meets_targets, "\n".join(score.lines())
 
 
 def test_a_row_is_backed_up_if_and_only_if_its_marker_was_restored(rows):
