@@ -1,7 +1,7 @@
 """Registers the modules of fixtures and shared steps when a run first needs them, because importing all takes seconds.
 
-The source text of a module tells which fixtures it defines, and hints at its steps. A wrong hint only costs time: for
-a step without a definition, every module is loaded in the end.
+The source text of a module tells which fixtures it defines, and hints at its steps. A wrong hint only costs time: if
+no likely module defines a step, all modules are loaded.
 """
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001 - pytest has no hook for a missing fixture
@@ -35,11 +35,11 @@ def list_fixture_names(source: str) -> list[str]:
     return [explicit_name or function for explicit_name, function in _FIXTURE.findall(source)]
 
 
-def _score_source(sentence: str, source: str) -> float:
+def _score_source(step_text: str, source: str) -> float:
     """Return the share of a step's word pairs that occur in a module. Words within quotes are arguments."""
     phrases = [
         " ".join(pair)
-        for part in _QUOTED.split(sentence)
+        for part in _QUOTED.split(step_text)
         for words in [re.findall(r"[A-Za-z']+", part)]
         for pair in (itertools.pairwise(words) if words[1:] else zip(words))
     ]
@@ -126,10 +126,12 @@ class DeferredPlugins:
         # The last definition wins, and the user's plugins must override ours as if ours had been registered first.
         for fixture, count in counts.items():
             if 0 < count < len(definitions := registry[fixture].get(session, [])):
-                later = [
-                    old for old in definitions[:count] if old.func.__module__ not in self._earlier_modules
+                overriding = [
+                    definition
+                    for definition in definitions[:count]
+                    if definition.func.__module__ not in self._earlier_modules
                 ]
-                definitions[:] = [*(other for other in definitions if other not in later), *later]
+                definitions[:] = [*(other for other in definitions if other not in overriding), *overriding]
         registry.update({fixture: registry.pop(fixture) for fixture in counts})
 
 

@@ -13,10 +13,7 @@ from clusterspec.inventory.problem import UserError
 def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generator[Path | None]:
     """Trust the CA during this block, and yield the path of the combined bundle. Raises UserError.
 
-    Args:
-        ca_file: The CA certificate file. If it is None, nothing changes and None is yielded.
-        setting: The inventory key or option that supplied the file, for error messages.
-
+    Without a `ca_file`, nothing changes and None is yielded. `setting` names the file's key or option in errors.
     """
     if ca_file is None:
         yield None

@@ -28,7 +28,6 @@ class ProviderOptions:
     Attributes:
         keep: Whether to leave a newly built cluster running after the run.
         build: The label that identifies this build in progress events.
-        listener: Receives the progress events of a build.
         rebuild: The command-line confirmation to rebuild the user's cluster; None to only attach to it.
         identity: The cluster's identity, if another process of this run has verified it. Attaching then needs no
             API call.

@@ -23,10 +23,7 @@ from clusterspec.provisioning.secret import Secret
 def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
     """Return the expected tailnet layout, with clients that query Headscale and Tailscale from the VPS.
 
-    Args:
-        inventory: The description of the cluster.
-        vps: Runs commands and opens connections on the VPS.
-        credential: Returns the file path of a credential, given its name in the inventory.
+    `credential` returns the file path of a credential, given its name in the inventory.
 
     Raises:
         LeftOut: The inventory omits a section or value that is needed.
@@ -56,11 +53,6 @@ def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callabl
 
 
 def list_vip_endpoints(inventory: Inventory) -> tuple[TcpEndpoint, ...]:
-    """Return the (address, port) pairs of the Kubernetes API, ingress and DNS VIPs.
-
-    Raises:
-        LeftOut: The inventory omits the VIPs.
-
-    """
+    """Return the (address, port) pairs of the Kubernetes API, ingress and DNS VIPs. Raises LeftOut without VIPs."""
     planned = Planned.of(inventory).vips
     return ((str(planned.api), API_PORT), (str(planned.ingress), 443), (str(planned.dns), 53))

@@ -159,12 +159,7 @@ def probe_pods(api: Api, probe: Probe) -> dict[str, str]:
 
 
 def on_node(target: Target, node: str, pod: str) -> ExecVantage:
-    """Return the vantage point on a node: ``pod`` is the probe DaemonSet's pod there.
-
-    Raises:
-        UserError: the inventory has no probe DaemonSet.
-
-    """
+    """Return the vantage point on a node, through its probe DaemonSet ``pod``. Raises UserError without `[probe]`."""
     probe = target.inventory.probe
     if probe is None:
         raise UserError(

@@ -1,7 +1,7 @@
-"""Finds the name by which a step reaches an element, and no other.
+"""Finds a name or selector with which a step matches exactly one element.
 
-Names are tried with the steps' own search, on a replica of the page: a copy without scripts in a hidden browser.
-The page itself has usually changed by then, as a result of the click.
+Candidates are tried with the steps' own element search on a replica of the page: a script-free copy in a hidden
+browser. The real page has usually changed by then, as a result of the click.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ def read_script(name: str) -> str:
 
 
 class ListedControl(NamedTuple):
-    """A marked element. The `text` is that of a heading, or the first option of a list."""
+    """A control or heading marked in the replica. `text` is the heading's text, or a list's first option."""
 
     mark: str
     kind: elements.Kind | Literal["text"]
@@ -109,9 +109,13 @@ class Replica:
     def find_selector(self, kind: elements.Kind) -> Reference | None:
         """Return a CSS selector that matches only the chosen element."""
         # Without the text, a later run could use the user's own data in the same place, and even delete it.
-        own_texts = filter(self._writer.is_unique, self._rank(self._proposal["names"]))
-        conditions = [f":has-text('{text}')" for text in own_texts if not re.search(r"['\\]", text)][:1]
-        selectors = (selector + end for end in (*conditions, "") for selector in self._proposal["selectors"])
+        unique_texts = filter(self._writer.is_unique, self._rank(self._proposal["names"]))
+        conditions = [f":has-text('{text}')" for text in unique_texts if not re.search(r"['\\]", text)][:1]
+        selectors = (
+            selector + condition
+            for condition in (*conditions, "")
+            for selector in self._proposal["selectors"]
+        )
         for selector in filter(self._writer.can_name, selectors):
             with suppress(ValueError):  # an unusual tag name
                 if self._is_chosen(elements.find_elements(self._page, kind, selector, is_selector=True)):

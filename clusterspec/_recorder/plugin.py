@@ -1,4 +1,4 @@
-"""The last step of the temporary scenario that `record` runs. Its earlier steps sign in, as in any other journey."""
+"""The last step of the temporary scenario that `clusterspec record` runs. The scenario's earlier steps sign in."""
 
 from __future__ import annotations
 
@@ -79,11 +79,11 @@ def record_page(
     job, window = request.config.stash[_JOB], browser_sessions.get_session(None).window
     browser = window.visitor.context.browser
     assert browser is not None, "the window has no browser"  # noqa: S101 - a Then step must assert
-    word = f"unique{secrets.randbelow(9000) + 1000}"
+    unique_word = f"unique{secrets.randbelow(9000) + 1000}"
     transcript: Transcript | None = None
     writer = Writer(
         get_redactor(request.config),
-        (word, str(journey.get_value("unique"))),
+        (unique_word, str(journey.get_value("unique"))),
         _list_credentials(journey),
         lambda: transcript.list_typed_secrets() if transcript else (),
     )
@@ -91,16 +91,16 @@ def record_page(
         replica = Replica(empty_page, writer)
         user_windows.register_secrets()
         if job.save is None:
-            found = listing.list_steps(window, replica, writer)
+            page_listing = listing.list_steps(window, replica, writer)
             user_windows.register_secrets()
-            job.lines, job.left_out = writer.format_steps(found.steps), found.left_out
+            job.lines, job.left_out = writer.format_steps(page_listing.steps), page_listing.left_out
             job.url = get_redactor(request.config).text(strip_query(window.page.url))
         else:
             transcript = Transcript(replica)
             recording = Recording(
                 window.visitor.context, replica, transcript, writer, journey.current.base_url
             )
-            _record(job, recording, transcript, writer, word, user_windows.register_secrets)
+            _record(job, recording, transcript, writer, unique_word, user_windows.register_secrets)
     job.is_finished = True
 
 
@@ -113,8 +113,8 @@ def _record(
     recording: Recording,
     transcript: Transcript,
     writer: Writer,
-    word: str,
-    learn_secrets: Callable[[], None],
+    unique_word: str,
+    register_secrets: Callable[[], None],
 ) -> None:
     def save(*, is_complete: bool = False) -> None:
         lines = writer.format_steps(transcript.list_steps(is_complete=is_complete))
@@ -124,12 +124,12 @@ def _record(
 
     def on_change() -> None:
         if not recording.has_dialog:
-            learn_secrets()
+            register_secrets()
         save()
 
     def get_help() -> str:
         keys = "    ".join(_KEYS).format("end" if transcript.is_cleanup else "begin")
-        return f"{job.lines[-1] if job.lines else 'Recording'}\n{keys}    Unique text: {word}"
+        return f"{job.lines[-1] if job.lines else 'Recording'}\n{keys}    Unique text: {unique_word}"
 
     recording.start()
     previous_handler = signal.signal(signal.SIGINT, lambda *_: setattr(recording, "is_stopped", True))
@@ -137,7 +137,7 @@ def _record(
         lines = (
             "Recording. Work in the browser, then close its window or press Ctrl-C.",
             *(key.format("begin or end") for key in _KEYS),
-            f"Type {word} in names that must differ in each run; it is written as {{unique}}.",
+            f"Type {unique_word} in names that must differ in each run; it is written as {{unique}}.",
         )
         job.announce("\n  ".join(lines))
         recording.follow(on_change, get_help)
@@ -148,7 +148,7 @@ def _record(
 
 @contextmanager
 def _open_empty_page(browser: Browser, *, in_own_browser: bool) -> Generator[Page]:
-    """Open a page without network access. In a visible browser, it would get a window."""
+    """Open a page without network access. `in_own_browser` uses a headless browser, so that no window appears."""
     if in_own_browser:
         browser = browser.browser_type.launch(
             executable_path=_launch.find_program(headed=False), args=list(CHROMIUM_FLAGS), handle_sigint=False

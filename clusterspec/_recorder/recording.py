@@ -1,4 +1,4 @@
-"""Follows a user's work in a visible browser until the window is closed."""
+"""Records a user's actions in a visible browser until the window is closed."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ class Recording:
             self._transcript.add_step(Step("", note="an action could not be recorded here"))
 
     def _watch_page(self, page: Page) -> None:
-        """Listen for what only the browser knows: the address bar, and the answer to a dialog."""
+        """Listen for events that page scripts cannot see: address bar navigation, and the responses to dialogs."""
         is_requested_by_page = False
 
         def note_request(event: dict[str, Any]) -> None:

@@ -1,4 +1,4 @@
-"""Writes steps whose arguments come from a page or a user, so that they stay text and contain no secret."""
+"""Formats recorded actions as Gherkin steps, escaping their arguments and replacing secrets with credentials."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def make_identifier(text: str) -> str:
 
 
 def _contains_secret(text: str, secret: str) -> bool:
-    """A short secret only counts as a whole word, since it may be a part of many."""
+    """A short secret counts only as a whole word, because it may be a substring of ordinary words."""
     return secret in text if len(secret) >= _MIN_DISTINCT_LENGTH else has_words(text, secret)
 
 
@@ -111,14 +111,18 @@ class Writer:
             "&".join(pair for pair in text.split("&") if not self._is_secret_parameter(pair))
             for text in (parts.query, parts.fragment)
         )
-        kept = parts._replace(netloc=parts.netloc.rpartition("@")[2], query=query, fragment=fragment).geturl()
-        if self.has_secret(unquote(kept)):
+        safe_url = parts._replace(
+            netloc=parts.netloc.rpartition("@")[2], query=query, fragment=fragment
+        ).geturl()
+        if self.has_secret(unquote(safe_url)):
             return Step("", note="a page was opened whose URL contains a secret")
-        origin = f"{parts.scheme}://{urlsplit(kept).netloc}"
-        if _RANDOM_WORD.search(self._replace_unique(kept.removeprefix(origin), " ")):
+        origin = f"{parts.scheme}://{urlsplit(safe_url).netloc}"
+        if _RANDOM_WORD.search(self._replace_unique(safe_url.removeprefix(origin), " ")):
             return Step("", note="a page was opened whose URL may contain a token, as an invitation does")
         base_url = base_url.rstrip("/")
-        path = kept.removeprefix(base_url) if base_url and kept.startswith(f"{base_url}/") else kept
+        path = (
+            safe_url.removeprefix(base_url) if base_url and safe_url.startswith(f"{base_url}/") else safe_url
+        )
         is_complete = (query, fragment) == (parts.query, parts.fragment)
         note = "" if is_complete else "parameters that may be secrets were removed from this URL"
         return Step("opens {}", (path.replace("%7Bunique%7D", "{unique}"),), note=note)
@@ -156,9 +160,9 @@ class Writer:
         return '"{}"'.format(self._replace_unique(text, "{unique}").replace('"', r"\"").replace("\n", " "))
 
     def _format_credential(self, value: Value, notes: list[str]) -> str:
-        known = self._redactor.leaks(value.text.encode("utf-8", "backslashreplace"))
+        leaked_names = self._redactor.leaks(value.text.encode("utf-8", "backslashreplace"))
         label = "" if self.has_secret(value.field) else value.field
-        name = next((name for name in known if name in self._credentials), "")
+        name = next((name for name in leaked_names if name in self._credentials), "")
         name = name or make_identifier(label) or "secret"
         notes.append(
             f"this step needs [credentials.{name}] in the inventory, with the `hosts` that may receive it"

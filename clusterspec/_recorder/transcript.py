@@ -39,7 +39,7 @@ class Event:
 
 @dataclass(slots=True)
 class _Entry:
-    """The steps for one action, and what a following event needs in order to change them."""
+    """The steps for one action, and the details that a later event needs to amend them."""
 
     steps: list[Step]
     event: Event
@@ -76,7 +76,7 @@ class Transcript:
         return [*main[:end], *(step for step in steps if step.is_cleanup), *main[end:]]
 
     def add_step(self, step: Step) -> None:
-        """Add a step that no input event stands for."""
+        """Add a step that does not come from an input event."""
         self._append(Event("step"), step)
 
     def cancel_click(self) -> None:
@@ -85,7 +85,7 @@ class Transcript:
             self._entries.pop()
 
     def add(self, event: Event) -> None:
-        """Apply an event. The replica has its document, if it came with one."""
+        """Apply an event. The event's document, if any, must already be loaded into the replica."""
         match event.kind:
             case "click" | "right-click" | "hover":
                 self._add_click(event)
@@ -146,7 +146,7 @@ class Transcript:
     def _change_click(self, event: Event) -> None:
         entry = self._entries.pop()
         if event.kind == "double-click":
-            # The second click may have hit what the first one changed.
+            # Use the first click's target, because that click may have changed the page.
             entry = self._entries.pop() if self._last_kind == "click" else entry
             step = _make_step("double-clicks {}", entry.reference)
             self._append(event, *entry.steps[:-1], step, reference=entry.reference)
@@ -205,7 +205,7 @@ class Transcript:
         if event.kind == "type":
             if steps := _list_typing_steps(event.text.split("\n"))[1:]:
                 self._append(event, *steps)
-        elif last and last.event.id == event.id and event.text == "Enter" and _is_only(last, _FILL):
+        elif last and last.event.id == event.id and event.text == "Enter" and _has_single_step(last, _FILL):
             last.steps = [replace(last.steps[0], template=_FILL + _ENTER_SUFFIX)]
             last.event = Event("submit")
         else:
@@ -230,7 +230,7 @@ def _list_typing_steps(lines: Sequence[str], label: str = "") -> list[Step]:
     ]
 
 
-def _is_only(entry: _Entry, template: str) -> bool:
+def _has_single_step(entry: _Entry, template: str) -> bool:
     return [step.template for step in entry.steps] == [template]
 
 

@@ -23,7 +23,7 @@ _ATTEMPT_SECONDS = 10.0
 
 
 def find_blockers(api: Api, workspace: Workspace, rule: Rule) -> list[Finding]:
-    """Return the root causes of the objects that are not ready, the first blocked object's first.
+    """Return the root causes of the objects that are not ready, starting with the first blocked object.
 
     An object that the diagnosis cannot explain is reported under `rule`, with its controller's message.
     Raises CannotObserve.
@@ -47,7 +47,7 @@ def explain_pending(pending: Sequence[State], snapshot: health.Snapshot, rule: R
     findings: list[Finding] = []
     for state in (origins or pending)[:_MAX_TRACED]:
         causes = [cause for cause in objects.find_causes_behind(snapshot, state.ref) if not cause.suspect]
-        # The diagnosis only warns about a recent failure, but the run has established that this one stays.
+        # The diagnosis only warns about a recent failure, but this run has shown that the failure persists.
         # In a new cluster, the preceding change is always the object's creation.
         findings += [replace(cause, level="problem", change="") for cause in causes] or [
             Finding.of(

@@ -1,4 +1,4 @@
-"""Record how the copy differs from the repository."""
+"""Record how the rewritten copy that a throwaway cluster deploys differs from the user's repository."""
 
 from __future__ import annotations
 
@@ -26,7 +26,10 @@ _MAX_PATH_STEPS = 4
 
 @dataclass(frozen=True, slots=True, order=True)
 class Change:
-    """A difference between the copy and the repository. `is_outside`: `throwaway.accept` can undo it."""
+    """A difference between the copy and the repository.
+
+    `is_outside` marks a change that cuts off access outside the cluster, which `throwaway.accept` can undo.
+    """
 
     subject: str
     what: str
@@ -40,7 +43,7 @@ class ChangeLog:
     """The changes of one copy.
 
     Attributes:
-        accepted: The objects that stay although they reach the outside.
+        accepted: The objects that are deployed although they access systems outside the cluster.
         gone: The names of the objects that the copy does not deploy.
         patched: The names of the objects that `throwaway.patches` changes.
 
@@ -87,7 +90,7 @@ class ChangeLog:
             self.record(name, f"{_LEFT_OUT}{why}", is_outside=is_outside)
 
     def record_lost_objects(self, deployment: Deployment) -> None:
-        """Record the objects that vanished with another one, such as those of a shared manifest."""
+        """Record the objects that were dropped together with another object, such as one in the same manifest."""
         present = _index_bodies(deployment)
         lost = [obj for obj in self._original.objects if _drop_hashes(str(obj)) not in present]
         parents = {str(obj) for obj in lost}

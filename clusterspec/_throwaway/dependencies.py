@@ -38,7 +38,7 @@ def list_dangling(deployment: Deployment, gone: Collection[str]) -> Iterator[Dan
 
 
 def remove_from_manifests(dangling: list[Dangling], editor: Editor) -> list[Dangling]:
-    """Remove the references that their owner's manifest has. Return the others, which patches add."""
+    """Remove the references that are written in their owner's manifest. Return the rest, which come from patches."""
     from_patches: list[Dangling] = []
     for reference in dangling:
         owner, key, index, entry = reference

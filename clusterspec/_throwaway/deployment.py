@@ -41,7 +41,7 @@ class SeveralRoots(UserError):
 
 @dataclass(frozen=True, slots=True)
 class Deployment:
-    """The part of a repository that one cluster gets.
+    """The part of a repository that is deployed to one cluster.
 
     Attributes:
         root: The value for `throwaway.root`.
@@ -111,40 +111,48 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
     repository = read.read(
         copy.root, copy.root.parent, ("yaml", "rendered", "hcl"), (*copy.names, *copy.links)
     )
-    wanted = None if root is None else join_path("", root)
+    selected_root = None if root is None else join_path("", root)
     clusters = {
         cluster.root.path or "": cluster
         for cluster in sorted(repository.clusters, key=lambda cluster: -len(cluster.objects))
     }
-    if wanted is None and len(clusters) > 1:
+    if selected_root is None and len(clusters) > 1:
         raise SeveralRoots([path or "." for path in clusters])
-    if cluster := clusters.get(wanted) if wanted is not None else next(iter(clusters.values()), None):
-        others = {id(obj) for other in repository.clusters if other is not cluster for obj in other.objects}
-        releases = [release for release in repository.releases if id(release.object) not in others]
+    if (
+        cluster := clusters.get(selected_root)
+        if selected_root is not None
+        else next(iter(clusters.values()), None)
+    ):
+        other_cluster_object_ids = {
+            id(obj) for other in repository.clusters if other is not cluster for obj in other.objects
+        }
+        releases = [
+            release for release in repository.releases if id(release.object) not in other_cluster_object_ids
+        ]
         objects = (*cluster.objects, *(obj for output in repository.synced for obj in output.objects))
         return Deployment(
-            repository, "Flux", cluster.root.path or ".", cluster, (), *_filter(objects, releases)
+            repository, "Flux", cluster.root.path or ".", cluster, (), *_drop_left_out(objects, releases)
         )
     has_applications = any(map(argo.is_application, (*repository.objects, *repository.charted)))
     if not (clusters or has_applications) and argocd_apps.write_manifests(copy, repository.releases):
         return read_deployment(copy, root)
-    folder, applications = _find_root_applications(repository, wanted, clusters)
+    folder, applications = _find_root_applications(repository, selected_root, clusters)
     return Deployment(
         repository,
         "Argo CD",
         folder or ".",
         None,
         applications,
-        *_filter(repository.objects, repository.releases),
+        *_drop_left_out(repository.objects, repository.releases),
     )
 
 
-def _filter(
+def _drop_left_out(
     objects: Iterable[RenderedObject], releases: Iterable[HelmRelease]
 ) -> tuple[tuple[RenderedObject, ...], tuple[HelmRelease, ...]]:
-    kept = tuple(release for release in releases if not _is_left_out(release.object))
-    charted = (obj for release in kept for obj in release.rendered or ())
-    return tuple(obj for obj in (*objects, *charted) if not _is_left_out(obj)), kept
+    deployed_releases = tuple(release for release in releases if not _is_left_out(release.object))
+    chart_objects = (obj for release in deployed_releases for obj in release.rendered or ())
+    return tuple(obj for obj in (*objects, *chart_objects) if not _is_left_out(obj)), deployed_releases
 
 
 def _is_left_out(obj: RenderedObject) -> bool:
@@ -152,15 +160,15 @@ def _is_left_out(obj: RenderedObject) -> bool:
 
 
 def _find_root_applications(
-    repository: Repository, wanted: str | None, flux_roots: Iterable[str]
+    repository: Repository, selected_root: str | None, flux_roots: Iterable[str]
 ) -> tuple[str, tuple[RenderedObject, ...]]:
     """Return the Applications that no other Application creates, and their folder."""
     applications = {
-        _identify(obj): obj
+        _make_object_key(obj): obj
         for obj in (*repository.objects, *repository.charted)
         if argo.is_application(obj)
         and not _is_left_out(obj)
-        and (wanted is None or obj.file == wanted or is_within(obj.file, wanted))
+        and (selected_root is None or obj.file == selected_root or is_within(obj.file, selected_root))
     }
     descendants = _map_descendants(repository)
     roots_by_folder = defaultdict[str, list[RenderedObject]](list)
@@ -168,9 +176,9 @@ def _find_root_applications(
         parents = (other for other in applications if key in descendants[other])
         # A root often manages itself, directly or through one of its children.
         if all(parent in descendants[key] for parent in parents):
-            roots_by_folder[folder_of(obj.file) if wanted is None else wanted].append(obj)
+            roots_by_folder[folder_of(obj.file) if selected_root is None else selected_root].append(obj)
     if not roots_by_folder:
-        where = "the repository" if wanted is None else f"throwaway.root ({wanted})"
+        where = "the repository" if selected_root is None else f"throwaway.root ({selected_root})"
         known = " or ".join(path or "." for path in flux_roots)
         raise UserError(
             f"{where} has no root Kustomization of Flux and no Application of Argo CD",
@@ -179,19 +187,19 @@ def _find_root_applications(
             else "pass the checkout of the manifests with --repository",
         )
     sizes = {
-        folder: sum(1 + len(descendants[_identify(obj)]) for obj in roots)
+        folder: sum(1 + len(descendants[_make_object_key(obj)]) for obj in roots)
         for folder, roots in roots_by_folder.items()
     }
     if len(sizes) > 1:
         folders = sorted(sizes, key=lambda folder: -sizes[folder])
         # Roots such as "apps" and "infrastructure" are layers of one cluster.
-        together = [] if any(map(_ENVIRONMENT.search, folders)) else [posixpath.commonpath(folders)]
-        raise SeveralRoots([folder or "." for folder in dict.fromkeys([*together, *folders])])
+        common_folder = [] if any(map(_ENVIRONMENT.search, folders)) else [posixpath.commonpath(folders)]
+        raise SeveralRoots([folder or "." for folder in dict.fromkeys([*common_folder, *folders])])
     ((folder, roots),) = roots_by_folder.items()
     return folder, tuple(roots)
 
 
-def _identify(obj: RenderedObject) -> str:
+def _make_object_key(obj: RenderedObject) -> str:
     return f"{obj.file} {obj.kind} {obj.name}"
 
 
@@ -199,7 +207,7 @@ def _map_descendants(repository: Repository) -> defaultdict[str, set[str]]:
     children = defaultdict[str, set[str]](set)
     for output in repository.synced:
         created = (*output.objects, *((output.release and output.release.rendered) or ()))
-        children[_identify(output.source.object)].update(map(_identify, created))
+        children[_make_object_key(output.source.object)].update(map(_make_object_key, created))
     return defaultdict(set, {key: set(_walk(children, key)) for key in list(children)})
 
 

@@ -52,7 +52,7 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
         installation = installing.find_installation(plan.deployment)
     deployment = plan.deployment
     unavailable = dict(sorted(_list_unavailable(deployment)))
-    writers = {
+    outside_access = {
         change.subject: change.what
         for change in plan.changes
         if change.is_outside and change.subject not in unavailable
@@ -74,12 +74,12 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
         "storage_classes", "These become copies of the cluster's default StorageClass.", classes
     )
     comment = "These reach the outside. Remove the # before an object only if it may act on production."
-    lines += _format_list("accept", comment, writers, prefix="# ")
+    lines += _format_list("accept", comment, outside_access, prefix="# ")
     variables = list(_format_variables(plan))
     notes = [
         f"throwaway cluster: {deployment.controller} deploys {deployment.root}",
         *(f"  skipped: {name} ({why})" for name, why in unavailable.items()),
-        *(f"  {name}: {what}" for name, what in writers.items()),
+        *(f"  {name}: {what}" for name, what in outside_access.items()),
     ]
     notes += (f"  to do: add a skip or a patch: {defect}" for defect in plan.defects)
     if variables:
@@ -135,7 +135,7 @@ def _find_device(body: object) -> str:
 
 
 def _list_missing_classes(deployment: Deployment, skipped: Mapping[str, str]) -> set[str]:
-    """Return the StorageClasses that claims request and that no deployed manifest defines."""
+    """Return the StorageClasses that PVCs request and that no deployed manifest defines."""
     bodies = [*(obj.body for obj in deployment.objects), *(release.values for release in deployment.releases)]
     requested = {
         name
@@ -162,7 +162,7 @@ def _list_missing_classes(deployment: Deployment, skipped: Mapping[str, str]) ->
 
 
 def _format_variables(plan: Plan) -> Iterator[str]:
-    """Yield the generated values that Flux substitutes into manifests. The user knows better ones."""
+    """Yield the generated values that Flux substitutes into manifests, as commented TOML for the user to correct."""
     deployment = plan.deployment
     generated = {change.subject for change in plan.changes if "placeholders" in change.what}
     sources = {

@@ -1,4 +1,4 @@
-"""Apply changes of rendered objects to the files that define them."""
+"""Edit rendered objects by changing the source files that define them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def identify_document(file: str, body: Any) -> tuple[str, ...]:
 
 
 class Editor:
-    """Collects the edits for one reading of the copy."""
+    """Collects edits to the objects of one render of the copy, and writes them to the files."""
 
     def __init__(self, copy: Copy, deployment: Deployment) -> None:
         self._copy, self._deployment = copy, deployment

@@ -149,13 +149,13 @@ def apply_manifests(workspace: Workspace, manifests: Iterable[dict[str, Any]]) -
             text = yaml_files.format_documents(batch)
             workspace.run(command, workspace.build_environment(), _TIMEOUT_SECONDS, text)
 
-    everything = list(manifests)
-    first = [manifest for manifest in everything if manifest.get("kind") in _FIRST_KINDS]
-    rest = [manifest for manifest in everything if manifest.get("kind") not in _FIRST_KINDS]
-    run_kubectl("apply --server-side --force-conflicts", [*first, *rest])
+    all_manifests = list(manifests)
+    prerequisites = [manifest for manifest in all_manifests if manifest.get("kind") in _FIRST_KINDS]
+    rest = [manifest for manifest in all_manifests if manifest.get("kind") not in _FIRST_KINDS]
+    run_kubectl("apply --server-side --force-conflicts", [*prerequisites, *rest])
     definitions = [
         {"apiVersion": crd["apiVersion"], "kind": crd["kind"], "metadata": {"name": crd["metadata"]["name"]}}
-        for crd in first
+        for crd in prerequisites
         if crd["kind"] == _FIRST_KINDS[0]
     ]
     run_kubectl(f"wait --for=condition=Established --timeout={_TIMEOUT_SECONDS:g}s", definitions)

@@ -1,4 +1,4 @@
-"""Leave out or trim the objects that reach the outside, unless the user has accepted them."""
+"""Omit or trim the objects that access systems outside the cluster, unless `throwaway.accept` lists them."""
 
 from __future__ import annotations
 
@@ -59,21 +59,21 @@ def _list_subjects(deployment: Deployment) -> Iterator[tuple[str, RenderedObject
 def isolate(
     deployment: Deployment, editor: Editor, log: ChangeLog, trimmer: Trimmer, *, may_trim: bool
 ) -> list[str]:
-    """Leave out what reaches the outside, or trim it if that has not been tried. Return the names."""
-    found: list[str] = []
-    for name, subject, body, why in _list_subjects(deployment):
+    """Trim each object with outside access if `may_trim` allows that, or else omit it. Return the affected names."""
+    affected_names: list[str] = []
+    for name, subject, body, omit_reason in _list_subjects(deployment):
         needs_replacement = secret_stores.describe_replacement(body)
         if needs_replacement and (may_trim or log.is_accepted(name)):
             continue
-        removed = [] if why else trimmer.trim(to_builtin_types(body))
-        if not (why or removed or needs_replacement):
+        removed = [] if omit_reason else trimmer.trim(to_builtin_types(body))
+        if not (omit_reason or removed or needs_replacement):
             continue
         settings = join_with_and(removed) if removed else "service outside the cluster"
-        if log.accept(name, why or f"keeps its {settings}"):
+        if log.accept(name, omit_reason or f"keeps its {settings}"):
             continue
-        if why and may_trim and name in log.patched:
+        if omit_reason and may_trim and name in log.patched:
             continue  # The next render shows whether the user's patch has made it harmless.
-        found.append(name)
+        affected_names.append(name)
         obj = subject if isinstance(subject, RenderedObject) else subject.object
         if removed and may_trim:
             if obj.api_version:
@@ -84,9 +84,9 @@ def isolate(
             editor.leave_out_release(subject)
         elif not editor.leave_out(obj):
             _leave_out_parent(obj, deployment, editor, log)
-        reason = f"it {why}" if why else f"its {settings} cannot be removed from its manifest"
+        reason = f"it {omit_reason}" if omit_reason else f"its {settings} cannot be removed from its manifest"
         log.record_left_out(name, reason, is_outside=True)
-    return found
+    return affected_names
 
 
 def _leave_out_parent(
@@ -123,8 +123,8 @@ def isolate_files(
         elif secret_stores.describe_replacement(body):
             editor.edit_document(document, replacer.replace)
         elif trimmer.trim(trimmed := to_builtin_types(body)):
-            receivers = [obj.body for obj in objects if _may_come_from(obj, document)]
-            if not _is_part_of(json.dumps(receivers), body, trimmed):
+            affected_bodies = [obj.body for obj in objects if _may_come_from(obj, document)]
+            if not _are_trimmed_values_accepted(json.dumps(affected_bodies), body, trimmed):
                 editor.edit_document(document, trimmer.trim)
     parsed = {document.file for document in deployment.repository.documents}
     parsed -= {unread.place.file for unread in deployment.repository.unread if unread.kind == "yaml"}
@@ -141,8 +141,8 @@ def _may_come_from(obj: RenderedObject, document: Document) -> bool:
     return obj.kind == kind if kind else obj.source is None and is_within(document.file, folder_of(obj.file))
 
 
-def _is_part_of(accepted_text: str, body: Any, trimmed: Any) -> bool:
-    """Return whether accepted objects have all the values that trimming removes, as they do from their patch."""
+def _are_trimmed_values_accepted(accepted_text: str, body: Any, trimmed: Any) -> bool:
+    """Return whether every value that trimming removes also occurs in an accepted object, as it does for its patch."""
     removed = [
         value
         for _, old, _ in yaml_files.iter_differences(body, trimmed)

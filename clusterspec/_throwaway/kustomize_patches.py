@@ -74,9 +74,9 @@ def drop_operations(copy: Copy, removed: Collection[Field]) -> None:
 
 
 def add_targets(copy: Copy, file: str, kustomization: dict[str, Any]) -> None:
-    """Give each patch a `target`, with which it may match nothing, as the patch of a left-out chart does."""
-    former = kustomization.pop("patchesStrategicMerge", None) or ()
-    entries = [{"patch" if "\n" in str(entry) else "path": entry} for entry in former]
+    """Give each patch a `target`, so that Kustomize lets it match nothing, as an omitted chart's patch does."""
+    strategic_merge_patches = kustomization.pop("patchesStrategicMerge", None) or ()
+    entries = [{"patch" if "\n" in str(entry) else "path": entry} for entry in strategic_merge_patches]
     entries += get(kustomization, "patches", default=[])
     patches: list[Any] = []
     for entry in iter_mappings(entries):

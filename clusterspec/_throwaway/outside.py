@@ -1,4 +1,4 @@
-"""Recognize the objects that write to the outside or mount it.
+"""Recognize the objects that write to systems outside the cluster, or mount external storage.
 
 `products.toml` lists whole products. Applications that are configured in any other way are not recognized; they
 still lack their credentials and, with kind, the route to private networks.
@@ -102,7 +102,7 @@ def _deploys_elsewhere(body: Any) -> bool:
 
 
 def _explain_main_containers(body: Any) -> str:
-    """Return what a pod does outside the cluster, if all its containers do, or if it is named after one that does."""
+    """Describe a pod's outside access, if all its containers have some, or if the pod is named after one that does."""
     by_name = classify_name("outside", str(get(body, "metadata", "name", default="")))
     for mapping in iter_nested_mappings(body):
         reasons = [classify_container(container) for container in list_containers(mapping.get("containers"))]

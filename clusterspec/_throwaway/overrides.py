@@ -109,7 +109,7 @@ def check_patches(patches: Collection[ThrowawayPatch], original: Deployment, dep
     """Raise UserError if an overlay restores a value that a patch has changed in the manifest."""
     old_objects = {obj: obj for obj in original.objects}
     for obj in (obj for obj in deployment.objects if obj in old_objects):
-        wanted = {
+        patched_values = {
             path: value
             for patch in patches
             if fnmatchcase(str(obj), patch.object)
@@ -118,7 +118,7 @@ def check_patches(patches: Collection[ThrowawayPatch], original: Deployment, dep
             and "$" not in str(value)
             and all(isinstance(step, str) for step in path)
         }
-        for path, value in wanted.items():
+        for path, value in patched_values.items():
             if value != obj.get(*path) == old_objects[obj].get(*path):
                 raise UserError(
                     f"throwaway.patches: {'.'.join(map(str, path))} of {obj} is set by an overlay",
@@ -131,22 +131,20 @@ def share_volumes_on_one_node(
 ) -> None:
     """Request ReadWriteOnce from the substitute StorageClasses, since local volumes support nothing else."""
 
-    def list_claims(body: Any) -> Iterator[dict[str, Any]]:
-        for claim in yaml_files.iter_nested_mappings(body):
-            storage_class = str(claim.get("storageClassName") or claim.get("storageClass"))
-            modes = str(claim.get("accessModes") or claim.get("accessMode"))
-            if storage_class in classes and "Many" in modes and "volumeName" not in claim:
-                yield claim
+    def list_shared_pvcs(body: Any) -> Iterator[dict[str, Any]]:
+        for pvc in yaml_files.iter_nested_mappings(body):
+            storage_class = str(pvc.get("storageClassName") or pvc.get("storageClass"))
+            modes = str(pvc.get("accessModes") or pvc.get("accessMode"))
+            if storage_class in classes and "Many" in modes and "volumeName" not in pvc:
+                yield pvc
 
     def edit(manifest: dict[str, Any]) -> None:
-        for claim in list_claims(manifest):
-            claim.update(
-                {"accessMode": "ReadWriteOnce"}
-                if "accessMode" in claim
-                else {"accessModes": ["ReadWriteOnce"]}
+        for pvc in list_shared_pvcs(manifest):
+            pvc.update(
+                {"accessMode": "ReadWriteOnce"} if "accessMode" in pvc else {"accessModes": ["ReadWriteOnce"]}
             )
 
     for obj in original.objects if classes else ():
         is_candidate = obj.kind != "PersistentVolume" and not log.is_accepted(str(obj))
-        if is_candidate and any(list_claims(obj.body)) and editor.edit(obj, edit):
+        if is_candidate and any(list_shared_pvcs(obj.body)) and editor.edit(obj, edit):
             log.record(str(obj), "requests ReadWriteOnce instead of a shared volume")

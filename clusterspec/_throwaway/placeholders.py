@@ -48,7 +48,7 @@ def generate_password() -> str:
 
 @dataclass(slots=True)
 class Placeholders:
-    """The source of the values in the copy.
+    """Supplies the values that replace secrets in the copy.
 
     Attributes:
         folder: The private folder for the keys.
@@ -70,30 +70,31 @@ class Placeholders:
 
     def find_given(self, namespace: str, name: str) -> dict[str, str]:
         """Return the test values for a Secret or file. A manifest without a namespace matches by name."""
-        is_open = not namespace or "${" in namespace
+        is_namespace_unknown = not namespace or "${" in namespace
         entries = [
             entry
             for entry in self.given
-            if entry in {name, f"{namespace}/{name}"} or (is_open and entry.partition("/")[2] == name)
+            if entry in {name, f"{namespace}/{name}"}
+            or (is_namespace_unknown and entry.partition("/")[2] == name)
         ]
         return {key: value for entry in entries for key, value in self.given[entry].items()}
 
     def generate(self, key: str) -> str:
         """Return a value that has the form which the key's name suggests."""
-        word = _normalize_key(key)
-        if word in {"tls_crt", "ca_crt", "tls_key"}:
-            return self.read_pair("ca")["tls.key" if word == "tls_key" else "tls.crt"]
-        if re.search(r"(^|_)age_?key(_txt)?$", word):
+        normalized_key = _normalize_key(key)
+        if normalized_key in {"tls_crt", "ca_crt", "tls_key"}:
+            return self.read_pair("ca")["tls.key" if normalized_key == "tls_key" else "tls.crt"]
+        if re.search(r"(^|_)age_?key(_txt)?$", normalized_key):
             return generate_age_key()
-        if re.search(r"private_?key$|^identity$|_pem$|^id_(rsa|ed25519)$", word):
+        if re.search(r"private_?key$|^identity$|_pem$|^id_(rsa|ed25519)$", normalized_key):
             return _generate_private_key()
-        if _MAIN_DOMAIN_KEY.fullmatch(word):
+        if _MAIN_DOMAIN_KEY.fullmatch(normalized_key):
             return self.domain
-        template = _find_setting(word)
+        template = _find_setting(normalized_key)
         if template is None:
             return self.password
-        number = self._addresses.setdefault(word, len(self._addresses) % 250 + 1)
-        return template.format(slug=word.replace("_", "-")[:60].strip("-"), number=number)
+        number = self._addresses.setdefault(normalized_key, len(self._addresses) % 250 + 1)
+        return template.format(slug=normalized_key.replace("_", "-")[:60].strip("-"), number=number)
 
     def read_pair(self, name: str) -> dict[str, str]:
         """Return a certificate and its key, as the data of a TLS Secret."""
@@ -122,9 +123,9 @@ def _normalize_key(key: str) -> str:
     return re.sub(r"[^a-z0-9]+", "_", re.sub(r"(?<=[a-z])(?=[A-Z])", "_", key).lower()).strip("_")
 
 
-def _find_setting(word: str) -> str | None:
-    matches = (value for pattern, value in _VALUES_BY_KEY if pattern.search(word))
-    return None if _SECRET_KEY.search(word) else next(matches, None)
+def _find_setting(normalized_key: str) -> str | None:
+    matches = (value for pattern, value in _VALUES_BY_KEY if pattern.search(normalized_key))
+    return None if _SECRET_KEY.search(normalized_key) else next(matches, None)
 
 
 def _generate_private_key() -> str:

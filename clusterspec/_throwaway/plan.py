@@ -38,7 +38,7 @@ class Plan:
         roots: The objects that start the bootstrap.
         secrets: The Secrets that an operator creates by hand, such as the one for decryption.
         changes: Everything that the run does not test.
-        accepted: The objects that reach the outside with the user's permission.
+        accepted: The objects that access systems outside the cluster with the user's permission.
         defects: The errors that the rewriting has caused. Only a plan for a draft can have any.
 
     """

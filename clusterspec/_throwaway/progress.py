@@ -1,7 +1,7 @@
-"""Decide whether a bootstrap that is not complete can still become complete.
+"""Decide whether an unfinished bootstrap is still making progress.
 
 Progress is anything that happens for the first time: an object appears or becomes ready, a container starts, or a
-starting container logs a new line. Repetitions, such as restarts and retries, are no progress.
+starting container logs a new line. Repetitions, such as restarts and retries, do not count.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _LOG_LIMITS = "tailLines=20&limitBytes=65536"
 
 
 class ProgressTracker:
-    """Remembers what has happened. All times are seconds on one monotonic clock.
+    """Records when each milestone was first seen. All times are seconds on one monotonic clock.
 
     Attributes:
         last_progress: When something last happened for the first time.
@@ -40,8 +40,8 @@ class ProgressTracker:
         self.last_progress = self.last_ready = now
         self._first_seen: dict[Hashable, float] = {}
 
-    def _note(self, event: Hashable, now: float, *, is_progress: bool = True) -> float:
-        """Return when an event was first seen."""
+    def _record_event(self, event: Hashable, now: float, *, is_progress: bool = True) -> float:
+        """Record an event, and return when it was first seen."""
         if event not in self._first_seen:
             self._first_seen[event] = now
             self.last_progress = now if is_progress else self.last_progress
@@ -50,22 +50,22 @@ class ProgressTracker:
     def update(self, observation: Observation, now: float) -> None:
         """Note the milestones of an observation."""
         for state in observation.states:
-            self._note(state.ref, now)
-            if not state.message and self._note((state.ref, "ready"), now) == now:
+            self._record_event(state.ref, now)
+            if not state.message and self._record_event((state.ref, "ready"), now) == now:
                 self.last_ready = now
         for pod in filter(_is_deployed, observation.pods):
             for status in list_container_statuses(pod):
                 key = _identify_container(pod, status)
-                self._note(key, now)
+                self._record_event(key, now)
                 if status.get("containerID"):
-                    self._note((key, "started"), now)
-                if status.get("ready") and self._note((key, "ready"), now) == now:
+                    self._record_event((key, "started"), now)
+                if status.get("ready") and self._record_event((key, "ready"), now) == now:
                     self.last_ready = now
         for attempt in _list_attempts(observation):
-            self._note(attempt, now, is_progress=False)
+            self._record_event(attempt, now, is_progress=False)
 
     def explain_patience(self, observation: Observation, now: float) -> str:
-        """Return what the cluster is waiting to retry since an object last became ready, or ""."""
+        """Return a reason to keep waiting, such as a retry that is due since an object last became ready, or ""."""
         for attempt in _list_attempts(observation):
             kind, subject, _ = attempt
             attempted = self._first_seen.get(attempt, now)
@@ -85,7 +85,7 @@ class ProgressTracker:
             return f"a free worker of Flux for {queued[0].ref}"
         for pod, status in _list_starting(observation):
             started = self._first_seen.get((_identify_container(pod, status), "started"), now)
-            if now - started < _get_startup_budget(pod, status["name"]):
+            if now - started < _get_startup_seconds(pod, status["name"]):
                 return f"the startup probe of {states.get_ref('Pod', pod)}"
         return ""
 
@@ -100,7 +100,7 @@ class ProgressTracker:
             if is_busy and status.get("restartCount", 0) < _CRASH_LOOP_RESTARTS:
                 self.last_progress = now
             for line in _read_log(api, pod, status["name"]):
-                self._note((_identify_container(pod, status), _VARIABLE_TEXT.sub("", line)), now)
+                self._record_event((_identify_container(pod, status), _VARIABLE_TEXT.sub("", line)), now)
         warned = {get_mapping(event, "involvedObject").get("uid") for event in observation.warnings}
         creating = [pod for pod in filter(_is_deployed, observation.pods) if _is_being_created(pod)]
         pulling = _list_pulling_pods(api) if creating else set[str]()
@@ -161,7 +161,7 @@ def _list_attempts(observation: Observation) -> Iterator[tuple[str, str, object]
             yield "sync", state.ref, operation["retryCount"]
 
 
-def _get_startup_budget(pod: JsonObject, name: str) -> float:
+def _get_startup_seconds(pod: JsonObject, name: str) -> float:
     """Return the seconds that a container's probes allow for its start."""
     container = next(
         (entry for entry in get_list(pod, "spec", "containers") if entry["name"] == name), dict[str, object]()
@@ -180,7 +180,7 @@ def _read_log(api: Api, pod: JsonObject, container: str) -> list[str]:
 
 
 def _list_busy_containers(api: Api, node: str) -> set[tuple[str, str]]:
-    """Return the pod UID and the name of each container that computes; none if the kubelet does not say."""
+    """Return (pod UID, name) of each container that is using CPU; empty if the kubelet's statistics are unavailable."""
     with contextlib.suppress(CannotObserve):
         summary = (
             api.get("the CPU use", f"/api/v1/nodes/{node}/proxy/stats/summary?only_cpu_and_memory=true") or {}

@@ -332,7 +332,7 @@ def _collect_cas(api: Api, plan: Plan) -> Iterator[str]:
 
 @contextlib.contextmanager
 def _use_kubeconfig(file: Path) -> Generator[None]:
-    """Keep a user's step that runs kubectl by itself away from the current context."""
+    """Set $KUBECONFIG, so that a custom step that runs kubectl cannot reach the user's current context."""
     before = os.environ.get("KUBECONFIG")
     os.environ["KUBECONFIG"] = str(file)
     try:

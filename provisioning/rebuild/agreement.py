@@ -121,34 +121,36 @@ def renew_plan(site: RebuildContext, journal: Journal) -> RebuildPlan:
     """Replace a rebuild's agreement with a plan for the remaining resources. Raises as `propose_plan`."""
     layers, _ = _plan_layers(site, journal)
     # The user has already confirmed the sections about the old cluster.
-    before = {key: value for key, value in load_agreement(journal).content.items() if key not in HEADINGS}
+    previous_content = {
+        key: value for key, value in load_agreement(journal).content.items() if key not in HEADINGS
+    }
     for name, layer in layers.items():
-        layer["refresh"] |= before["layers"].get(name, {}).get("refresh", False)
-    return save_agreement(journal, {**before, "layers": layers})
+        layer["refresh"] |= previous_content["layers"].get(name, {}).get("refresh", False)
+    return save_agreement(journal, {**previous_content, "layers": layers})
 
 
 def require_unchanged(site: RebuildContext, agreed: RebuildPlan) -> None:
-    """Raise Refusal if more would be lost than was agreed to, or something else would be built."""
-    changed = [
+    """Raise Refusal if the rebuild would lose more data or build another commit than the user confirmed."""
+    changes = [
         f"the state of {layer.name} has changed"
         for layer in site.ephemeral_layers
         if layer.state().digest != agreed.content["layers"][layer.name]["state"]
     ]
     if site.checkout.require_pushed_commit() != agreed.content["commit"]:
-        changed.append("the repository has changed")
+        changes.append("the repository has changed")
     assessment = recoverability.assess(site.inventory)
     for key, template in {
         "volumes": "the volume {} is new",
         "without_backup": "{} has lost its backup",
     }.items():
-        changed += [
+        changes += [
             template.format(name)
             for name in assessment[key]
             if name not in agreed.content.get(key, assessment[key])
         ]
-    changed += recoverability.find_regressions(agreed.content, assessment)
-    if changed:
-        raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
+    changes += recoverability.find_regressions(agreed.content, assessment)
+    if changes:
+        raise Refusal(f"{', and '.join(changes)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
 def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
@@ -161,7 +163,7 @@ def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any]
             tool.plan_destroy(layer, file)
         with seal_plan(file) as plan:
             plan_json = site.tool.show(layer, plan)
-            deletes = gate.validate_destroy_plan(plan_json, site.rules(layer))
+            deletions = gate.validate_destroy_plan(plan_json, site.rules(layer))
             digest = plan.digest
         if layer.state() != state:
             raise UserError(
@@ -171,7 +173,7 @@ def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any]
         layers[layer.name] = {
             "state": state.digest,
             "plan": digest,
-            "deletes": [[deletion.address, deletion.id] for deletion in deletes],
+            "deletes": [[deletion.address, deletion.id] for deletion in deletions],
             "uncovered": list(gate.list_unchecked_commands(plan_json)),
             "refresh": layer.refreshes,
         }

@@ -70,12 +70,14 @@ def refuse_an_older_cluster(site: RebuildContext, journal: Journal) -> None:
 
 def wait_for_gitops(site: RebuildContext, agreed: RebuildPlan, progress: Progress) -> None:
     """Wait for the old cluster's GitOps resources, because an empty cluster would look healthy. Raises UserError."""
-    wanted, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
-    if not wanted:
+    expected_resources, seconds = set(agreed.content["delivered"]), site.rebuild.deadline
+    if not expected_resources:
         return
     try:
         eventually(
-            lambda: sorted(wanted.difference(_fetch_ready_resources(live.connect_api(site.inventory)))),
+            lambda: sorted(
+                expected_resources.difference(_fetch_ready_resources(live.connect_api(site.inventory)))
+            ),
             lambda missing: not missing,
             expected="all GitOps resources of the old cluster are ready",
             timeouts=Timeouts(within=seconds, every=_POLL_SECONDS),

@@ -48,13 +48,8 @@ _HOST = re.compile(r"[a-z0-9_][a-z0-9_.-]*|[0-9a-f:]+")
 class Backend:
     """The state backend of one Terraform root module.
 
-    Attributes:
-        folder: The module's folder, relative to the checkout.
-        type: The backend type, such as "s3" or "local".
-        workspace: The selected Terraform workspace.
-        hosts: The hosts that the backend connects to. An address that cannot be parsed appears as "".
-        settings: The backend configuration that `init` recorded, which may contain secrets.
-
+    `folder` is relative to the checkout. In `hosts`, an address that cannot be parsed appears as "". `settings` is
+    the backend configuration that `init` recorded, which may contain secrets.
     """
 
     folder: str
@@ -116,14 +111,14 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     if not (record or declared_types or any(folder.glob("terraform.tfstate*"))):
         return None
     settings = mapping_or_empty(record, "config")
-    recorded = (
+    recorded_addresses = (
         section.get(key)
         for section in (settings, mapping_or_empty(settings, "endpoints"))
         for key in _ADDRESS_KEYS
     )
-    # A command may run `init -reconfigure` first, so what the files and the variables say counts too.
+    # A command may run `init -reconfigure` first, so addresses in source files and variables count too.
     addresses = (
-        *(value for value in recorded if isinstance(value, str)),
+        *(value for value in recorded_addresses if isinstance(value, str)),
         *(value for block in blocks for value in _LITERAL_ADDRESS.findall(block["body"] or "")),
         *(environment.get(variable, "") for variable in _ADDRESS_VARIABLES.get(backend_type, ())),
     )

@@ -37,7 +37,7 @@ def begin_rebuild(
     `agrees` shows a plan to the user and returns whether the user accepts it. `obstacles` finds problems in the
     checkout's files that would make the rebuild fail.
     """
-    if consent.resume and not _was_only_agreed(rebuild_site, consent):
+    if consent.resume and not _was_interrupted_before_destroy(rebuild_site, consent):
         return _resume_rebuild(rebuild_site, consent, agrees)
     if interrupted := journal.find_unconverged(rebuild_site.name):
         message = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
@@ -54,17 +54,17 @@ def begin_rebuild(
         if not agrees(proposed):
             raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
-    record, agreed = agreement.find(rebuild_site, digest)
-    if record.applied:
+    rebuild_journal, agreed = agreement.find(rebuild_site, digest)
+    if rebuild_journal.applied:
         raise Refusal(
             f"this plan has already destroyed {rebuild_site.name}",
             f"leave out {PLAN_OPTION} to create a new plan",
         )
     terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
-    record.write(
+    rebuild_journal.write(
         "consent", plan=digest, server=live.get_server_url(rebuild_site.inventory, agreed.content["identity"])
     )
-    return RebuildRun(rebuild_site, record, agreed)
+    return RebuildRun(rebuild_site, rebuild_journal, agreed)
 
 
 def _check_preconditions(rebuild_site: RebuildContext, salt: str = "") -> terms.RebuildTerms:
@@ -72,16 +72,16 @@ def _check_preconditions(rebuild_site: RebuildContext, salt: str = "") -> terms.
     return terms.collect_terms(rebuild_site, site.run_preflight(rebuild_site, rebuild_site.name), salt)
 
 
-def _was_only_agreed(rebuild_site: RebuildContext, consent: Consent) -> bool:
-    """Whether the rebuild was interrupted after confirmation but before the destroy."""
+def _was_interrupted_before_destroy(rebuild_site: RebuildContext, consent: Consent) -> bool:
+    """Whether the user confirmed this plan, but the destroy never started."""
     return consent.plan is not None and any(
-        not record.applied and (record.last("consent") or {}).get("plan") == consent.plan
-        for record in Journal.all(rebuild_site.name)
+        not rebuild_journal.applied and (rebuild_journal.last("consent") or {}).get("plan") == consent.plan
+        for rebuild_journal in Journal.all(rebuild_site.name)
     )
 
 
 def _resume_rebuild(
-    rebuild_site: RebuildContext, consent: Consent, agrees: Callable[[RebuildPlan], bool]
+    rebuild_site: RebuildContext, consent: Consent, confirm: Callable[[RebuildPlan], bool]
 ) -> RebuildRun:
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None or not interrupted.last(teardown.DESTROY_STARTED_ENTRY):
@@ -99,12 +99,12 @@ def _resume_rebuild(
         )
     reachable_cluster = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(
-        rebuild_site, interrupted, consent, agrees, destroys=reachable_cluster == "old"
+        rebuild_site, interrupted, consent, confirm, destroys=reachable_cluster == "old"
     )
     if digest != agreement.load_agreement(interrupted).digest:
         raise build_refusal(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild")
-    record, agreed = agreement.find(rebuild_site, digest)
-    destroys_again = teardown.may_run(record, agreed) and reachable_cluster != "by hand"
+    rebuild_journal, agreed = agreement.find(rebuild_site, digest)
+    destroys_again = teardown.may_run(rebuild_journal, agreed) and reachable_cluster != "by hand"
     if destroys_again and not reachable_cluster:
         unreachable_error = recovery_advice.Outdated(
             "the old cluster does not respond, so no command was run", ""
@@ -114,22 +114,21 @@ def _resume_rebuild(
         )
     if destroys_again:
         terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
-    _correct_journal(record, reachable_cluster, again=destroys_again)
-    if (consent_entry := record.last("consent") or {}).get("plan") != digest:
-        record.write("consent", plan=digest, server=consent_entry.get("server", ""))
-    return RebuildRun(rebuild_site, record, agreed, asked=consent.procedure)
+    _correct_journal(rebuild_journal, reachable_cluster, destroys_again=destroys_again)
+    if (consent_entry := rebuild_journal.last("consent") or {}).get("plan") != digest:
+        rebuild_journal.write("consent", plan=digest, server=consent_entry.get("server", ""))
+    return RebuildRun(rebuild_site, rebuild_journal, agreed, asked=consent.procedure)
 
 
-def _correct_journal(record: Journal, reachable_cluster: str, *, again: bool) -> None:
-    """Update the journal's destroy phases to match the result of `_identify_cluster`.
-
-    `again` is True if the destroy command is about to run again.
-    """
+def _correct_journal(rebuild_journal: Journal, reachable_cluster: str, *, destroys_again: bool) -> None:
+    """Update the journal's destroy phases to match the result of `_identify_cluster`."""
     for phase in (teardown.PHASE, "residue"):
-        if reachable_cluster == "by hand" and not record.done(phase):
-            record.write("done", phase=phase, seconds=0.0)
-        elif record.done(phase) and (again or (reachable_cluster == "old" and phase == "residue")):
-            record.write(UNDONE_ENTRY, phase=phase)
+        if reachable_cluster == "by hand" and not rebuild_journal.done(phase):
+            rebuild_journal.write("done", phase=phase, seconds=0.0)
+        elif rebuild_journal.done(phase) and (
+            destroys_again or (reachable_cluster == "old" and phase == "residue")
+        ):
+            rebuild_journal.write(UNDONE_ENTRY, phase=phase)
 
 
 def _identify_cluster(
@@ -172,7 +171,7 @@ def _renew_agreement(
     rebuild_site: RebuildContext,
     interrupted: Journal,
     consent: Consent,
-    agrees: Callable[[RebuildPlan], bool],
+    confirm: Callable[[RebuildPlan], bool],
     *,
     destroys: bool,
 ) -> str:
@@ -182,15 +181,19 @@ def _renew_agreement(
     """
     if destroys:
         # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
-        before, current_terms = (
+        previous_content, current_terms = (
             agreement.load_agreement(interrupted).content,
             _check_preconditions(rebuild_site),
         )
-        content = {**current_terms, "nodes": before["nodes"], "delivered": before["delivered"]}
+        content = {
+            **current_terms,
+            "nodes": previous_content["nodes"],
+            "delivered": previous_content["delivered"],
+        }
     else:
         content = terms.without_destroy(rebuild_site, interrupted)
     proposed = agreement.save_agreement(interrupted, content)
-    if not agrees(proposed):
+    if not confirm(proposed):
         raise Refusal(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",
             (

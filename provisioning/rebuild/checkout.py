@@ -23,21 +23,14 @@ _UPSTREAM = "@{upstream}"
 class Checkout:
     """A Git checkout with an upstream branch.
 
-    Attributes:
-        root: The checkout's folder.
-        environment: The environment for Git commands, without variables such as GIT_DIR that select another
-            repository.
-
+    `environment` is for Git commands, and lacks variables such as GIT_DIR that select another repository.
     """
 
     root: Path
     environment: Mapping[str, str]
 
     def require_pushed_commit(self) -> str:
-        """Return the hash of HEAD.
-
-        Raises UserError if there are uncommitted files, or if HEAD differs from the upstream branch.
-        """
+        """Return the hash of HEAD. Raises UserError for uncommitted files, or if HEAD differs from upstream."""
         if self._git("status", "--porcelain"):
             raise UserError(
                 f"{self.root} has files that are not committed",

@@ -25,8 +25,12 @@ from clusterspec.provisioning import credentials, kubeconfig, vantages
 from clusterspec.provisioning.existing import WrongCluster
 from clusterspec.provisioning.guard import contexts, isolation
 from clusterspec.provisioning.guard.contexts import Command, Identities
-from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal, create_journals_dir
-from clusterspec.provisioning.rebuild.journal import read_last_server_url as former_server
+from clusterspec.provisioning.rebuild.journal import (
+    DESTROY_ENTRY_PREFIX,
+    Journal,
+    create_journals_dir,
+    read_last_server_url,
+)
 
 _CLOCK_SKEW = timedelta(minutes=10)
 """How far the clock of a new machine may be behind."""
@@ -40,12 +44,7 @@ _CONTEXTS_ENTRY = "contexts"
 class ClusterGuard:
     """Prevents the commands of one rebuild from running against the wrong cluster.
 
-    Attributes:
-        inventory: The description of the cluster that is being rebuilt.
-        environment: The environment variables of the user's commands.
-        root: The checkout in which the commands run.
-        journal: The rebuild's journal, or None while the rebuild is only being planned.
-
+    `environment` and the checkout `root` are those of the user's commands. `journal` is None during planning.
     """
 
     inventory: Inventory
@@ -59,10 +58,7 @@ class ClusterGuard:
 
         If the kubeconfig also has other contexts, the command gets a private copy with only the allowed ones.
 
-        Args:
-            words: The command and its arguments.
-            builds: Whether this is the bootstrap command, which creates the new cluster.
-
+        `words` is the command line. `builds` marks the bootstrap command, which creates the new cluster.
         """
         command, identities = Command(words, self.environment, self.root), self._create_identities()
         files = command.resolve_paths()
@@ -130,7 +126,7 @@ class ClusterGuard:
         return Identities(vantages.open_all(self.inventory)["workstation"])
 
     def _read_inventory_context(self) -> Kubeconfig | None:
-        server = former_server(self.inventory.cluster.name) if self.journal else ""
+        server = read_last_server_url(self.inventory.cluster.name) if self.journal else ""
         try:
             return credentials.load_kube_context(self.inventory, server=server)
         except UserError:  # the destroy may have removed the file
@@ -168,7 +164,7 @@ class ClusterGuard:
     def _require_allowed_context(
         self, setting: str, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
     ) -> None:
-        if reason := self._find_objection(context, identities, built_by_hand=built_by_hand):
+        if reason := self._explain_disallowed_context(context, identities, built_by_hand=built_by_hand):
             raise self._build_refusal(setting, context, reason)
 
     def _build_refusal(self, setting: str, context: Kubeconfig, reason: str) -> WrongCluster:
@@ -179,7 +175,9 @@ class ClusterGuard:
             f"select the context of {name}, or set {kubeconfig.VARIABLE} to a file for that cluster alone",
         )
 
-    def _find_objection(self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool) -> str:
+    def _explain_disallowed_context(
+        self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
+    ) -> str:
         """Return why commands must not use this context, or "" if they may use it."""
         identity, journal = identities.query(context), self.journal
         if identity == self._get_expected_identity():
@@ -204,7 +202,7 @@ class ClusterGuard:
         if self.journal is None:
             return False
         servers = self._get_recorded("servers") or [
-            former_server(self.inventory.cluster.name) or context.server
+            read_last_server_url(self.inventory.cluster.name) or context.server
         ]
         has_known_name = context.context in (self._get_recorded("names") or [context.context])
         if is_forbidden(error):
@@ -221,10 +219,7 @@ class ClusterGuard:
         return entry[key] if entry else []
 
     def _has_bootstrapped(self) -> bool:
-        """Whether the procedure was started.
-
-        Only its log shows this, because the phase begins before the guard runs.
-        """
+        """Whether the procedure was started. Only its log shows this: the phase begins before the guard runs."""
         journal = self.journal
         return journal is not None and (
             journal.done("procedure") or any(journal.folder.glob("procedure-*.log"))

@@ -18,11 +18,8 @@ NAMESPACE, CRD = "namespace", "definition of a kind"
 class DeletionEffect:
     """The data loss that deleting a resource causes.
 
-    Attributes:
-        what: The category of what is lost, such as "disk" or "namespace"; "" if no loss is known.
-        why: An explanation for the user; may be empty.
-        judged: False if the effect could not be determined.
-
+    `what` is the category of the loss, such as "disk" or "namespace"; "" if no loss is known. `why` is an optional
+    explanation for the user. `judged` is False if the effect could not be determined.
     """
 
     what: str = ""

@@ -39,11 +39,7 @@ _REQUIRED_KINDS = (
 class Dependency:
     """Something that must survive the destroy for the rebuild to succeed.
 
-    Attributes:
-        what: A description for messages, such as "the checkout's Git server".
-        name: The name under which the user can list the dependency in `rebuild.outside`.
-        place: Whether the dependency is inside or outside the cluster, with the evidence.
-
+    `what` describes it in messages, such as "the checkout's Git server". `name` is its name in `rebuild.outside`.
     """
 
     what: str

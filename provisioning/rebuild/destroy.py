@@ -27,15 +27,7 @@ from clusterspec.provisioning.rebuild.watch import TimeLimits
 
 @dataclass(frozen=True, slots=True)
 class LayerDestroyer:
-    """Destroys the layers of one rebuild.
-
-    Attributes:
-        agreement: The plan that the user confirmed.
-        limits: The timeouts for each `apply`.
-        listener: Receives a progress event for each resource.
-        build: The label that identifies this rebuild in progress events.
-
-    """
+    """Destroys the layers of one rebuild. `limits` applies to each `apply`, and `build` labels the progress events."""
 
     site: RebuildContext
     journal: Journal
@@ -113,10 +105,7 @@ class LayerDestroyer:
         return file
 
     def _validate_plan(self, layer: Layer, plan: SealedPlan) -> tuple[Deletion, ...]:
-        """Return a plan's deletions.
-
-        Raises UserError for an unconfirmed deletion or a machine missing from the plan.
-        """
+        """Return a plan's deletions. Raises UserError for an unconfirmed deletion or a machine missing from it."""
         deletes = gate.validate_destroy_plan(self.site.tool.show(layer, plan), self.site.rules(layer))
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
         if unconfirmed := sorted(set(deletes) - allowed):

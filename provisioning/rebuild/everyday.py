@@ -1,6 +1,6 @@
 """Checks whether a regular Terraform plan replaces or deletes a machine, a disk or a key.
 
-Only addresses, types and the names of attributes leave this module: a plan has the values of secrets.
+A plan contains secrets, so this module reports only addresses, types and attribute names.
 """
 
 from __future__ import annotations
@@ -42,7 +42,6 @@ class Loss:
     """A resource that the plan destroys in whole or in part.
 
     Attributes:
-        address: The resource's Terraform address.
         what: Its category, such as "machine", "disk", "key", "namespace" or "protected resource"; otherwise "".
         action: What happens to the resource, such as "is replaced", "is deleted" or "loses a disk".
         why: The reason for the action; "" if the plan gives none.
@@ -61,11 +60,7 @@ class Loss:
 class PlanEvaluation:
     """The result of checking a plan.
 
-    Attributes:
-        changes: The number of changed resources.
-        losses: The resources that the plan destroys in whole or in part.
-        doubts: The reasons why applying the plan may do more than the plan shows.
-
+    `changes` counts the changed resources. `doubts` are reasons why applying the plan may do more than it shows.
     """
 
     changes: int
@@ -94,13 +89,9 @@ def load(file: Path) -> JsonObject:
 def evaluate_plan(
     plan: JsonObject, protected: Sequence[str] = (), machines: Sequence[str] = ()
 ) -> PlanEvaluation:
-    """Return what a plan destroys.
+    """Return what a plan, the parsed output of `terraform show -json`, destroys.
 
-    Args:
-        plan: The parsed output of `terraform show -json`.
-        protected: Glob patterns of addresses to treat as protected resources, regardless of their type.
-        machines: Glob patterns of addresses to treat as machines, regardless of their type.
-
+    `protected` and `machines` are globs of addresses to treat as protected or as machines, regardless of their type.
     """
     doubts = list(_list_doubts(plan))
     losses: list[Loss] = []

@@ -43,13 +43,7 @@ class Refused(UserError):
 
 @dataclass(frozen=True, slots=True, order=True)
 class Deletion:
-    """One resource that a plan deletes.
-
-    Attributes:
-        address: The resource's Terraform address.
-        id: A truncated SHA-256 of the resource's ID. The ID is hashed because it may be a secret.
-
-    """
+    """A resource that a plan deletes. `id` is a truncated SHA-256 of the resource's ID, which may be a secret."""
 
     address: str
     id: str

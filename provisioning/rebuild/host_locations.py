@@ -28,10 +28,8 @@ _DNS_TIMEOUT_SECONDS = 10.0
 class HostLocation:
     """The location of a host relative to the cluster.
 
-    Attributes:
-        side: Whether the host is "inside" or "outside" the cluster; "doubt" if that is uncertain.
-        why: The evidence, worded to follow a subject in a message, such as "is on this machine".
-
+    `side` is "doubt" if the location is uncertain. `why` is the evidence, worded to follow a subject in a message,
+    such as "is on this machine".
     """
 
     side: Literal["inside", "doubt", "outside"]

@@ -74,9 +74,8 @@ class Journal:
         complete = (folder / "journal.jsonl").read_text(encoding="utf-8").rpartition("\n")[0]
         entries: list[JournalEntry] = []
         for line in complete.splitlines():
-            with contextlib.suppress(
-                json.JSONDecodeError
-            ):  # a truncated line that a later process appended to
+            # Skip a truncated line that a later process has appended to.
+            with contextlib.suppress(json.JSONDecodeError):
                 entries.append(cast("JournalEntry", json.loads(line)))
         with reject_unreadable_files():
             FORMAT.current(entries[0] if entries else {}, folder / "journal.jsonl")

@@ -86,17 +86,19 @@ def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetim
     now = datetime.now(UTC)
     recent_rebuild_count = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
     for certificate in cert_manager.list_certificates(api):
-        recent = (
+        is_recently_issued = (
             certificate.not_after is not None and certificate.not_after - _CERTIFICATE_LIFETIME > now - _WEEK
         )
-        issued = recent_rebuild_count + (certificate.revision if created_at > now - _WEEK else int(recent))
+        issue_count = recent_rebuild_count + (
+            certificate.revision if created_at > now - _WEEK else int(is_recently_issued)
+        )
         if (
             certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}"
-            and issued >= _DUPLICATE_CERTIFICATE_LIMIT
+            and issue_count >= _DUPLICATE_CERTIFICATE_LIMIT
         ):
             yield UserError(
                 (
-                    f"{certificate.namespace}/{certificate.name} was issued {issued} times in a week: the "
+                    f"{certificate.namespace}/{certificate.name} was issued {issue_count} times in a week: the "
                     "ACME server will refuse it"
                 ),
                 'wait, or set acme.environment = "staging" and use the staging issuer in your repository',
@@ -267,11 +269,9 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
 
 
 def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = NO_PROGRESS) -> str:
-    """Wait until all Flux resources are Ready and all workloads are available; return a summary.
+    """Wait until all Flux resources are Ready and all workloads are available, and return a summary.
 
-    Raises:
-        UserError: with the objects that are not ready.
-
+    Raises UserError with the objects that are not ready.
     """
     gitops = inventory.gitops
     root, helm = (f"{gitops.namespace}/{gitops.kustomization}", gitops.helm) if gitops else ("", False)

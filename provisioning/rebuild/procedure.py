@@ -28,7 +28,6 @@ class BootstrapAttempt:
     """One run of the procedure.
 
     Attributes:
-        log: The file with the procedure's output.
         code: The exit status, or None if the procedure never finished.
         streams: The JSON log messages of each `terraform apply` that the procedure ran.
         unbuilt: The names of the ephemeral layers that still have no resources.

@@ -21,10 +21,7 @@ from clusterspec.provisioning.target import Target
 class BuildItem:
     """A phase of the build, or a Terraform resource that the build planned to change.
 
-    Attributes:
-        name: The phase's name or the resource's address.
-        needs: The names of the preceding phases; empty for a resource.
-
+    `name` is the phase's name or the resource's address. `needs` lists the phases before a phase.
     """
 
     name: str

@@ -45,15 +45,7 @@ _SLOWDOWN_FACTOR = 1.5
 
 @dataclass(frozen=True, slots=True)
 class Phase:
-    """One phase of a rebuild.
-
-    Attributes:
-        name: The phase's name in the journal and in progress events.
-        layer: The layer under which the phase is reported.
-        work: Runs the phase and returns a summary.
-        over: Returns True if nothing is left to do, in which case `work` is skipped.
-
-    """
+    """One phase of a rebuild. `work` runs it and returns a summary, unless `over` reports nothing left to do."""
 
     name: str
     layer: str
@@ -66,7 +58,6 @@ class RebuildRun:
     """The execution of a confirmed rebuild.
 
     Attributes:
-        agreement: The plan that the user confirmed.
         build: The label that identifies this rebuild in progress events.
         grace: The seconds that an interrupted command gets to save its state.
         asked: The value of the `--procedure` option: "skip", "repeat" or None.
@@ -141,14 +132,14 @@ class RebuildRun:
                 f"the process group {group} of this rebuild is still running",
                 "wait until the process group has exited; do not kill it",
             )
-        if waiting := [phase.name for phase in after if not self.journal.done(phase.name)]:
-            raise UserError(f"the destroy is not complete: {waiting[0]}", "")
+        if unfinished_phases := [phase.name for phase in after if not self.journal.done(phase.name)]:
+            raise UserError(f"the destroy is not complete: {unfinished_phases[0]}", "")
         if self.asked == "repeat":
             for phase in (candidate for candidate in self.construction if self.journal.done(candidate.name)):
                 self.journal.write(UNDONE_ENTRY, phase=phase.name)
-        if failed := [*self._collect_failures(phases)]:
-            messages, advice = (dict.fromkeys(failure.args[part] for failure in failed) for part in (0, 1))
-            raise UserError("\n".join(messages), "; ".join(advice)) if failed[1:] else failed[0]
+        if failures := [*self._collect_failures(phases)]:
+            messages, advice = (dict.fromkeys(failure.args[part] for failure in failures) for part in (0, 1))
+            raise UserError("\n".join(messages), "; ".join(advice)) if failures[1:] else failures[0]
         if self.journal.last(COMPLETE_ENTRY) is None and all(
             self.journal.done(candidate.name) for candidate in self.construction
         ):
@@ -205,10 +196,10 @@ class RebuildRun:
         return lambda: layer.state().empty
 
     def _destroy(self, layer: Layer) -> str:
-        work = LayerDestroyer(
+        destroyer = LayerDestroyer(
             self.site, self.journal, self.agreement, self._limits(), self.listener, self.build
         )
-        return work.layer(layer)
+        return destroyer.layer(layer)
 
     def _tear_down(self) -> str:
         return teardown.destroy_once(self.site, self.journal, self.agreement, self._limits())
@@ -300,24 +291,24 @@ class RebuildRun:
     def _wait_for_services(self) -> str:
         """Wait for the workloads, because the procedure may exit as soon as Flux is installed."""
 
-        def waiting(expected: str, observed: object, elapsed: float, within: float) -> None:
+        def report_wait(expected: str, observed: object, elapsed: float, within: float) -> None:
             self.listener.waiting(WaitEvent(LAYER, "services", expected, observed, elapsed, within))
 
         if self.site.by_commands:
-            arrival.wait_for_gitops(self.site, self.agreement, waiting)
-        return live.wait_for_workloads(self.site.inventory, self.site.rebuild.deadline, waiting)
+            arrival.wait_for_gitops(self.site, self.agreement, report_wait)
+        return live.wait_for_workloads(self.site.inventory, self.site.rebuild.deadline, report_wait)
 
     def _check_idempotence(self) -> str:
         """Check that a second plan of the rebuilt layers has no changes."""
         unexpected_changes: list[str] = []
-        changes = False
+        has_changes = False
         for layer in reversed(self.site.ephemeral_layers):
             with self.site.guard_tool(self.journal) as tool:
-                changed = tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
-            changes |= bool(changed)
+                changed_addresses = tool.changes(layer, self.journal.folder / f"{layer.name}-again.tfplan")
+            has_changes |= bool(changed_addresses)
             unexpected_changes += [
                 f"{layer.name}: {address}"
-                for address in changed
+                for address in changed_addresses
                 if not gate.matches_any_glob(address, layer.spec.volatile)
             ]
         if unexpected_changes:
@@ -325,24 +316,24 @@ class RebuildRun:
                 f"a second run would change {', '.join(unexpected_changes)}",
                 "correct the layers, and add resources that change in every plan to `volatile`",
             )
-        return "only volatile resources would change" if changes else "no layer would change"
+        return "only volatile resources would change" if has_changes else "no layer would change"
 
     def _verify_sentinels(self) -> str:
-        planted = self.journal.last("sentinels") or {"planted": {}}
+        entry = self.journal.last("sentinels") or {"planted": {}}
         if lost := sentinels.find_lost_sentinels(
-            self.site.rebuild, planted["planted"], self.site.guard(self.journal).protect
+            self.site.rebuild, entry["planted"], self.site.guard(self.journal).protect
         ):
             raise UserError(
                 f"the test data of these sentinels did not survive: {', '.join(lost)}",
                 "restore the data, and fix its backup",
             )
         slow_phases = [
-            f"{name} took {seconds:.0f} s, usually {usual:.0f} s"
+            f"{name} took {seconds:.0f} s, usually {median_seconds:.0f} s"
             for name, seconds in self.journal.seconds.items()
-            if (usual := _compute_median_duration(self.site.name, name))
-            and seconds > _SLOWDOWN_FACTOR * usual
+            if (median_seconds := _compute_median_duration(self.site.name, name))
+            and seconds > _SLOWDOWN_FACTOR * median_seconds
         ]
-        return "; ".join([f"{len(planted['planted'])} sentinels survived", *slow_phases])
+        return "; ".join([f"{len(entry['planted'])} sentinels survived", *slow_phases])
 
 
 def list_leftovers(site: RebuildContext, journal: Journal | None = None) -> tuple[str, ...]:

@@ -123,19 +123,19 @@ def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -
 
 def describe_procedure(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
     """Return notes about the procedure for the plan, after `check` has passed."""
-    where = (
+    environment_note = (
         f"by `{rebuild.format_command(rebuild.environment)}`"
         if rebuild.environment
         else "in this command's environment"
     )
-    checked = (
+    check_note = (
         f"`{rebuild.format_command(rebuild.check)}` has passed there"
         if rebuild.check
         else "NOT CHECKED: whether the procedure finds its programs and passes its own checks; set rebuild.check"
     )
     notes = (
-        f"`{rebuild.format_command(rebuild.procedure)}` runs once, {where}",
-        checked,
+        f"`{rebuild.format_command(rebuild.procedure)}` runs once, {environment_note}",
+        check_note,
         _warn_unloaded_environment(rebuild, environment),
     )
     return [note for note in notes if note]

@@ -181,9 +181,9 @@ def _run_check(site: RebuildContext, log: Path) -> None:
 
 def _find_risks(site: RebuildContext) -> Iterator[UserError]:
     rebuild_times = [
-        datetime.fromisoformat(record.entries[-1]["at"])
-        for record in Journal.all(site.name)
-        if record.begun("procedure")
+        datetime.fromisoformat(rebuild_journal.entries[-1]["at"])
+        for rebuild_journal in Journal.all(site.name)
+        if rebuild_journal.begun("procedure")
     ]
     try:
         yield from live.find_risks(site.inventory, site.rebuild, rebuild_times)

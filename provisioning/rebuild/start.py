@@ -74,9 +74,9 @@ def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener)
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
         _, agreed = agreement.find(rebuild_site, consent.plan or "")
-        record = Journal.new(rebuild_site.name)
-        record.write(REPEAT_ENTRY, identity=agreement.resolve_current_identity(inventory))
-        yield RebuildRun(rebuild_site, record, agreed, listener, file=consent.inventory)
+        rebuild_journal = Journal.new(rebuild_site.name)
+        rebuild_journal.write(REPEAT_ENTRY, identity=agreement.resolve_current_identity(inventory))
+        yield RebuildRun(rebuild_site, rebuild_journal, agreed, listener, file=consent.inventory)
 
 
 @contextlib.contextmanager
@@ -85,7 +85,7 @@ def _lock_rebuild(rebuild_site: RebuildContext) -> Generator[None]:
     with contextlib.ExitStack() as locks:
         locks.enter_context(journal.lock_directory(rebuild_site.checkout.root))
         locks.enter_context(journal.lock_directory(journal.create_journals_dir(rebuild_site.name)))
-        if not any(record.working for record in Journal.all(rebuild_site.name)):
+        if not any(rebuild_journal.working for rebuild_journal in Journal.all(rebuild_site.name)):
             isolation.recover(journal.journals_dir(rebuild_site.name))
         yield
 
@@ -102,7 +102,7 @@ def _refuse_method_change(rebuild_site: RebuildContext) -> None:
 
 
 def _require_confirmed_name(inventory: Inventory, consent: Consent) -> RebuildContext:
-    """Return the rebuild's Site if the user confirmed the cluster's name."""
+    """Return the rebuild's context. Raises Refusal unless the user confirmed the cluster's name."""
     name = inventory.cluster.name
     if consent.name != name:
         detail = f"names {consent.name}" if consent.name else "is missing"
@@ -115,7 +115,7 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> RebuildCo
 
 
 def _start_rebuild(
-    rebuild_site: RebuildContext, consent: Consent, agrees: ConfirmCallback, obstacles: ObstacleFinder | None
+    rebuild_site: RebuildContext, consent: Consent, confirm: ConfirmCallback, obstacles: ObstacleFinder | None
 ) -> RebuildRun:
     if interrupted := journal.find_unconverged(rebuild_site.name):
         message = f"the rebuild that began at {interrupted.entries[0]['at'][:16]} is not complete"
@@ -127,16 +127,16 @@ def _start_rebuild(
     digest = consent.plan
     if digest is None:
         proposed = agreement.propose_plan(rebuild_site, identity, obstacles)
-        if not agrees(proposed):
+        if not confirm(proposed):
             raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
-    record, agreed = agreement.find(rebuild_site, digest)
+    rebuild_journal, agreed = agreement.find(rebuild_site, digest)
     agreement.require_unchanged(rebuild_site, agreed)
-    record.write("consent", plan=digest, server=server)
-    return RebuildRun(rebuild_site, record, agreed)
+    rebuild_journal.write("consent", plan=digest, server=server)
+    return RebuildRun(rebuild_site, rebuild_journal, agreed)
 
 
-def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, agrees: ConfirmCallback) -> RebuildRun:
+def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, confirm: ConfirmCallback) -> RebuildRun:
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None:
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
@@ -149,7 +149,7 @@ def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, agrees: Conf
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
         rebuild_site.require_idle()
         proposed = agreement.renew_plan(rebuild_site, interrupted)
-        if not agrees(proposed):
+        if not confirm(proposed):
             raise Refusal(
                 f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
                 (
@@ -163,7 +163,7 @@ def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, agrees: Conf
     if digest != agreement.load_agreement(interrupted).digest:
         mismatch = UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
         raise recovery_advice.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
-    record, agreed = agreement.find(rebuild_site, digest or "")
-    if (consent_entry := record.last("consent") or {}).get("plan") != digest:
-        record.write("consent", plan=digest, server=consent_entry.get("server", ""))
-    return RebuildRun(rebuild_site, record, agreed, asked=consent.procedure)
+    rebuild_journal, agreed = agreement.find(rebuild_site, digest or "")
+    if (consent_entry := rebuild_journal.last("consent") or {}).get("plan") != digest:
+        rebuild_journal.write("consent", plan=digest, server=consent_entry.get("server", ""))
+    return RebuildRun(rebuild_site, rebuild_journal, agreed, asked=consent.procedure)

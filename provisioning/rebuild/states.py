@@ -35,8 +35,7 @@ class StateSummary:
     """A summary of one Terraform state file.
 
     Attributes:
-        lineage: The unique ID that Terraform assigned when it created the state.
-        serial: The counter that Terraform increments when the state changes.
+        lineage, serial: Terraform's ID and change counter of the state.
         digest: The SHA-256 of the file.
         prints: A short hash (fingerprint) of each output and resource, by name.
         addresses: The addresses of the managed resources, without instance indexes.
@@ -121,10 +120,7 @@ class Layer:
 
 
 def read(path: Path) -> StateSummary:
-    """Read a state file, or return `EMPTY_STATE` if it is missing or empty.
-
-    Sensitive outputs are registered for redaction.
-    """
+    """Read a state file, and register its sensitive outputs for redaction. A missing or empty file is `EMPTY_STATE`."""
     try:
         data = path.read_bytes()
     except FileNotFoundError:

@@ -33,10 +33,7 @@ class StreamCollector:
     Each `apply` truncates the file passed to `-json-into`. The file is therefore renamed as soon as it exists: the
     running `apply` keeps writing to it, and the next `apply` creates a new file.
 
-    Attributes:
-        folder: The folder for the stream files.
-        taken: The files that have been collected and renamed so far.
-
+    `taken` lists the files that have been collected and renamed so far.
     """
 
     folder: Path

@@ -15,8 +15,7 @@ from clusterspec.probes.web import http
 from clusterspec.provisioning import vantages
 from clusterspec.provisioning.rebuild import commands, live
 from clusterspec.provisioning.rebuild.agreement import RebuildPlan
-from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal
-from clusterspec.provisioning.rebuild.journal import read_last_server_url as former_server
+from clusterspec.provisioning.rebuild.journal import DESTROY_ENTRY_PREFIX, Journal, read_last_server_url
 from clusterspec.provisioning.rebuild.recovery_advice import Outdated
 from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.watch import TimeLimits
@@ -47,9 +46,9 @@ def destroy_once(site: RebuildContext, journal: Journal, agreed: RebuildPlan, li
         command_exit = commands.run(site, journal, site.rebuild.destroy or (), log, limits, begins)
         if command_exit.stopped:
             journal.write("interrupted", log=log.name, why=command_exit.stopped)
-    if reason := describe_failure(journal):
+    if failure := describe_failure(journal):
         raise Outdated(
-            f"{reason}; running it again requires a new confirmation",
+            f"{failure}; running it again requires a new confirmation",
             "read the log, and fix the error that it shows",
         )
     return "the destroy command exited with status 0"
@@ -57,10 +56,10 @@ def destroy_once(site: RebuildContext, journal: Journal, agreed: RebuildPlan, li
 
 def may_run(journal: Journal, agreed: RebuildPlan) -> bool:
     """Return whether the agreement allows a destroy, is still unused, and the bootstrap has not started yet."""
-    used = any(
+    is_used = any(
         entry["what"] == DESTROY_STARTED_ENTRY and entry["plan"] == agreed.digest for entry in journal.entries
     )
-    return agreed.content["destroys"] and not used and not journal.begun("procedure")
+    return agreed.content["destroys"] and not is_used and not journal.begun("procedure")
 
 
 def describe_failure(journal: Journal) -> str:
@@ -93,7 +92,7 @@ def find_running_api(site: RebuildContext) -> list[str]:
     """Return evidence that the API server is still running."""
     if identity := live.query_cluster_identity(site.inventory):
         return [f"the API of the cluster {identity} still responds"]
-    server = former_server(site.name)
+    server = read_last_server_url(site.name)
     with suppress(CannotObserve):
         if live.connect_api(site.inventory).server == server:
             return []

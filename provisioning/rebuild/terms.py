@@ -103,24 +103,24 @@ def without_destroy(site: RebuildContext, journal: Journal) -> RebuildTerms:
 
 
 def require_unchanged(agreed: RebuildPlan, present: RebuildTerms) -> None:
-    """Raise Refusal if something else would be destroyed or built than was agreed to, or more would be lost."""
+    """Raise Refusal if the rebuild would destroy or build something else, or lose more data, than was confirmed."""
     confirmed = agreed.content
     labels = {
         "identity": "the cluster",
         "commit": "the repository",
         "states": "a Terraform backend or workspace",
     }
-    changed = [f"{label} has changed" for key, label in labels.items() if confirmed[key] != present[key]]
-    changed += [
+    changes = [f"{label} has changed" for key, label in labels.items() if confirmed[key] != present[key]]
+    changes += [
         f"the volume {name} is new"
         for name in present["volumes"]
         if name not in confirmed["volumes"] or confirmed["uids"].get(name) != present["uids"].get(name)
     ]
     newly_unprotected = set(present["without_backup"]) - set(confirmed["without_backup"])
-    changed += [f"{name} has lost its backup" for name in sorted(newly_unprotected)]
-    changed += recoverability.find_regressions(confirmed, present)
-    if changed:
-        raise Refusal(f"{', and '.join(changed)} since the plan was made", f"leave out {PLAN_OPTION}")
+    changes += [f"{name} has lost its backup" for name in sorted(newly_unprotected)]
+    changes += recoverability.find_regressions(confirmed, present)
+    if changes:
+        raise Refusal(f"{', and '.join(changes)} since the plan was made", f"leave out {PLAN_OPTION}")
 
 
 def _describe_commands(site: RebuildContext, salt: str) -> dict[str, Any]:

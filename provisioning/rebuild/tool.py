@@ -43,11 +43,9 @@ _ADD_SEALS, _ALL_SEALS = 1033, 0x1 | 0x2 | 0x4 | 0x8
 
 
 def build_environment(variables: Mapping[str, str]) -> dict[str, str]:
-    """The environment of every command of a rebuild.
+    """Return the environment for every command of a rebuild.
 
-    Raises:
-        UserError: it has a variable that leads the tool to other layers, states or arguments.
-
+    Raises UserError for a variable that would redirect Terraform to other layers, states or arguments.
     """
     if forbidden_names := sorted(name for name in variables if name.startswith(FORBIDDEN_VARIABLE_PREFIXES)):
         raise UserError(

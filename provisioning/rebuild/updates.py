@@ -18,7 +18,7 @@ _DISK_BLOCK = re.compile(r"(?:[a-z0-9_]+_)?(?:disks?|block_device|mount_?points?
 _SLOT = re.compile(r"(?:ide|sata|scsi|virtio)\d*|disk|passthrough")
 _REMOVABLE_MEDIA = frozenset({"cdrom", "cloudinit"})
 _SLOT_ATTRIBUTES = ("slot", "interface", "unit_number", "lun", "device_name")
-"""The attributes that tell which disk of a machine an entry is."""
+"""The attributes that identify a disk within a machine."""
 _SIZE_ATTRIBUTES = ("size", "size_gb", "disk_size", "disk_size_gb", "volume_size")
 _SIZE = re.compile(r"(\d+(?:\.\d+)?) ?([KMGT]?)i?B?", re.IGNORECASE)
 _NODE_COUNT_ATTRIBUTES = ("node_count", "desired_size", "desired_capacity", "desired_nodes", "target_size")
@@ -29,11 +29,8 @@ _OS_IMAGE_ATTRIBUTES = ("image", "image_id", "image_name", "operating_system", "
 class DestructiveEffect:
     """A destructive effect of an update.
 
-    Attributes:
-        action: What happens to the resource, such as "loses a disk".
-        why: The attribute change that causes the effect.
-        judged: False if the plan does not show for certain that the effect occurs.
-
+    `action` says what happens to the resource, such as "loses a disk", and `why` names the attribute change.
+    `judged` is False if the plan leaves the effect uncertain.
     """
 
     action: str

@@ -78,15 +78,9 @@ def run(
 
     Ctrl-C and SIGTERM interrupt the command once. Further signals have no effect until it has exited.
 
-    Args:
-        argv: The program and its arguments.
-        folder: The working directory.
-        environment: All environment variables of the command.
-        log: The file that receives stdout and stderr. Only its owner can read it.
-        limits: The time limits.
-        started: Called with the command's process group ID once it has started.
-        tick: Called about 20 times a second. A changed return value counts as activity, as new output does.
-        files: The file descriptors that the command inherits.
+    `environment` is the complete environment, and `files` are file descriptors to inherit. `log` receives stdout and
+    stderr, and only its owner can read it. `started` is called with the command's process group ID. `tick` is called
+    about 20 times a second; a changed return value counts as activity, as new output does.
 
     Raises:
         UserError: The command cannot start.

@@ -39,18 +39,11 @@ _MAX_LINE_LENGTH = 200
 
 @dataclass(slots=True)
 class _Task:
-    """A task in progress.
-
-    `since` is the clock time of its start. `detail` is the condition that it is waiting for, and `reported` is the
-    clock time at which that condition was last reported.
-    """
+    """A task in progress. `since` and `reported` are the clock times of its start and of its latest `detail`."""
 
     since: float
     begun: bool
-    """True if `ProgressDisplay.begins` announced the task, so `ProgressDisplay.ends` will follow.
-
-    False if only `waits` did.
-    """
+    """True if `ProgressDisplay.begins` announced the task, so `ends` will follow; False if only `waits` did."""
     detail: str = ""
     reported: float = 0.0
 
@@ -87,18 +80,11 @@ class ProgressDisplay:
         poll: Callable[[], None] = lambda: None,
         clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        """Set up the display.
+        """Set up the display. With `stream` None, nothing is printed.
 
-        Args:
-            stream: The output stream, or None to print nothing.
-            outlook: The command's stages and the estimate of its remaining time.
-            live: Whether to redraw in place if the stream is a terminal.
-            colours: Whether to use colours.
-            details: The file to which every line is appended.
-            redact: Removes secrets from each text before it is truncated, shown or stored.
-            poll: Called in the background thread before each redraw.
-            clock: Returns the current time in seconds.
-
+        `live` allows redrawing in place on a terminal. Every line is also appended to the file `details`. `redact`
+        removes secrets from each text before it is truncated, shown or stored. `poll` is called in the background
+        thread before each redraw. `clock` returns seconds.
         """
         self.outlook, self.details = outlook, details
         self.lock = threading.RLock()
@@ -172,10 +158,10 @@ class ProgressDisplay:
 
     def waits(self, what: str, detail: str, elapsed: float = 0.0) -> None:
         """Show the condition that a task has been waiting on for ``elapsed`` seconds."""
-        detail = self._in_one_line(detail)
+        detail = self._format_single_line(detail)
         with self.lock:
-            work = self._tasks.setdefault(what, _Task(self._clock() - elapsed, begun=False))
-            work.detail, work.reported = detail, self._clock()
+            task = self._tasks.setdefault(what, _Task(self._clock() - elapsed, begun=False))
+            task.detail, task.reported = detail, self._clock()
 
     def ends(self, what: str) -> None:
         """Remove a task from the display."""
@@ -199,7 +185,7 @@ class ProgressDisplay:
                     if not work.begun:
                         del self._tasks[what]
             rows = (
-                TaskRow(self._in_one_line(what), now - task.since, task.detail)
+                TaskRow(self._format_single_line(what), now - task.since, task.detail)
                 for what, task in self._tasks.items()
             )
             return ProgressStatus(
@@ -220,8 +206,11 @@ class ProgressDisplay:
         period = max(2 * _MIN_OBSERVED_SECONDS, seconds_left / 4)
         while len(self._estimates) > 1 and self._estimates[1][0] <= elapsed - period:
             self._estimates.popleft()
-        then, left_then = self._estimates[0]
-        return elapsed - then >= _MIN_OBSERVED_SECONDS and left_then - seconds_left >= (elapsed - then) / 2
+        earlier_elapsed, earlier_seconds_left = self._estimates[0]
+        return (
+            elapsed - earlier_elapsed >= _MIN_OBSERVED_SECONDS
+            and earlier_seconds_left - seconds_left >= (elapsed - earlier_elapsed) / 2
+        )
 
     def tick(self) -> None:
         """Redraw, and report the state if a minute has passed."""
@@ -242,7 +231,7 @@ class ProgressDisplay:
         while not self._ended.wait(_REDRAW_SECONDS):
             self.tick()
 
-    def _in_one_line(self, text: str) -> str:
+    def _format_single_line(self, text: str) -> str:
         return escape_control_characters(" ".join(self._redact(text).split()))
 
     def _store(self, line: str) -> None:

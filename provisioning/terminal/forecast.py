@@ -42,10 +42,7 @@ class Stage(Protocol):
     def rest(self, elapsed: float, stretch: float) -> float:
         """Return the remaining work, in seconds at a slowness of 1.
 
-        Args:
-            elapsed: The wall-clock seconds since the stage started.
-            stretch: The factor by which the stage currently takes longer than expected.
-
+        `elapsed` is the wall-clock seconds since the stage started, and `stretch` is its current slowdown factor.
         """
         ...
 

@@ -22,13 +22,7 @@ FILE = Path(__file__).with_name("reference.json")
 
 @dataclass(frozen=True, slots=True)
 class MachineSpeed:
-    """The speed of a machine.
-
-    Attributes:
-        processors: The number of CPUs.
-        probe: The CPU seconds that the fixed benchmark in `benchmark_machine` takes.
-
-    """
+    """The speed of a machine: its CPU count, and the CPU seconds that `benchmark_machine` takes (`probe`)."""
 
     processors: int
     probe: float
@@ -57,15 +51,8 @@ class Artifact:
 class ReferenceTimings:
     """Durations in seconds, measured on ``machine``.
 
-    Attributes:
-        machine: The reference machine.
-        build: The time to build the lab.
-        removal: The time to remove the lab.
-        commands: The duration of each make target, excluding artifact builds.
-        artifacts: The build of each artifact.
-        units: The time from the start of the lab build until each unit is ready.
-        scenarios: The duration of each scenario.
-
+    `build` and `removal` refer to the lab. `commands` has each make target, excluding artifact builds. `units` has
+    the time from the start of the lab build until each unit is ready.
     """
 
     machine: MachineSpeed

@@ -19,7 +19,6 @@ class ProgressStatus:
     """The progress of a command at one moment.
 
     Attributes:
-        stage: The name of the current stage.
         count: The progress within the stage as text, or "".
         elapsed: The seconds since the command started.
         left: The remaining time as text, such as "about 3 min left", or "" if unknown.

@@ -43,13 +43,8 @@ FILE = "variant.toml"
 class Edit:
     """A text replacement in a file of the platform's repository.
 
-    Attributes:
-        file: The file's path in the repository.
-        text: The text to replace, which must occur exactly once.
-        by: The replacement.
-        until: If set, everything up to the next occurrence of this text is replaced too; "" means the end of the
-            file.
-
+    `text` must occur exactly once, and is replaced with `by`. If `until` is set, everything up to its next
+    occurrence is replaced too; "" means the end of the file.
     """
 
     file: str

@@ -88,7 +88,7 @@ def form_raft_cluster(lab: Lab, replicas: tuple[Replica, ...]) -> tuple[str, ...
 
 
 def describe_non_voters(configuration: dict[str, Any]) -> tuple[str, ...]:
-    """Return the reason for each server that does not vote, from the answer of sys/storage/raft/configuration."""
+    """Return the reason for each server that does not vote, given the response of sys/storage/raft/configuration."""
     servers = configuration.get("data", {}).get("config", {}).get("servers", ())
     voters = {server["node_id"] for server in servers if server.get("voter")}
     return tuple(f"{name} does not vote yet" for name in REPLICAS if name not in voters)
@@ -96,7 +96,7 @@ def describe_non_voters(configuration: dict[str, Any]) -> tuple[str, ...]:
 
 def _initialize(lab: Lab, name: str) -> None:
     # The servers unseal themselves (auto-unseal); the recovery keys are for a lost root token.
-    # The token is in this one answer only, and is lost if the request times out.
+    # The root token is only in this response, and is lost if the request times out.
     response = vault_api.connect(lab, name).send(
         "PUT", "sys/init", {"recovery_shares": 1, "recovery_threshold": 1}, timeout=_INIT_TIMEOUT
     )

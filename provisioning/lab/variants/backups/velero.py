@@ -44,7 +44,7 @@ def _run_velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
 
 def install(lab: Lab) -> None:
     """Install the server and the node agent with the key of the object store, and apply the storage location."""
-    name, key = (
+    key_id, key = (
         credentials.require_secret(lab, store.SECRET, secret_key, store.NAMESPACE)
         for secret_key in ("id", "key")
     )
@@ -55,7 +55,7 @@ def install(lab: Lab) -> None:
         *("install", "--apply", "--secret-file=/dev/stdin", *_OPTIONS),
         f"--image={images['velero']}",
         f"--plugins={images['velero-plugin-for-aws']}",
-        stdin=f"[default]\naws_access_key_id={name.reveal()}\naws_secret_access_key={key.reveal()}\n",
+        stdin=f"[default]\naws_access_key_id={key_id.reveal()}\naws_secret_access_key={key.reveal()}\n",
     )
     lab.apply(lab.render("velero_location.yaml", name=LOCATION, namespace=NAMESPACE, store=store))
 

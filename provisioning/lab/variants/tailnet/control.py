@@ -72,11 +72,11 @@ def run_headscale(lab: Lab, *arguments: str) -> str:
 
 def start(lab: Lab) -> None:
     """Start the server; create the user and the API key unless they exist."""
-    url, (key, ca) = urlsplit(settings(lab).control), credential_paths(lab.state).values()
-    server_certificate, name = ca.with_name("control.crt"), url.hostname or ""
-    certificates.create_ca(ca, "the lab's authority for the tailnet")
+    url, (api_key_file, ca_file) = urlsplit(settings(lab).control), credential_paths(lab.state).values()
+    server_certificate, name = ca_file.with_name("control.crt"), url.hostname or ""
+    certificates.create_ca(ca_file, "the lab's authority for the tailnet")
     if not server_certificate.exists():
-        certificates.issue_certificate(ca, server_certificate, name, serves=(name,))
+        certificates.issue_certificate(ca_file, server_certificate, name, serves=(name,))
     values = {"url": url.geturl(), "port": url.port, "addresses": ADDRESSES, "user": USER, "tag": TAG}
     lab.serve(
         HOST,
@@ -94,19 +94,19 @@ def start(lab: Lab) -> None:
         },
     )
     eventually(
-        lambda: http.get(lab.vantage(HOST), f"{url.geturl()}/health", verify=ca, timeout=3.0),
-        lambda answer: isinstance(answer, http.Response),
+        lambda: http.get(lab.vantage(HOST), f"{url.geturl()}/health", verify=ca_file, timeout=3.0),
+        lambda response: isinstance(response, http.Response),
         expected="Headscale listens",
         timeouts=STARTUP_TIMEOUTS,
     )
     if not json.loads(run_headscale(lab, "users", "list")):
         run_headscale(lab, "users", "create", USER)
-        key.unlink(missing_ok=True)  # a new database knows no key
-    if not key.exists():
-        unfinished = key.with_suffix(".unfinished")
+        api_key_file.unlink(missing_ok=True)  # a new database knows no key
+    if not api_key_file.exists():
+        unfinished = api_key_file.with_suffix(".unfinished")
         unfinished.touch(mode=0o600)
         unfinished.write_text(json.loads(run_headscale(lab, "apikeys", "create", "--expiration=365d")))
-        unfinished.rename(key)
+        unfinished.rename(api_key_file)
 
 
 UNIT: Unit[Lab] = Unit(

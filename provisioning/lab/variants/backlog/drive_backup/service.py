@@ -46,7 +46,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         start=start,
         gate=Gate(
             observe=lambda lab: http.get(lab.vantage("workstation"), f"http://{_address(lab)}/", timeout=5.0),
-            until=lambda answer: isinstance(answer, http.Response),
+            until=lambda response: isinstance(response, http.Response),
             expected="the Google Drive substitute responds",
             timeouts="registry",
         ),

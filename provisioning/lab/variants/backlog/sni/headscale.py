@@ -37,7 +37,7 @@ UNIT: Unit[Lab] = Unit(
         observe=lambda lab: http.get(
             lab.vantage("internet"), f"https://{lab.front.own_sites[-1]}/health", verify=False, timeout=3.0
         ),
-        until=lambda answer: isinstance(answer, http.Response) and "pass" in answer.text,
+        until=lambda response: isinstance(response, http.Response) and "pass" in response.text,
         expected="Headscale is reachable from the internet on port 443",
         timeouts="name_server",
     ),
