@@ -1,4 +1,4 @@
-"""Send every request of a scenario to the ingress of the throwaway cluster, without asking any DNS server."""
+"""Send every request of a scenario to the ingress of the throwaway cluster, without any DNS lookup."""
 
 from __future__ import annotations
 
@@ -106,7 +106,7 @@ class IngressVantage:
         return next(serving, services[0])
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
-        """Run kubectl, or a program whose connections a proxy can lead to the ingress."""
+        """Run kubectl, or a program whose connections a proxy can route to the ingress."""
         words = [word for word in argv if word != "env" and "=" not in word]
         program, local = Path(words[0] if words else "").name, LocalVantage(self.name)
         if program == "kubectl":
@@ -127,10 +127,10 @@ class IngressVantage:
 
 
 def _list_addresses(item: JsonObject) -> set[str]:
-    balanced = get_list(item, "status", "loadBalancer", "ingress")
+    load_balancers = get_list(item, "status", "loadBalancer", "ingress")
     return {
         str(entry.get("ip") or entry.get("value"))
-        for entry in (*balanced, *get_list(item, "status", "addresses"))
+        for entry in (*load_balancers, *get_list(item, "status", "addresses"))
     }
 
 

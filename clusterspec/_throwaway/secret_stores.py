@@ -75,8 +75,8 @@ class Replacer:
         }
         metadata = get(manifest, "metadata", default={})
         for field in ("labels", "annotations"):
-            if more := get(template, "metadata", field, default={}):
-                yaml_files.ensure_mapping(metadata, field).update(more)
+            if template_entries := get(template, "metadata", field, default={}):
+                yaml_files.ensure_mapping(metadata, field).update(template_entries)
         secret_type = template.get("type") or manifest.get("type") or "Opaque"
         manifest.clear()
         manifest.update(apiVersion="v1", kind="Secret", metadata={**metadata, "name": name}, type=secret_type)
@@ -115,26 +115,28 @@ class Replacer:
             return
         spec = obj.get("spec", "externalSecretSpec", default={}) or obj.get("spec", default={})
         name = str(get(spec, "target", "name", default=obj.name))
-        given = self._placeholders.find_given(obj.namespace, name)
+        test_values = self._placeholders.find_given(obj.namespace, name)
         for entry in iter_mappings(spec.get("data")):
             reference, key = get(entry, "remoteRef", default={}), str(entry.get("secretKey"))
             field = str(reference.get("property") or "")
             if reference.get("decodingStrategy") in {"Base64", "Base64URL"}:
-                value = given[key] if key in given else self._placeholders.generate(key)
+                value = test_values[key] if key in test_values else self._placeholders.generate(key)
                 yield reference, field, base64.b64encode(value.encode()).decode()
             else:
                 yield (
                     reference,
                     field,
-                    given.get(key) if field or key in given else self._placeholders.generate(key),
+                    test_values.get(key) if field or key in test_values else self._placeholders.generate(key),
                 )
         template = get(spec, "target", "template", default={})
         config_maps = [get(entry, "configMap", "name") for entry in get(template, "templateFrom", default=[])]
-        holders = [
+        config_map_bodies = [
             other.body for other in self._objects if other.kind == "ConfigMap" and other.name in config_maps
         ]
         templates = " ".join(
-            str(text) for holder in (template, *holders) for text in get(holder, "data", default={}).values()
+            str(text)
+            for holder in (template, *config_map_bodies)
+            for text in get(holder, "data", default={}).values()
         )
         fields = {
             "".join(field)
@@ -145,10 +147,12 @@ class Replacer:
             if reference := get(entry, "extract", default={}):
                 prefix = _find_added_prefix(entry)
                 wanted = {
-                    key for key in (*given, *(fields or self._expected_keys[name])) if key.startswith(prefix)
+                    key
+                    for key in (*test_values, *(fields or self._expected_keys[name]))
+                    if key.startswith(prefix)
                 }
                 for key in sorted(wanted or {f"{prefix}password"}):
-                    yield reference, key.removeprefix(prefix), given.get(key)
+                    yield reference, key.removeprefix(prefix), test_values.get(key)
 
 
 def _find_added_prefix(entry: dict[str, Any]) -> str:

@@ -1,4 +1,4 @@
-"""Commit the copy, and make it reachable for the cluster."""
+"""Commit the copy of the repository, and serve it to the cluster over Git's HTTP protocol."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def find_source_address(node_address: str) -> str:
 
 @contextlib.contextmanager
 def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[int]:
-    """Run the Git server and yield its port. It listens on `address`, or everywhere if that is a translated one."""
+    """Run the Git server and yield its port. It listens on `address`, or on all addresses if that is behind NAT."""
     with socket.socket() as probe:
         try:
             probe.bind((address, 0))
@@ -92,7 +92,7 @@ def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[int]:
 
 
 def build_service(address: str, port: int) -> list[dict[str, Any]]:
-    """Return the objects that lead the host of `make_url` to the Git server."""
+    """Return the objects that route the host of `make_url` to the Git server."""
     metadata = {"name": "git", "namespace": NAMESPACE}
     return [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}},

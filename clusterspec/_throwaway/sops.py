@@ -63,10 +63,10 @@ def _decode_base64(value: object) -> str:
 
 
 def _replace_in_file(name: str, text: str, placeholders: Placeholders) -> str:
-    given = placeholders.find_given("", name)
+    test_values = placeholders.find_given("", name)
 
     def choose_value(key: str, hint: str) -> str:
-        return given[key] if key in given else placeholders.generate(hint)
+        return test_values[key] if key in test_values else placeholders.generate(hint)
 
     documents = yaml_files.parse_if_valid(text)
     if not any(get(document, "sops", "mac") for document in documents):
@@ -86,24 +86,24 @@ def _replace_in_file(name: str, text: str, placeholders: Placeholders) -> str:
 
 
 def _replace_in_manifest(manifest: dict[str, Any], file: str, placeholders: Placeholders) -> None:
-    given = placeholders.find_given("", file)
+    test_values = placeholders.find_given("", file)
     if manifest.get("kind") == "Secret":
-        given |= placeholders.find_given(*get_secret_name(manifest))
+        test_values |= placeholders.find_given(*get_secret_name(manifest))
         data = get(manifest, "data", default={})
         encrypted = (key for key, value in data.items() if _ENCRYPTED.match(str(value)))
-        set_secret_values(manifest, {key: placeholders.generate(key) for key in encrypted} | given)
+        set_secret_values(manifest, {key: placeholders.generate(key) for key in encrypted} | test_values)
     for mapping in yaml_files.iter_nested_mappings(manifest):
         for key, value in mapping.items():
-            mapping[key] = _replace_value(key, value, given, placeholders)
+            mapping[key] = _replace_value(key, value, test_values, placeholders)
 
 
-def _replace_value(key: str, value: Any, given: Mapping[str, str], placeholders: Placeholders) -> Any:
+def _replace_value(key: str, value: Any, test_values: Mapping[str, str], placeholders: Placeholders) -> Any:
     if isinstance(value, list):
-        return [_replace_value(key, item, given, placeholders) for item in value]
+        return [_replace_value(key, item, test_values, placeholders) for item in value]
     if not isinstance(value, str) or not (match := _ENCRYPTED.fullmatch(value)):
         return value
-    if key in given:
-        return yaml_files.Plain(given[key]) if match[1] in _VALUES_BY_TYPE else given[key]
+    if key in test_values:
+        return yaml_files.Plain(test_values[key]) if match[1] in _VALUES_BY_TYPE else test_values[key]
     return _VALUES_BY_TYPE[match[1]] if match[1] in _VALUES_BY_TYPE else placeholders.generate(key)
 
 
@@ -157,6 +157,6 @@ def _inline_generator(kustomization: dict[str, Any], generator: Mapping[str, Any
         }
         for entry in iter_mappings(generator.get("secretFrom"))
     ]
-    for key, more in (("resources", get(generator, "files", default=[])), ("secretGenerator", secrets)):
-        if more:
-            kustomization[key] = [*get(kustomization, key, default=[]), *more]
+    for key, additions in (("resources", get(generator, "files", default=[])), ("secretGenerator", secrets)):
+        if additions:
+            kustomization[key] = [*get(kustomization, key, default=[]), *additions]

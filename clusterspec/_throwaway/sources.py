@@ -36,8 +36,8 @@ class Redirection:
             *(output.source.text("repoURL") for output in repository.synced if output.objects),
         ]
         self._addresses = {*repository.addresses, *map(normalize_repo_url, urls)} - {""}
-        own = [obj for obj in repository.written if self._is_flux_source(obj)]
-        self._names = {(obj.kind, obj.name) for obj in own}
+        flux_sources = [obj for obj in repository.written if self._is_flux_source(obj)]
+        self._names = {(obj.kind, obj.name) for obj in flux_sources}
         root_path = get_source_path(original.cluster.root.object) if original.cluster else None
         names = (
             sync.get("name")
@@ -46,22 +46,24 @@ class Redirection:
         )
         self.sync_name = str(next(filter(None, names), FLUX_SYSTEM))
         """The name of the source that `flux bootstrap` or Flux Operator creates."""
-        if not any(obj.name == self.sync_name for obj in own):
+        if not any(obj.name == self.sync_name for obj in flux_sources):
             self._names |= {(kind, self.sync_name) for kind in FLUX_SOURCE_KINDS}
         self.branches = {
             revision
             for output in original.repository.synced
-            if self._is_own(output.source.text("repoURL"))
+            if self._is_original_url(output.source.text("repoURL"))
             and _BRANCH_NAME.fullmatch(revision := output.source.text("targetRevision"))
         } - {"HEAD"}
         """The revisions that Applications follow. The served repository has a branch for each."""
 
-    def _is_own(self, url: object) -> bool:
+    def _is_original_url(self, url: object) -> bool:
         return isinstance(url, str) and normalize_repo_url(url) in self._addresses
 
     def _is_flux_source(self, obj: RenderedObject) -> bool:
         written_url = get(obj.source.body, "spec", "url") if obj.source else None
-        return obj.kind in FLUX_SOURCE_KINDS and any(map(self._is_own, (obj.get("spec", "url"), written_url)))
+        return obj.kind in FLUX_SOURCE_KINDS and any(
+            map(self._is_original_url, (obj.get("spec", "url"), written_url))
+        )
 
     def edit_manifests(self, deployment: Deployment, editor: Editor, log: ChangeLog) -> None:
         """Edit Flux' sources and Argo CD's Applications, and leave out their credentials."""
@@ -71,7 +73,11 @@ class Redirection:
                 editor.edit(obj, self._convert_source)
                 if obj.kind != "GitRepository" and id(obj) in deployed:
                     log.record_replaced(str(obj), "replaced by a GitRepository for the copy")
-            elif obj.kind == "Secret" and _is_for_argo(obj) and self._is_own(decode_data(obj).get("url")):
+            elif (
+                obj.kind == "Secret"
+                and _is_for_argo(obj)
+                and self._is_original_url(decode_data(obj).get("url"))
+            ):
                 if editor.leave_out(obj) and id(obj) in deployed:
                     log.record_left_out(str(obj), "it has the credentials for the real repository")
             elif obj.kind == "AppProject" and self._allow_in_project(to_builtin_types(obj.body)):
@@ -110,7 +116,7 @@ class Redirection:
             if self._is_artifact_reference(mapping):
                 mapping["kind"] = "GitRepository"
                 mapping.pop("apiVersion", None)
-            elif self._is_own(mapping.get("repoURL")):
+            elif self._is_original_url(mapping.get("repoURL")):
                 mapping["repoURL"] = self._url
                 mapping.update(dict.fromkeys({"targetRevision", "revision"} & mapping.keys(), BRANCH))
 
@@ -119,7 +125,7 @@ class Redirection:
         addresses = {
             normalize_repo_url(url)
             for output in deployment.repository.synced
-            if self._is_own(url := output.source.text("repoURL"))
+            if self._is_original_url(url := output.source.text("repoURL"))
         }
         if not addresses:
             return
@@ -142,7 +148,7 @@ class Redirection:
             if argo.is_application(obj) or body is not obj.body:
                 mappings = yaml_files.iter_nested_mappings(body.get("spec", body))
                 urls += (mapping.get("repoURL") for mapping in mappings)
-            if any(map(self._is_own, urls)):
+            if any(map(self._is_original_url, urls)):
                 yield obj
 
     def build_source(self, namespace: str, name: str) -> dict[str, Any]:

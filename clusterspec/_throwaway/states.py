@@ -1,4 +1,4 @@
-"""Observe how far a bootstrap has come."""
+"""Read the readiness of the GitOps objects and workloads of a cluster that is being bootstrapped."""
 
 from __future__ import annotations
 
@@ -82,11 +82,11 @@ class Observation:
 def observe(api: Api) -> Observation:
     """Read the GitOps objects, then the workloads that they have created. Raises CannotObserve."""
     with api.burst:
-        versions, defined = objects.discover_group_versions(api), _list_custom_kinds(api)
+        versions, crd_names = objects.discover_group_versions(api), _list_custom_kinds(api)
         states = [
             _read_gitops_state(kind, f"{versions[group][0]}/namespaces/{{}}/{plural}/{{}}", item)
             for kind, (group, plural) in GITOPS_KINDS.items()
-            if group in versions and f"{plural}.{group}" in defined
+            if group in versions and f"{plural}.{group}" in crd_names
             for item in api.list(f"the {plural}", f"{versions[group][0]}/{plural}")
         ]
         for kind, plural in _WORKLOAD_KINDS.items():

@@ -1,4 +1,4 @@
-"""Give the cluster what a real one has around it: DNS records, load balancer addresses, and its first Secrets."""
+"""Provide what a real cluster gets from its environment: DNS records, load balancer addresses and initial Secrets."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def send(api: Api, method: str, path: str, body: Mapping[str, Any] | None = None
 
 
 class Surroundings:
-    """Adds each of these things as soon as the bootstrap has created its namespace or Service."""
+    """Creates each substitute as soon as the bootstrap has created its namespace or Service."""
 
     def __init__(self, api: Api, plan: Plan, ingress: str | None) -> None:
         self._api, self._plan, self._ingress = api, plan, ingress
@@ -98,10 +98,10 @@ class Surroundings:
             send(self._api, "POST", _STORAGE_CLASSES, {**default, "metadata": {"name": name}})
 
     def update(self, observation: Observation) -> None:
-        """Supply what has become possible. A request that fails is repeated after the next observation."""
+        """Supply new namespaces and Services. A failed request is repeated after the next observation."""
         for namespace in sorted(observation.namespaces - self._supplied):
             with contextlib.suppress(CannotObserve):
-                for plural, manifest in self._list_supplies(namespace):
+                for plural, manifest in self._list_initial_objects(namespace):
                     send(self._api, "POST", f"/api/v1/namespaces/{namespace}/{plural}", manifest)
                 self._supplied.add(namespace)
         with contextlib.suppress(CannotObserve):
@@ -116,7 +116,7 @@ class Surroundings:
                 with contextlib.suppress(CannotObserve):
                     send(self._api, "PATCH", path, {"status": status})
 
-    def _list_supplies(self, namespace: str) -> Iterator[tuple[str, dict[str, Any]]]:
+    def _list_initial_objects(self, namespace: str) -> Iterator[tuple[str, dict[str, Any]]]:
         pair, metadata = self._plan.placeholders.read_pair("ca"), {"name": CA_NAME}
         yield "configmaps", {"metadata": metadata, "data": {"ca.crt": pair["tls.crt"]}}
         # A ClusterIssuer reads its key from a namespace that only cert-manager's arguments name.

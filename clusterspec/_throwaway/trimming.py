@@ -1,4 +1,4 @@
-"""Remove the settings that reach the outside from objects that are otherwise deployed."""
+"""Remove the settings that reach external systems from objects that are otherwise deployed."""
 
 from __future__ import annotations
 
@@ -176,11 +176,15 @@ class Trimmer:
         if match is None:
             return text, []
         words = re.sub(r"[^a-z0-9]+", "_", setting.lower())
-        what = next((what for what, pattern in _ADDRESS_SETTINGS.items() if pattern.search(words)), "")
-        what = "mail server" if re.search(r"(smtps?|submissions?)://", match["before"]) else what
-        if not (what and self._is_external(text)):
+        setting_kind = next(
+            (setting_kind for setting_kind, pattern in _ADDRESS_SETTINGS.items() if pattern.search(words)), ""
+        )
+        setting_kind = (
+            "mail server" if re.search(r"(smtps?|submissions?)://", match["before"]) else setting_kind
+        )
+        if not (setting_kind and self._is_external(text)):
             return text, []
-        return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", [what]
+        return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", [setting_kind]
 
 
 def _is_set(value: Any) -> bool:

@@ -73,9 +73,9 @@ class Watcher:
 
     def wait(self, required: Collection[Ref] = ()) -> Result:
         """Wait until the `required` objects exist and all objects are ready. Raises CannotObserve."""
-        tracker, custom = ProgressTracker(self.clock.now()), list[State]()
-        answered = inspected = self.clock.now()
-        previous: object = None
+        tracker, custom_states = ProgressTracker(self.clock.now()), list[State]()
+        last_response_at = last_inspection_at = self.clock.now()
+        previous_outcome: object = None
         observation = Observation([])
         while True:
             try:
@@ -86,28 +86,28 @@ class Watcher:
                     state.ref for state in observation.states
                 }
                 tracker.update(observation, now)
-                is_stalled = now - max(tracker.last_progress, inspected) >= _INSPECTION_SECONDS
+                is_stalled = now - max(tracker.last_progress, last_inspection_at) >= _INSPECTION_SECONDS
                 is_due = now - tracker.last_progress >= self.quiet
                 if is_complete or is_stalled or is_due:
-                    custom, inspected = list(states.read_custom_states(self.api)), now
+                    custom_states, last_inspection_at = list(states.read_custom_states(self.api)), now
                     tracker.inspect_pods(self.api, observation, now)
-                observation = replace(observation, states=[*observation.states, *custom])
+                observation = replace(observation, states=[*observation.states, *custom_states])
                 tracker.update(observation, now)
-                answered = now
+                last_response_at = now
             except CannotObserve:
                 # The API server of a new cluster is busy, and an APIService may not be available yet.
-                if self.clock.now() - answered > max(self.quiet, 120.0):
+                if self.clock.now() - last_response_at > max(self.quiet, 120.0):
                     raise
                 self.clock.sleep(POLL_SECONDS)
                 continue
             permanent = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
             # An outcome must hold for two observations, since a controller may be about to create more objects.
             outcome = permanent or (is_complete and not observation.pending and len(observation.states))
-            if outcome and outcome == previous:
+            if outcome and outcome == previous_outcome:
                 return Result(observation, "its controller will not get past this" if permanent else "")
             if why := "" if outcome else self._explain_giving_up(tracker, observation, now):
                 return Result(observation, why)
-            previous = outcome
+            previous_outcome = outcome
             self._retry(observation, tracker.last_ready, now)
             self.clock.sleep(POLL_SECONDS)
 

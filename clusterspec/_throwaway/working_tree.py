@@ -136,8 +136,8 @@ def _check_total_size(checkout: Path, size: int) -> None:
 def _explain_omission(file: Path, size: int) -> str:
     if size > MAX_FILE_BYTES:
         return f"it is larger than {MAX_FILE_BYTES // limits.MIB} MiB"
-    what = describe_access(_read_text(file) or "")
-    return what and f"it is {what}"
+    access_kind = describe_access(_read_text(file) or "")
+    return access_kind and f"it is {access_kind}"
 
 
 def describe_access(text: str) -> str:

@@ -130,7 +130,7 @@ class Workspace:
         return True
 
     def build_environment(self, journal: Journal | None = None) -> dict[str, str]:
-        """Return the whole environment of a command."""
+        """Return all environment variables of a command."""
         journal = journal or Journal(())
         inherited = ("PATH", "LANG", "TMPDIR", *journal.variables)
         return {
@@ -145,14 +145,14 @@ class Workspace:
     ) -> str:
         """Run a command in the workspace and return its output. Raises UserError if it fails."""
         with (
-            tempfile.NamedTemporaryFile("w", dir=self.folder, encoding="utf-8") as given,
+            tempfile.NamedTemporaryFile("w", dir=self.folder, encoding="utf-8") as input_file,
             tempfile.TemporaryFile("w+", dir=self.folder, encoding="utf-8", errors="replace") as output,
             tempfile.TemporaryFile("w+", dir=self.folder, encoding="utf-8", errors="replace") as errors,
         ):
-            given.write(stdin)
-            given.flush()
+            input_file.write(stdin)
+            input_file.flush()
             with subprocess.Popen(
-                ["/bin/sh", "-c", _GUARD, "sh", given.name, *argv],
+                ["/bin/sh", "-c", _GUARD, "sh", input_file.name, *argv],
                 stdin=subprocess.PIPE,
                 stdout=output,
                 stderr=errors,

@@ -134,9 +134,6 @@ class Application:
 
     Attributes:
         name: The product name. In lowercase, it is the subpackage name and the key in `[relying_parties]`.
-        api: The login and account operations over plain HTTP.
-        pages: The login operations in a browser.
-        sign_in: The typical SSO configuration.
         credential: The `[credentials]` entry used to read accounts; "" if accounts are publicly readable.
         removal_credential: The entry used to remove accounts, if it differs from `credential`.
         administrator: The default username for the credential; "" if the credential is a token.

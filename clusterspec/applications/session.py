@@ -59,13 +59,7 @@ class Session:
     """An API session with one application.
 
     Requests time out after 30 s. A failed request raises `Found`. The `act` argument of each method describes the
-    action, completing the sentence "a user cannot …".
-
-    Attributes:
-        application: The application's key in the inventory, such as "gitea".
-        host: The application's public hostname.
-        headers: The headers that carry the user's token, if any.
-
+    action, completing the sentence "a user cannot …". `application` is a key in the inventory, such as "gitea".
     """
 
     application: str

@@ -29,14 +29,10 @@ class _Inventory(Protocol):
 def get_unsupported_reason(
     name: str, inventory: _Inventory, *, client: bool = False, admin_group: bool = False
 ) -> str:
-    """Return why a scenario cannot run for an application, or "" if it can.
+    """Return why a scenario cannot run for a product, such as "Gitea", or "" if it can.
 
-    Args:
-        name: The product name, such as "Gitea".
-        inventory: The description of the cluster.
-        client: Whether the scenario needs the application's OIDC client secret.
-        admin_group: Whether the scenario needs a group whose members become administrators.
-
+    Set `client` if the scenario needs the application's OIDC client secret, and `admin_group` if it needs a group whose
+    members become administrators.
     """
     slug = name.lower()
     party = inventory.relying_parties.get(slug)

@@ -67,7 +67,7 @@ def _read_hunks(checkout: Checkout, old: str, new: str, commit: Commit) -> list[
     return hunks
 
 
-def _read_own_hunks(checkout: Checkout, commit: Commit) -> list[_Hunk]:
+def _read_commit_hunks(checkout: Checkout, commit: Commit) -> list[_Hunk]:
     return _read_hunks(checkout, commit.parents[0], commit.id, commit)
 
 
@@ -75,7 +75,7 @@ def _overlap(first: range, second: range) -> bool:
     return first == second or (first.start < second.stop and second.start < first.stop)
 
 
-def _touch(first: range, second: range) -> bool:
+def _overlap_or_adjoin(first: range, second: range) -> bool:
     """Whether Git would report a conflict, which it also does for adjacent lines."""
     return first.start <= second.stop and second.start <= first.stop
 
@@ -86,25 +86,27 @@ def _collect_lines(hunks: Iterable[_Hunk]) -> set[tuple[str, str]]:
 
 def _is_absent_at(checkout: Checkout, commit: Commit, revision: str) -> bool:
     """Whether all lines that a commit changed are the same at a revision as before the commit."""
-    own, remaining = (
-        _read_own_hunks(checkout, commit),
+    commit_hunks, remaining_hunks = (
+        _read_commit_hunks(checkout, commit),
         _read_hunks(checkout, commit.parents[0], revision, commit),
     )
-    is_effective = not all(_COMMENT.fullmatch(line) for hunk in own for line in hunk.lines)
+    is_effective = not all(_COMMENT.fullmatch(line) for hunk in commit_hunks for line in hunk.lines)
     return is_effective and not any(
-        hunk.file == other.file and _overlap(hunk.old, other.old) for hunk in own for other in remaining
+        hunk.file == other.file and _overlap(hunk.old, other.old)
+        for hunk in commit_hunks
+        for other in remaining_hunks
     )
 
 
 def is_in_effect(checkout: Checkout, commit: Commit, revision: str) -> bool:
     """Whether a later revision still has a line that a commit wrote, or lacks one that it only deleted."""
-    own = _collect_lines(_read_own_hunks(checkout, commit))
-    written = {(file, line) for file, line in own if line.startswith("+")} or own
+    changed_lines = _collect_lines(_read_commit_hunks(checkout, commit))
+    written = {(file, line) for file, line in changed_lines if line.startswith("+")} or changed_lines
     return not written.isdisjoint(_collect_lines(_read_hunks(checkout, commit.parents[0], revision, commit)))
 
 
 def _find_undoing_commit(checkout: Checkout, commit: Commit, later: Sequence[Commit]) -> Commit | None:
-    """Return the commit that undid another one for good. ``later`` has the newest commit first."""
+    """Return the commit that permanently undid another one. ``later`` has the newest commit first."""
     related = [other for other in reversed(later) if not set(other.files).isdisjoint(commit.files)]
     undoing = next(
         (other for other in related[:_MAX_COMMITS] if _is_absent_at(checkout, commit, other.id)), None
@@ -115,13 +117,13 @@ def _find_undoing_commit(checkout: Checkout, commit: Commit, later: Sequence[Com
 
 
 def find_cancelled_commits(checkout: Checkout, commits: Sequence[Commit]) -> set[Commit]:
-    """Return the commits that a later one undid, and those that did nothing else. The newest must be first."""
+    """Return the reverted commits and their pure reverts. `commits` must have the newest commit first."""
     cancelled = set[Commit]()
     for index in reversed(range(min(len(commits), _MAX_COMMITS))):
         commit = commits[index]
         if commit not in cancelled and (undoing := _find_undoing_commit(checkout, commit, commits[:index])):
             inverse = _collect_lines(_read_hunks(checkout, commit.id, commit.parents[0], commit))
-            is_pure_revert = _collect_lines(_read_own_hunks(checkout, undoing)) <= inverse
+            is_pure_revert = _collect_lines(_read_commit_hunks(checkout, undoing)) <= inverse
             cancelled |= {commit, undoing} if is_pure_revert else {commit}
     return cancelled
 
@@ -152,8 +154,8 @@ def _undoes_earlier_commit(checkout: Checkout, commit: Commit) -> bool:
 def _has_conflict(checkout: Checkout, commit: Commit, revision: str) -> bool:
     later = _read_hunks(checkout, commit.id, revision, commit)
     return any(
-        hunk.file == other.file and _touch(hunk.new, other.old)
-        for hunk in _read_own_hunks(checkout, commit)
+        hunk.file == other.file and _overlap_or_adjoin(hunk.new, other.old)
+        for hunk in _read_commit_hunks(checkout, commit)
         for other in later
     )
 
@@ -167,7 +169,7 @@ def is_safe_to_revert(checkout: Checkout, commit: Commit, revisions: tuple[str, 
         earlier = _read_hunks(checkout, revisions[0], commit.parents[0], commit)
         rewrites_earlier_commit = any(
             hunk.file == other.file and _overlap(hunk.old, other.new)
-            for hunk in _read_own_hunks(checkout, commit)
+            for hunk in _read_commit_hunks(checkout, commit)
             for other in earlier
             if not all(map(_COMMENT.fullmatch, other.lines))
         )

@@ -14,14 +14,7 @@ from clusterspec.jsonobjects import JsonObject
 
 @dataclass(frozen=True, slots=True)
 class CopyOperation:
-    """One copy operation of an ArtifactGenerator.
-
-    Attributes:
-        pattern: The source file, directory or glob.
-        to: The destination path in the artifact.
-        excluded: Globs of the files that are not copied.
-
-    """
+    """One copy operation of an ArtifactGenerator, from a file, directory or glob to a path in the artifact."""
 
     pattern: str
     to: str

@@ -1,4 +1,4 @@
-"""Changed CronJobs: the result of running one on request."""
+"""The rule for a changed CronJob that fails when it is run on request."""
 
 from clusterspec.findings.rule import Rule
 

@@ -72,22 +72,22 @@ def _blame_commits(
 ) -> Blame:
     if len(commits) > _MAX_COMMITS:
         return Blame(changed.range)
-    touches = _classify_commits(checkout, commits, changed, folder)
-    touches |= {commit: Affected.NO for commit in commits if commit in ruled_out}
-    touches |= dict.fromkeys(_find_cancelled(checkout, [*filter(touches.get, commits)]), Affected.NO)
-    certain_commits = [commit for commit in commits if touches[commit] is Affected.YES]
+    ratings = _classify_commits(checkout, commits, changed, folder)
+    ratings |= {commit: Affected.NO for commit in commits if commit in ruled_out}
+    ratings |= dict.fromkeys(_find_cancelled(checkout, [*filter(ratings.get, commits)]), Affected.NO)
+    certain_commits = [commit for commit in commits if ratings[commit] is Affected.YES]
     candidates = tuple(
-        certain_commits or [commit for commit in commits if touches[commit] is Affected.PERHAPS]
+        certain_commits or [commit for commit in commits if ratings[commit] is Affected.PERHAPS]
     )
     if not candidates:
         # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
         return Blame(changed.range)
     is_known = len(commits) == 1 or (
-        len(certain_commits) == 1 and not _has_other_candidates(touches, changed)
+        len(certain_commits) == 1 and not _has_other_candidates(ratings, changed)
     )
     if not is_known:
-        candidates = tuple(commit for commit in commits if touches[commit])
-    return _name_commits(checkout, changed.range, candidates, is_known=is_known)
+        candidates = tuple(commit for commit in commits if ratings[commit])
+    return _build_blame(checkout, changed.range, candidates, is_known=is_known)
 
 
 def _is_restored(changed: Difference, checkout: Checkout) -> bool:
@@ -113,12 +113,12 @@ def _is_restored(changed: Difference, checkout: Checkout) -> bool:
 
 
 def _find_cancelled(checkout: Checkout, candidates: list[Commit]) -> set[Commit]:
-    """Return the candidates that have no effect together, unless there are no others."""
+    """Return the candidates that cancel each other out, or none if all of them do."""
     cancelled = _reverts.find_cancelled_commits(checkout, candidates)
     return cancelled if len(cancelled) < len(candidates) else set()
 
 
-def _name_commits(
+def _build_blame(
     checkout: Checkout, revisions: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
 ) -> Blame:
     is_safe = is_known and revisions and _reverts.is_safe_to_revert(checkout, candidates[0], revisions)
@@ -134,12 +134,12 @@ def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     try:
         commits = checkout.commits(*failed.range)
         inputs = KustomizeInputs(checkout, failed.revisions[1].path, failed.range)
-        editing = [commit for commit in commits if not inputs.files.isdisjoint(commit.files)]
-        cancelled = _find_cancelled(checkout, editing)
+        editing_commits = [commit for commit in commits if not inputs.files.isdisjoint(commit.files)]
+        cancelled = _find_cancelled(checkout, editing_commits)
     except GitFailed:
         return range_blame
-    candidates = tuple(commit for commit in editing if commit not in cancelled)
-    return _name_commits(checkout, failed.range, candidates, is_known=len(candidates) == 1)
+    candidates = tuple(commit for commit in editing_commits if commit not in cancelled)
+    return _build_blame(checkout, failed.range, candidates, is_known=len(candidates) == 1)
 
 
 def _classify_commits(
@@ -150,12 +150,12 @@ def _classify_commits(
     return {commit: manifests.assess_commit(checkout, commit, inputs, changed) for commit in commits}
 
 
-def _has_other_candidates(touches: dict[Commit, Affected], changed: Difference) -> bool:
+def _has_other_candidates(ratings: dict[Commit, Affected], changed: Difference) -> bool:
     """Return whether a commit rated PERHAPS may also have contributed to the change.
 
     A change of a single field, or the addition or removal of an object, is attributed to one commit only.
     """
-    return Affected.PERHAPS in touches.values() and changed.action == "changed" and len(changed.fields) != 1
+    return Affected.PERHAPS in ratings.values() and changed.action == "changed" and len(changed.fields) != 1
 
 
 def format_revert_command(commits: tuple[Commit, ...]) -> str:

@@ -112,7 +112,7 @@ def read_data_settings(
                 unresolved.setdefault(label, set()).add(posixpath.normpath(path))
     return {
         **{name: _UNRESOLVED_PREFIX + key.digest(ref, *sorted(paths)) for name, paths in unresolved.items()},
-        **{name: key.digest(ref, *sorted(places)) for name, places in locations.items()},
+        **{name: key.digest(ref, *sorted(paths_on_volume)) for name, paths_on_volume in locations.items()},
     }
 
 
@@ -137,17 +137,17 @@ def _resolve_mounts(ref: Ref, workload: JsonObject, container: JsonObject) -> di
     volumes = {
         volume.get("name"): volume for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
     }
-    claim_templates = {
-        text_at(claim, "metadata.name")
-        for claim in filter_mappings(mapping_or_empty(workload, "spec").get("volumeClaimTemplates"))
+    pvc_templates = {
+        text_at(template, "metadata.name")
+        for template in filter_mappings(mapping_or_empty(workload, "spec").get("volumeClaimTemplates"))
     }
     locations: dict[str, str] = {}
     for mount in filter_mappings(container.get("volumeMounts")):
         volume, source = mapping_or_empty(volumes.get(mount.get("name"))), ""
-        if mount.get("name") in claim_templates:
+        if mount.get("name") in pvc_templates:
             source = f"volumeClaimTemplate {mount['name']}"
-        elif claim_name := text_at(volume, "persistentVolumeClaim.claimName"):
-            source = f"PVC {claim_name}"
+        elif pvc_name := text_at(volume, "persistentVolumeClaim.claimName"):
+            source = f"PVC {pvc_name}"
         elif (inline := inline_volumes.identify_volume(ref, volume)) and (
             not inline_volumes.is_host_path(inline) or host_paths.holds_data(ref, pod, volume, mount)
         ):

@@ -72,14 +72,14 @@ DataRisk = tuple[Finding, list[Difference]]
 
 def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding | None:
     """Report a PVC that no longer has the volume to which it was bound."""
-    claim, volume_ref = snapshot.get(pvc), Ref("PersistentVolume", "", former.name)
+    pvc_object, volume_ref = snapshot.get(pvc), Ref("PersistentVolume", "", former.name)
     volume = snapshot.get(volume_ref)
     is_recreated = bool(volume and former.uid and uid_of(volume) != former.uid)
-    if not (claim or snapshot.lacks(pvc)):
+    if not (pvc_object or snapshot.lacks(pvc)):
         return None
     is_in_use = any(
         _is_bound_to(candidate, former.name)
-        for candidate in (claim, volume and snapshot.get(get_bound_pvc(volume)))
+        for candidate in (pvc_object, volume and snapshot.get(get_bound_pvc(volume)))
     )
     if is_in_use and (not is_recreated or former.reclaim_policy == "Retain"):
         return None
@@ -90,8 +90,8 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
         for database in databases
     ):
         return None
-    is_terminating = "deletionTimestamp" in mapping_or_empty(claim, "metadata")
-    event = "is being deleted" if is_terminating else "was recreated" if claim else "was deleted"
+    is_terminating = "deletionTimestamp" in mapping_or_empty(pvc_object, "metadata")
+    event = "is being deleted" if is_terminating else "was recreated" if pvc_object else "was deleted"
     still_exists = bool(volume) and not is_recreated
     policy = text_at(volume, "spec.persistentVolumeReclaimPolicy") if still_exists else former.reclaim_policy
     if policy == "Retain":
@@ -117,10 +117,10 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
     )
 
 
-def _is_bound_to(claim: JsonObject, volume_name: str) -> bool:
-    return text_at(claim, "spec.volumeName") == volume_name and "deletionTimestamp" not in mapping_or_empty(
-        claim, "metadata"
-    )
+def _is_bound_to(pvc_object: JsonObject, volume_name: str) -> bool:
+    return text_at(
+        pvc_object, "spec.volumeName"
+    ) == volume_name and "deletionTimestamp" not in mapping_or_empty(pvc_object, "metadata")
 
 
 def find_risks(
@@ -270,15 +270,15 @@ def _find_second_writers(
     new_writers: Mapping[tuple[Ref, str], Counter[Ref]],
 ) -> Iterator[Finding]:
     for (pvc, sub_path), pods in new_writers.items():
-        former = old_writers.get((pvc, sub_path))
+        old_pods = old_writers.get((pvc, sub_path))
         modes: list[str] = mapping_or_empty(snapshot.get(pvc), "spec").get("accessModes") or []
         if (
-            former
-            and former.total() <= 1 < pods.total()
+            old_pods
+            and old_pods.total() <= 1 < pods.total()
             and "ReadWriteOnce" in modes
             and "ReadWriteMany" not in modes
         ):
-            for workload in pods - former:
+            for workload in pods - old_pods:
                 autoscalers = (
                     used for used in now.objects[workload].uses if used.kind == "HorizontalPodAutoscaler"
                 )

@@ -116,13 +116,8 @@ def _diff_fields(
 ) -> Iterator[FieldChange]:
     """Yield the changed fields, metadata last.
 
-    Args:
-        old: The object's earlier state.
-        new: The object's later state.
-        has_digests: Whether both states have digests that were made with the same key.
-        same_scrubbing: Whether both or neither of the states were scrubbed. Only then is a missing field a real
-            difference.
-
+    `has_digests` means that both states have digests made with the same key. `same_scrubbing` means that both or
+    neither were scrubbed; only then is a missing field a real difference.
     """
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
         old_value, new_value = old.fields.get(path), new.fields.get(path)

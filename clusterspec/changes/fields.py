@@ -201,9 +201,9 @@ class _Flattener:
 
     def _flatten_list(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
         """Flatten a list. Entries are keyed by name if possible, so an insertion does not shift the rest."""
-        own_names = [str(mapping_or_empty(entry).get("name", "")) for entry in entries]
-        if all(map(is_name, own_names)) and len({*own_names}) == len(entries):
-            for name, entry in zip(own_names, entries, strict=True):
+        entry_names = [str(mapping_or_empty(entry).get("name", "")) for entry in entries]
+        if all(map(is_name, entry_names)) and len({*entry_names}) == len(entries):
+            for name, entry in zip(entry_names, entries, strict=True):
                 rest = {field: value for field, value in entry.items() if field != "name"}
                 yield from self._flatten_value((*names, f"[{name}]"), rest)
         elif not any(isinstance(entry, dict | list) for entry in entries):

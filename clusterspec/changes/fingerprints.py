@@ -40,11 +40,9 @@ _KINDS_RECORDED_WHEN_OWNED = frozenset(
 def take_with_snapshot(
     api: Api, namespace: str = "", *, secrets: SecretDetail = "names", logs: bool = False
 ) -> tuple[Snapshot, Fingerprint]:
-    """Return a snapshot as `health.capture_snapshot` does, and from the same requests its fingerprint.
+    """Return a snapshot as `health.capture_snapshot` does, and a fingerprint built from the same responses.
 
-    Raises:
-        CannotObserve: the API does not answer, or does not list the pods.
-
+    Raises CannotObserve if the API server does not respond or does not list the pods.
     """
     builder = _FingerprintBuilder(key.load_key(api))
     snapshot = live.capture_snapshot(
@@ -61,12 +59,7 @@ def build_from_objects(
 ) -> Fingerprint:
     """Return the fingerprint of objects that have not been scrubbed.
 
-    Args:
-        items: The Kubernetes objects.
-        secret: The HMAC key for values that may be secret.
-        taken: The time at which the objects were read.
-        complete: For each kind, the namespaces for which `items` contains all objects.
-
+    `complete` lists, for each kind, the namespaces for which `items` contains all objects.
     """
     builder = _FingerprintBuilder(secret)
     builder.read(items)

@@ -25,8 +25,7 @@ class FailureOnset:
     """The two runs between which a failure began.
 
     Attributes:
-        good: The last run that did not have the failure and has a fingerprint.
-        before: The fingerprint of that run.
+        good: The last run that did not have the failure and has a fingerprint, which is `before`.
         bad: The first run with the failure, or None if that is the current run.
 
     """
@@ -55,11 +54,8 @@ class PastRuns:
     ) -> FailureOnset | None:
         """Return when a scenario's failure began, or None if no run without the failure has a fingerprint.
 
-        Args:
-            scenario: The id of the scenario.
-            was_absent: Tests whether an earlier run is known not to have had the failure.
-            was_there: Tests whether an earlier run is known to have had the failure.
-
+        `scenario` is an id. `was_absent` and `was_there` test whether an earlier run is known to have lacked or had the
+        failure.
         """
         bad: PastRun | None = None
         is_failure_continuous = True

@@ -51,7 +51,6 @@ class DesiredState:
         written: the time of the last write in ISO 8601; "" if unknown.
         by: the field manager of the last write; "" if unknown.
         applier: the Kustomization, HelmRelease or Application that applies the object.
-        owner: the object's owner.
         uses: the objects that it needs or that configure it.
         calls: the Services whose hostnames appear in its configuration.
         hosts: a route's hostnames, or a Service's load balancer addresses.
@@ -88,7 +87,6 @@ class Revision:
     A revision is a commit hash, another source-specific identifier, or "".
 
     Attributes:
-        applier: The Kustomization or Application.
         applied: The last revision that was applied successfully.
         attempted: The last revision that was tried. Its objects may be in the cluster even if the attempt failed.
         url: The source URL without credentials.
@@ -116,7 +114,7 @@ class Fingerprint:
         scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
         records_volumes: false for the fingerprints of older releases, which lack `DesiredState.volume`.
-        records_all_paths: false for those whose `DesiredState.data_settings` lack most paths outside a volume.
+        records_all_paths: false for older fingerprints whose `DesiredState.data_settings` lack most paths outside a volume.
 
     """
 
@@ -163,7 +161,6 @@ class Difference:
     """How one object differs between two fingerprints.
 
     Attributes:
-        action: Whether the object was added, removed or changed.
         fields: The changed fields. Empty if the object was added or removed, or if only its version changed.
         between: The capture times of the two fingerprints.
         at: The time at which the change was written; "" if unknown, as for a removal.

@@ -105,12 +105,12 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     if blame.commit or not (checkout and blame.range and blame.candidates and changed.fields):
         return blame
     try:
-        written = [
+        paths_by_commit = [
             (commit, _list_written_fields(checkout, commit, changed.object)) for commit in blame.candidates
         ]
         cosmetic_commits = {
             commit
-            for commit, written_paths in written
+            for commit, written_paths in paths_by_commit
             if _is_cosmetic_commit(checkout, commit, changed, written_paths)
         }
         in_effect = {
@@ -119,7 +119,7 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     except GitFailed:
         return blame
     effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
-    if not all(written_paths for _, written_paths in written):
+    if not all(written_paths for _, written_paths in paths_by_commit):
         return (
             commits.blame_change(changed, checkout, cleared=cosmetic_commits)
             if effective_fields and cosmetic_commits
@@ -128,7 +128,7 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     writers = set[Commit]()
     for field in effective_fields or changed.fields:
         # A field that no commit has written is a default of the API.
-        editors = [commit for commit, written_paths in written if field.path in written_paths]
+        editors = [commit for commit, written_paths in paths_by_commit if field.path in written_paths]
         # Several commits can each change their own line of a file in a ConfigMap.
         is_file = field.path.startswith("data.")
         writers.update(editors[:1], in_effect.intersection(editors) if is_file else ())
@@ -141,9 +141,11 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     return Blame(blame.range, (writer,), writer, commits.format_revert_command((writer,)) if is_safe else "")
 
 
-def _is_cosmetic_commit(checkout: Checkout, commit: Commit, changed: Difference, written: set[str]) -> bool:
+def _is_cosmetic_commit(
+    checkout: Checkout, commit: Commit, changed: Difference, written_paths: set[str]
+) -> bool:
     """Whether a commit changed only plain manifests, and only fields with no effect on this object."""
-    if not (written and all(is_inert(changed, FieldChange(path, "changed")) for path in written)):
+    if not (written_paths and all(is_inert(changed, FieldChange(path, "changed")) for path in written_paths)):
         return False
     parsed_files = (checkout.manifests(commit.id, file) for file in commit.files)
     return all(

@@ -28,16 +28,10 @@ def annotate_with_changes(
     checkouts: Sequence[Path] = (Path(),),
     starts_of: suspects.PathStartFinder = lambda _: (),
 ) -> Run:
-    """Annotate each failed scenario with the changes to its dependencies since earlier runs.
+    """Annotate each failed scenario with the changes to its dependencies since the earlier runs saved in `out`.
 
-    Args:
-        run: The current run.
-        fingerprint: The fingerprint of the current run.
-        out: The directory of saved runs.
-        checkouts: Git checkouts that may contain the applied commits.
-        starts_of: Returns the objects that a scenario depends on, in addition to the objects named in its diagnosis.
-            `clusterspec check` has no such objects.
-
+    `checkouts` may contain the applied commits. `starts_of` returns the objects that a scenario depends on, in addition
+    to those named in its diagnosis; `clusterspec check` has none.
     """
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run

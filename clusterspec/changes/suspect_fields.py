@@ -69,15 +69,8 @@ def filter_relevant(
 ) -> list[Difference]:
     """Return the changes that could cause a finding, reduced to the relevant fields.
 
-    In each returned change, `cleared` counts the fields that were ruled out for this kind of finding.
-
-    Args:
-        changes: The changed objects.
-        reason: The name of the finding's rule, such as "ImagePullBackOff".
-        message: The finding's message.
-        now: The cluster's current desired state, used to identify image pull Secrets. If None, every Secret is
-            treated as a possible pull Secret.
-
+    `reason` is the name of the finding's rule, such as "ImagePullBackOff". `now` identifies image pull Secrets; without
+    it, every Secret may be one. In each returned change, `cleared` counts the fields that were ruled out.
     """
     suspects = _filter_fields(changes, lambda changed, field: not is_inert(changed, field))
     field_counts = {changed.object: len(changed.fields) for changed in suspects}

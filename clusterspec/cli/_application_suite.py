@@ -120,15 +120,15 @@ def _normalize_url(url: str) -> str:
         )
     if parts.scheme not in {"http", "https"} or not _HOSTNAME.fullmatch(host):
         raise Failure("the URL must begin with http:// or https:// and a host")
-    authority = (f"[{host}]" if ":" in host else host) + (f":{port}" if port is not None else "")
+    netloc = (f"[{host}]" if ":" in host else host) + (f":{port}" if port is not None else "")
     path = quote(parts.path, safe="/%~:@+,=", errors="surrogateescape")
-    return f"{parts.scheme}://{authority}{'' if path == '/' else path}"
+    return f"{parts.scheme}://{netloc}{'' if path == '/' else path}"
 
 
 def _format_secret_host(url: str) -> str:
     parts = urlsplit(url)
-    authority = parts.netloc.rpartition("@")[2].lower()
-    return authority if is_allowed(url, [authority]) else f"{parts.scheme}://{authority}"
+    netloc = parts.netloc.rpartition("@")[2].lower()
+    return netloc if is_allowed(url, [netloc]) else f"{parts.scheme}://{netloc}"
 
 
 def _quote_toml(text: str) -> str:

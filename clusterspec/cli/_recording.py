@@ -187,7 +187,7 @@ def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_S
         scenario_id = make_identifier(title) or make_identifier(_DEFAULT_TITLE)
         file = suite.features / f"{scenario_id.replace('-', '_')}.feature"
         if not os.path.lexists(file) and not any(
-            suites.find_feature_files(scenario_id, each) for each in all_suites
+            suites.find_feature_files(scenario_id, other_suite) for other_suite in all_suites
         ):
             return _Scenario(
                 title, scenario_id, urlsplit(str(args.url)).netloc or "The application", opening

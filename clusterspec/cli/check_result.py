@@ -48,12 +48,8 @@ def evaluate_snapshot(
 ) -> Run:
     """Evaluate the health scenarios against a snapshot, and return the completed run record.
 
-    Args:
-        snapshot: The cluster's objects.
-        accepted: The findings that the user has chosen to ignore.
-        run: A run record without results, which supplies the id, cluster name and start time.
-        asked: The results of the scenarios that ``--network`` has already evaluated.
-
+    `run` has no results yet, and supplies the id, cluster name and start time. `asked` holds the scenarios that
+    ``--network`` has already evaluated.
     """
     now = datetime.now(UTC)
     scenarios = tuple(
@@ -111,13 +107,8 @@ def build_result(
 ) -> CommandResult:
     """Build the command's output and exit status from a run.
 
-    Args:
-        args: The command-line options that select the format. If None, both text and JSON are built.
-        run: The run record.
-        judged: The overall evaluation of the run.
-        more: Additional keys for the full JSON document.
-        page: The path of the HTML report, if one was written.
-
+    If `args` is None, both text and JSON are built. `more` holds additional keys for the full JSON document. `page` is
+    the HTML report, if one was written.
     """
     run_digest = build_digest(run, judged)
     status = (

@@ -42,13 +42,7 @@ WORKSTATION = "the operator's workstation"
 
 @dataclass(frozen=True, slots=True)
 class RecordedCheck:
-    """A completed check.
-
-    Attributes:
-        run: The record with the result of each scenario.
-        folder: The directory in which the run is saved, or None if it could not be saved.
-
-    """
+    """A completed check. `folder` is the directory of the saved run, or None if it could not be saved."""
 
     run: Run
     judged: RunEvaluation
@@ -68,8 +62,6 @@ class ClusterCheck:
 
     Attributes:
         owner: The user's settings, such as accepted findings and disabled rules.
-        access: The kubeconfig of the cluster.
-        redactor: Removes credentials from the saved run.
         out: The directory of saved runs.
         lists: The cache of API list responses, or None if caching is not enabled.
 
@@ -199,15 +191,10 @@ class ClusterCheck:
         version: str = "",
         facts: Mapping[str, Fact] | None = None,
     ) -> RecordedCheck:
-        """Evaluate the snapshot, add the network results, and save the run with its report.
+        """Evaluate the snapshot, add the network results, and save the run with its report and fingerprint.
 
-        Args:
-            snapshot: The cluster's objects.
-            fingerprint: The desired state, which is compared with earlier runs and saved with this run.
-            asked: The results of the website and alert checks.
-            version: The Kubernetes version.
-            facts: Additional values to store in the run record.
-
+        `asked` holds the results of the website and alert checks, and `version` is the Kubernetes version. `facts` are
+        additional values for the run record.
         """
         run = Run(
             store.new_run_id(),

@@ -190,13 +190,13 @@ def _write_baseline(audit: Audit, file: Path) -> None:
         if programs.INSTALL_HINT in unread.why or unread.place.file == ".":
             raise Failure(f"no baseline is written: {unread.why}")
     entries = [baseline.build_entry(waivers.UNREAD_RULE, unread) for unread in audit.unread]
-    for slug, judgement in audit.judgements.items():
+    for slug, rule_result in audit.judgements.items():
         # The entry for an unreadable file already covers the violation that makes it unreadable.
-        findings = (finding for finding in judgement.findings if finding.unread is None)
+        findings = (finding for finding in rule_result.findings if finding.unread is None)
         entries += (
             baseline.build_entry(slug, finding)
-            for finding in (*findings, *judgement.unsure)
-            if not judgement.why
+            for finding in (*findings, *rule_result.unsure)
+            if not rule_result.why
         )
     baseline.write(file, entries)
 

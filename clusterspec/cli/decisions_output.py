@@ -73,7 +73,7 @@ def build_result(
     ]
     out_of_scope = listing.list_out_of_scope(checked)
     remarks = _list_notes(checked)
-    verdicts = {slug: _get_verdict(judgement) for slug, judgement in checked.judgements.items()}
+    verdicts = {slug: _get_verdict(rule_result) for slug, rule_result in checked.judgements.items()}
     violations = sum(finding.level == "violation" for finding in open_findings)
     errors = [finding for finding in open_findings if finding.level != listing.WARNING]
     has_unresolved = errors or "unknown" in verdicts.values()
@@ -140,10 +140,10 @@ def build_result(
     )
 
 
-def _list_notes(checked: Audit) -> list[model.Violation]:
+def _list_notes(audit_result: Audit) -> list[model.Violation]:
     return [
         replace(listing.record(slug, note), level=_NOTE)
-        for slug, rule_result in checked.judgements.items()
+        for slug, rule_result in audit_result.judgements.items()
         for note in rule_result.notes
     ]
 
@@ -175,10 +175,10 @@ def _is_folder(path: Path) -> bool:
     return os.path.isdir(path)  # noqa: PTH112 - never raises, whatever a manifest calls its path
 
 
-def _get_verdict(judgement: RuleResult) -> str:
-    if judgement.warns and judgement.findings and judgement.verdict is Verdict.PASS:
+def _get_verdict(rule_result: RuleResult) -> str:
+    if rule_result.warns and rule_result.findings and rule_result.verdict is Verdict.PASS:
         return listing.WARNING
-    return _OFF if judgement.rule.applies is settings.disabled_reason else judgement.verdict.value
+    return _OFF if rule_result.rule.applies is settings.disabled_reason else rule_result.verdict.value
 
 
 def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
@@ -221,7 +221,9 @@ def _format_summary(
     yield f"Read: {audit_result.summary or 'nothing'}."
     yield f"Rules: {', '.join(f'{counts[key]} {word}' for key, word in _VERDICT_LABELS.items() if counts[key])}."
     if unknown := [
-        slug for slug, judgement in audit_result.judgements.items() if judgement.verdict is Verdict.UNKNOWN
+        slug
+        for slug, rule_result in audit_result.judgements.items()
+        if rule_result.verdict is Verdict.UNKNOWN
     ]:
         yield f"Unknown: {', '.join(unknown)}."
     yield from notes

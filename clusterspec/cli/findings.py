@@ -21,15 +21,7 @@ from clusterspec.text import ensure_full_stop
 def build_result(
     session_result: SessionResult, folder: Path, discovered: Survey, args: argparse.Namespace | None = None
 ) -> CommandResult:
-    """Load a saved run and format it as the command-line options request.
-
-    Args:
-        session_result: The result of the pytest session.
-        folder: The directory in which the run is saved.
-        discovered: The result of cluster discovery, which supplies the checked namespace and notes for the user.
-        args: The command-line options. If None, both text and JSON are built.
-
-    """
+    """Load the run that is saved in `folder`, and format it. If `args` is None, both text and JSON are built."""
     run = store.load(folder)
     run = replace(run, notes=(*run.notes, *map(ensure_full_stop, discovered.notes)))
     steps = (step for scenario in run.scenarios for step in scenario.steps)

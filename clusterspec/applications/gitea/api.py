@@ -1,8 +1,6 @@
-"""Gitea's login, session and accounts: its pages, and its API (v1) for administrators.
+"""Gitea's login pages and its admin API (v1). Implements `application.LoginApi`.
 
 The API does not accept a browser's session, so the signed-in user is read from the page of the user's settings.
-
-This module implements `application.LoginApi`.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""Vault's (and OpenBao's) OIDC auth method at the mount `oidc/`, and its identity entities, by the HTTP API.
+"""The OIDC auth method (mount `oidc/`) and identity API of Vault and OpenBao. Implements `application.LoginApi`.
 
-An account is an identity entity; its username is the entity's alias at the mount: the claim that the role names.
-
-This module implements `application.LoginApi`.
+An account is an identity entity. Its username is the entity's alias at the mount, which Vault takes from the OIDC claim
+that the role specifies.
 """
 
 from __future__ import annotations

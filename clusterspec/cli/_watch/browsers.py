@@ -1,7 +1,7 @@
 """Keeps Chromium, and the window of each signed-in user, between reruns.
 
-A kept window keeps its place on the screen and its HTTP cache. Its cookies and storage are reset to their state after
-the login, so a rerun starts as a scenario does that shares the session of an ordinary run.
+A window retains its position on the screen and its HTTP cache. Its cookies and storage are reset to their state after
+the login, so a rerun starts like a scenario with a shared session in an ordinary run.
 """
 
 from __future__ import annotations
@@ -123,7 +123,7 @@ class KeptBrowser(Browser):
             self._open_keys.remove(key)
 
     def finish_rerun(self) -> None:
-        """Close the windows that the rerun did not use. Reset the others now, unless the user can look at them."""
+        """Close the windows that the rerun did not use. Reset the others now, unless the browser is headed."""
         for key in self._kept.keys() - self._used_keys:
             self._close_kept(key)
         self._used_keys.clear()
@@ -166,7 +166,7 @@ class KeptBrowsers(Browsers):
 
     @property
     def current(self) -> KeptBrowser | None:
-        """The browser, once a scenario has asked for one."""
+        """The browser, once a scenario has requested one."""
         return cast("KeptBrowser | None", self._browser)
 
     @property

@@ -88,8 +88,8 @@ class WatchedFiles:
         prefix = f"{self.suite.root}{os.sep}"
         for name, module in list(sys.modules.items()):
             file = str(getattr(module, "__dict__", {}).get("__file__"))
-            is_own = file.startswith(prefix) and "site-packages" not in file
-            if is_own and name.partition(".")[0] not in {"__main__", "clusterspec"}:
+            is_in_suite = file.startswith(prefix) and "site-packages" not in file
+            if is_in_suite and name.partition(".")[0] not in {"__main__", "clusterspec"}:
                 yield name, Path(file)
 
     @staticmethod

@@ -1,4 +1,4 @@
-"""Starts one pytest session after another, and reloads the files that a save has changed."""
+"""The main loop of watch mode: starts one pytest session after another, and reloads the saved files."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -
 
 
 def _reject_options(args: argparse.Namespace) -> None:
-    given = {
+    incompatible_options = {
         "-n": args.workers,
         "--fault": args.fault,
         "--preflight": args.preflight,
@@ -77,7 +77,7 @@ def _reject_options(args: argparse.Namespace) -> None:
         "--output json": args.output == "json",
         "--short": args.short,
     }
-    if option := next((option for option, value in given.items() if value), ""):
+    if option := next((option for option, value in incompatible_options.items() if value), ""):
         raise Failure(f"--watch cannot be combined with {option}")
     if args.watch_timeout == 0:
         raise Failure("--watch-timeout is 0 s; a step needs time to wait")
@@ -108,10 +108,10 @@ def _create_state(args: argparse.Namespace, stack: ExitStack) -> WatchState:
 def _reload_files(state: WatchState) -> None:
     """Prepare for a session that reads every file again. Code and settings can change any scenario."""
     triggers = state.triggers
-    if others := {file for file in triggers.saved if file.suffix != FEATURE_SUFFIX}:
+    if code_and_settings := {file for file in triggers.saved if file.suffix != FEATURE_SUFFIX}:
         state.texts.clear()
-        triggers.saved, triggers.has_enter = triggers.saved - others, True
+        triggers.saved, triggers.has_enter = triggers.saved - code_and_settings, True
     # A name in [users] may now stand for another account or password.
-    if others & state.files.settings and state.browsers.current:
+    if code_and_settings & state.files.settings and state.browsers.current:
         state.browsers.current.forget_sessions()
     state.files.unload()

@@ -63,7 +63,7 @@ class WatchState:
 
 
 class Rerun:
-    """Waits for a trigger, and runs the scenarios that it concerns.
+    """Waits for a trigger, and runs the affected scenarios.
 
     Attributes:
         is_outdated: Whether the session ended unused, because files that it had already read have changed.
@@ -93,8 +93,8 @@ class Rerun:
         config.stash[progress.SINK] = partial(self._print_progress, config)
         inventory = options.get_inventory(config)
         timeouts: Any = inventory.patience
-        usual = timeouts[_SHORTENED_TIMEOUT]
-        timeouts[_SHORTENED_TIMEOUT] = replace(usual, within=state.timeout_seconds)
+        default_timeouts = timeouts[_SHORTENED_TIMEOUT]
+        timeouts[_SHORTENED_TIMEOUT] = replace(default_timeouts, within=state.timeout_seconds)
         state.files.add_inputs(entry.file for entry in inventory.credentials.values() if entry.file)
         yield
         config.pluginmanager.unregister(name=controller.OWNER)
@@ -102,7 +102,7 @@ class Rerun:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:
-        """Attach to the cluster and wait for a trigger. Collect nothing if this session cannot serve it."""
+        """Attach to the cluster and wait for a trigger. Collect nothing if this session is outdated."""
         triggers = self._triggers
         if not target.is_lab(session.config) and (failure := target.check(session.config, ())):
             get_shared_state(session.config).break_target(failure)

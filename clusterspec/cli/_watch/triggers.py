@@ -17,14 +17,7 @@ _STOPPING = b"\nStopping after the clean-up. Press Ctrl-C again to exit at once.
 
 
 class Triggers:
-    """The events that no rerun has handled yet.
-
-    Attributes:
-        saved: The files that have changed.
-        has_enter: Whether Enter was pressed.
-        is_stopping: Whether the user has asked to stop.
-
-    """
+    """The events that no rerun has handled yet: saved files, the Enter key, and a request to stop."""
 
     def __init__(
         self, files: WatchedFiles, keyboard: int | None, terminal: int, while_idle: Callable[[], None]
