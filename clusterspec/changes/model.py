@@ -114,7 +114,7 @@ class Fingerprint:
         scrubbed: whether the fingerprint was built from a snapshot, from which most values have been removed.
         cluster: the UID of the namespace kube-system; "" if the user cannot read it.
         records_volumes: false for the fingerprints of older releases, which lack `DesiredState.volume`.
-        records_all_paths: false for older fingerprints whose `DesiredState.data_settings` lack most paths outside a volume.
+        records_all_paths: false if, as in older releases, `data_settings` lack most paths outside a volume.
 
     """
 

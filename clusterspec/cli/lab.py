@@ -112,7 +112,7 @@ def _interrupt(_signal: int, _frame: object) -> NoReturn:
 
 
 def _hand_over_to_container(target: str, *arguments: str) -> None:
-    """Replace this process with the container's launcher if the user is not root, and so cannot have another lab."""
+    """Replace this process with the container's launcher for a non-root user, whose lab must be in a container."""
     if paths.CHECKOUT is None or sys.platform != "linux" or os.geteuid() == 0:
         return
     from clusterspec.provisioning.lab.provider import NAME_VARIABLE

@@ -27,15 +27,9 @@ def check_snapshot(
     expectations: Expectations | None = None,
     args: argparse.Namespace | None = None,
 ) -> CommandResult:
-    """Check the Kubernetes objects in a file.
+    """Check the Kubernetes objects in a file; "-" is standard input, and "example" is the bundled snapshot.
 
-    Args:
-        file: The snapshot file, "-" for standard input, or "example" for the bundled snapshot.
-        namespace: The only namespace to check, or "" for all namespaces.
-        accepted: The findings that the user has chosen to ignore.
-        expectations: The user's rule settings, such as optional nodes and disabled rules.
-        args: The command-line options, which select the output format and the directory of saved runs.
-
+    An empty `namespace` means all namespaces. `args` selects the output format and the directory of saved runs.
     """
     started, is_example = time.monotonic(), parsing.resolve_snapshot(file) != file
     try:

@@ -234,18 +234,11 @@ def add_command(
     more: str = "",
     aliases: Sequence[str] = (),
 ) -> Parser:
-    """Register a command, and return its parser.
+    """Register a command in the parent's collection `below`, and return its parser.
 
-    Args:
-        below: The parent's collection of subcommands.
-        name: The name of the command.
-        about: A one-line summary in lower case, without a full stop.
-        handler: The function that runs the command.
-        *shared: The ``SHARED_OPTIONS`` that the command accepts in addition to ``--output``. ``--kubeconfig``
-            implies ``--request-timeout``.
-        more: The rest of the ``--help`` text.
-        aliases: Alternative names of the command.
-
+    `about` is a one-line summary in lower case, without a full stop, and `more` is the rest of the ``--help`` text.
+    `shared` lists the ``SHARED_OPTIONS`` that the command accepts in addition to ``--output``; ``--kubeconfig`` implies
+    ``--request-timeout``.
     """
     description = "\n\n".join(filter(None, (_format_sentence(about), more)))
     parser = below.add_parser(name, help=about, description=description, aliases=aliases)

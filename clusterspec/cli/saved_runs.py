@@ -67,17 +67,23 @@ def _run_import(args: argparse.Namespace) -> str:
 
 def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
     """Import the runs in the directories `places`. Return a summary, the new ids and the ids already present."""
-    new, known = archive.import_runs(out, places)
+    new_ids, existing_ids = archive.import_runs(out, places)
     archive.prune_runs(out)
-    were = "was" if len(known) == 1 else "were"
-    duplicates_note = f"; {text.pluralize(len(known), 'run')} {were} already imported" if known else ""
-    return f"{text.pluralize(len(new), 'run')} imported into {out}{duplicates_note}.", new, known
+    were = "was" if len(existing_ids) == 1 else "were"
+    duplicates_note = (
+        f"; {text.pluralize(len(existing_ids), 'run')} {were} already imported" if existing_ids else ""
+    )
+    return (
+        f"{text.pluralize(len(new_ids), 'run')} imported into {out}{duplicates_note}.",
+        new_ids,
+        existing_ids,
+    )
 
 
 def _run_compare(args: argparse.Namespace) -> str:
-    then, now = select_runs(args.out, args.cluster, args.then, args.now)
+    earlier_run, later_run = select_runs(args.out, args.cluster, args.then, args.now)
     return terminal.format_comparison(
-        then, now, _index_incidents(args), list_changed_objects(args.out, then, now)
+        earlier_run, later_run, _index_incidents(args), list_changed_objects(args.out, earlier_run, later_run)
     )
 
 
@@ -105,22 +111,26 @@ def select_runs(
     The later run defaults to the newest. The earlier defaults to the last green run, or else the previous run.
     """
     runs = _list_target_runs(out, cluster)
-    now = _find_run(later, runs) if later else runs[0]
-    before = [run for run in runs if run.id < now.id and run.finished and run.is_comparable(now.selection)]
-    green = [run for run in before if run.green]
-    then = _find_run(earlier, runs) if earlier else next(iter((*green, *before)), None)
-    if then is None:
-        raise NoAnswer(_explain_missing_baseline(now, [run for run in runs if run.id < now.id]))
-    return history.load_with_objects(out, then), history.load_with_objects(out, now)
+    later_run = _find_run(later, runs) if later else runs[0]
+    comparable_runs = [
+        run
+        for run in runs
+        if run.id < later_run.id and run.finished and run.is_comparable(later_run.selection)
+    ]
+    green_runs = [run for run in comparable_runs if run.green]
+    earlier_run = _find_run(earlier, runs) if earlier else next(iter((*green_runs, *comparable_runs)), None)
+    if earlier_run is None:
+        raise NoAnswer(_explain_missing_baseline(later_run, [run for run in runs if run.id < later_run.id]))
+    return history.load_with_objects(out, earlier_run), history.load_with_objects(out, later_run)
 
 
-def _explain_missing_baseline(now: PastRun, earlier: Sequence[PastRun]) -> str:
-    if not earlier:
-        return f"There is no run before {now.id}, so there is nothing to compare it with."
-    finished = [run for run in earlier if run.finished]
-    nearest = next((run for run in finished if run.green), (finished or earlier)[0])
+def _explain_missing_baseline(later_run: PastRun, earlier_runs: Sequence[PastRun]) -> str:
+    if not earlier_runs:
+        return f"There is no run before {later_run.id}, so there is nothing to compare it with."
+    finished = [run for run in earlier_runs if run.finished]
+    nearest = next((run for run in finished if run.green), (finished or earlier_runs)[0])
     reason = "ran the same selection of scenarios" if finished else "has finished"
-    return f"No run before {now.id} {reason}: name the run to compare with, such as {nearest.id}."
+    return f"No run before {later_run.id} {reason}: name the run to compare with, such as {nearest.id}."
 
 
 def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None) -> dict[str, object]:
@@ -181,8 +191,10 @@ def load_scenario_history(
     titles = {name: title for run in reversed(runs) for name, title in run.names.items()}
     scenario = _resolve_scenario(words, titles)
     runs_with_scenario = [run for run in runs if scenario in run.verdicts]
-    red = next((run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0])
-    return scenario, runs, history.load_results(out / "runs" / red.id)
+    last_red_run = next(
+        (run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0]
+    )
+    return scenario, runs, history.load_results(out / "runs" / last_red_run.id)
 
 
 def _index_incidents(args: argparse.Namespace) -> dict[str, Incident]:

@@ -23,7 +23,6 @@ class SessionResult:
     """The result of a pytest session.
 
     Attributes:
-        status: The exit status.
         folder: The directory in which the run was saved, or None if it was not saved.
         results: The content of the run's ``results.json``; empty if the run did not start.
         pinned: A description of the file of expected results that ``--pin`` wrote.

@@ -73,11 +73,9 @@ class TemporaryInventory:
 def build_handover(
     check: ClusterCheck, snapshot: Snapshot, fingerprint: Fingerprint, network_scenarios: Sequence[Scenario]
 ) -> SnapshotHandover:
-    """Build the pytest plugin that passes the data already collected by the check to the pytest run.
+    """Build the pytest plugin that passes the check's snapshot, fingerprint and network results to the pytest run.
 
-    The plugin carries the cluster's objects (`snapshot`), their recorded desired state (`fingerprint`) and the
-    website and alert results. Reusing these results ensures that no host is skipped because the discovered inventory
-    omits it.
+    Reusing the website and alert results ensures that no host is skipped because the discovered inventory omits it.
     """
     started, redactor = text.format_timestamp(datetime.now(UTC)), check.redactor
     redacted_scenarios = (

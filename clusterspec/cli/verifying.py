@@ -62,7 +62,6 @@ class _VerifyRequest:
 
     Attributes:
         given: The parsed arguments.
-        inventory: The user's description of the cluster, if there is one.
         target: The commit to wait for, if `--revision` is set.
         forge: The Git hosting service on which the commit status is set, if `--commit-status` is set.
 

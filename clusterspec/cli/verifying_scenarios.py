@@ -87,14 +87,8 @@ def run_with_draft(
 ) -> ScenarioRun:
     """Run the affected read-only scenarios with a temporary inventory, as ``check --network`` does.
 
-    Args:
-        args: The command-line options.
-        draft: The inventory that was discovered from the cluster.
-        handover: The pytest plugin that supplies the snapshot and the results of the finished network checks.
-        comparison: The cluster's state before and after the change.
-        folder: A directory for temporary files.
-        selection: The pytest options that select further scenarios.
-
+    `handover` is the plugin from `temporary_inventory.build_handover`. `folder` is for temporary files, and `selection`
+    holds the pytest options that select further scenarios.
     """
     options = ["-m", "readonly and not health", *draft.options(args), *selection]
     return _run_scenarios(args, options, comparison, folder, _SERIAL_SLOW_SECONDS, [handover])

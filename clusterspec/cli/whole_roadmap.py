@@ -45,10 +45,7 @@ def write_roadmap(out: Path, more: Sequence[Path]) -> CommandResult:
 
 
 def _load_sources(out: Path, extra_folders: Sequence[Path]) -> Iterator[SourceRun]:
-    """Yield the runs, newest first. Skip fault-injection runs and `clusterspec check` runs.
-
-    The latter have no roadmap.
-    """
+    """Yield the runs, newest first, except fault injections and `clusterspec check` runs, which have no roadmap."""
     folders = _find_run_folders(out)
     for root in extra_folders:
         if not (run_folders := _find_run_folders(root)):

@@ -1,4 +1,4 @@
-"""Makes an assignment to a former name of a module, as by `mock.patch`, reach the code that uses the present name."""
+"""Forwards an assignment to a former module attribute, as by `mock.patch`, to the code that uses the current name."""
 
 from __future__ import annotations
 
@@ -61,33 +61,35 @@ def _prepare_patch(module: ModuleType, name: str, value: object) -> _Patch | Non
     # The import system binds each submodule to its package by an assignment.
     if name.startswith("__") or (isinstance(value, ModuleType) and "__path__" in vars(module)):
         return None
-    holder, present_name = _locate(module, name)
-    if holder is module and present_name == name:
+    defining_module, present_name = _locate(module, name)
+    if defining_module is module and present_name == name:
         return None
-    present = vars(holder).get(present_name, _ABSENT)
-    if present is _ABSENT:
+    present_value = vars(defining_module).get(present_name, _ABSENT)
+    if present_value is _ABSENT:
         return None
-    # These modules may have imported the name from its holder.
-    users = dict.fromkeys((holder, module, *_list_loaded_successors(module)))
+    # These modules may have imported the name from the module that defines it.
+    importers = dict.fromkeys((defining_module, module, *_list_loaded_successors(module)))
     replaced = [
-        (vars(user), present_name, present) for user in users if vars(user).get(present_name) is present
+        (vars(importer), present_name, present_value)
+        for importer in importers
+        if vars(importer).get(present_name) is present_value
     ]
-    own = (vars(module), name, vars(module).get(name, _ABSENT))
-    return _Patch(getattr(module, name), (*replaced, own))
+    former_name_entry = (vars(module), name, vars(module).get(name, _ABSENT))
+    return _Patch(getattr(module, name), (*replaced, former_name_entry))
 
 
 def _locate(module: ModuleType, name: str) -> tuple[ModuleType, str]:
     """Follow the renames and moves of a name to the module that holds it, and to its name there."""
-    short = module.__name__.removeprefix(PREFIX)
-    is_adapted = any(name in section.get(short, ()) for section in (KEYWORDS, SIGNATURES, WRAPPERS))
+    unprefixed_name = module.__name__.removeprefix(PREFIX)
+    is_adapted = any(name in section.get(unprefixed_name, ()) for section in (KEYWORDS, SIGNATURES, WRAPPERS))
     if name in vars(module) and not is_adapted:
         return module, name
-    if target := NAMES.get(short, {}).get(name):
+    if target := NAMES.get(unprefixed_name, {}).get(name):
         module_name, _, path = target.partition(":")
         is_global = path.isidentifier()
         return _locate(importlib.import_module(current(module_name)), path) if is_global else (module, name)
     if name not in vars(module):
-        for successor in map(importlib.import_module, map(current, SPLIT.get(short, ()))):
+        for successor in map(importlib.import_module, map(current, SPLIT.get(unprefixed_name, ()))):
             if hasattr(successor, name):
                 return _locate(successor, name)
     return module, name
@@ -95,8 +97,8 @@ def _locate(module: ModuleType, name: str) -> tuple[ModuleType, str]:
 
 def _list_loaded_successors(module: ModuleType) -> Iterator[ModuleType]:
     """Yield the loaded modules to which a part of this module's code has moved."""
-    short = module.__name__.removeprefix(PREFIX)
-    moved_to = (target.partition(":")[0] for target in NAMES.get(short, {}).values())
-    for name in map(current, (*SPLIT.get(short, ()), *moved_to)):
+    unprefixed_name = module.__name__.removeprefix(PREFIX)
+    moved_to = (target.partition(":")[0] for target in NAMES.get(unprefixed_name, {}).values())
+    for name in map(current, (*SPLIT.get(unprefixed_name, ()), *moved_to)):
         if name in sys.modules:
             yield sys.modules[name]

@@ -39,8 +39,8 @@ def unwrap_stderr(code: int, stderr: str, argv: Sequence[str], vantage: str) -> 
     """
     marker = _EXIT_MARKER.search(stderr)
     if marker is None:
-        silence = f"exit code {code}, without output" if code else OUTPUT_LOST
-        raise CannotObserve(format_command(argv), vantage, stderr.strip() or silence)
+        fallback_reason = f"exit code {code}, without output" if code else OUTPUT_LOST
+        raise CannotObserve(format_command(argv), vantage, stderr.strip() or fallback_reason)
     program_stderr = stderr[: marker.start()]
     if int(marker[1]) in _NOT_RUN:
         raise CannotObserve(format_command(argv), vantage, program_stderr.strip())

@@ -20,12 +20,9 @@ from clusterspec.compat.table import KEYWORDS, NAMES, PREFIX, SIGNATURES, WRAPPE
 class Amendments:
     """The ``former.toml`` entries of one loaded module.
 
-    Both the key and the value of an entry may contain names that have since been renamed again.
-
-    Args:
-        module: The module to patch.
-        name: The module's current name without "clusterspec.". It is passed separately because pytest collects a
-            step module under a different ``__name__``.
+    Both the key and the value of an entry may contain names that have since been renamed again. `name` is the module's
+    current name without "clusterspec."; it is passed separately because pytest collects a step module under a different
+    ``__name__``.
     """
 
     def __init__(self, module: ModuleType, name: str) -> None:

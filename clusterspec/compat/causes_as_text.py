@@ -16,12 +16,7 @@ WORDS = {Status.OK: "green", Status.RED: "red", Status.INTERRUPTED: "interrupted
 
 
 def of_causes(causes: Sequence[Cause | Finding], shown: set[tuple[str, str]]) -> Iterator[str]:
-    """Yield the console lines for each problem that has not been printed yet.
-
-    Args:
-        causes: The problems, as findings or as the `Cause` records of a saved run.
-        shown: The (object, reason) pairs that were already printed. This function adds to the set.
-    """
+    """Yield the console lines for each problem whose (object, reason) pair is not in `shown`, and add the pair."""
     for cause in causes:
         if (cause.object, cause.reason) not in shown:
             shown.add((cause.object, cause.reason))

@@ -11,12 +11,9 @@ _METHODS = {"_harm": "_inject", "_undo": "_revert", "_undone": "_is_reverted", "
 
 
 def with_both_names(hook: Any) -> Any:
-    """Add the old method names to `FaultKind`, and return its new ``__init_subclass__``.
+    """Add the old method names to `FaultKind`, and return a replacement for its bound ``__init_subclass__`` (`hook`).
 
     The new hook makes a subclass's override take effect under both the old and the current name.
-
-    Args:
-        hook: The inherited ``__init_subclass__``, which is bound to `FaultKind`.
     """
     base = hook.__self__
     members.add_former_names(base, _METHODS)

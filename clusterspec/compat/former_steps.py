@@ -101,9 +101,9 @@ def assert_invalid_grant(late: object) -> None:
 
 def assert_redirect_uris_rejected(answers: Mapping[str, object]) -> None:
     """Assert that every login was denied because of its redirect URI."""
-    for alteration, answer in answers.items():
-        assert isinstance(answer, Denied), f"{alteration}: {answer}"
-        assert answer.why == REASON_REDIRECT_URI, f"{alteration}: {answer}"
+    for alteration, response in answers.items():
+        assert isinstance(response, Denied), f"{alteration}: {response}"
+        assert response.why == REASON_REDIRECT_URI, f"{alteration}: {response}"
 
 
 def assert_signed_out(signed_out: object) -> None:

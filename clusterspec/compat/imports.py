@@ -49,11 +49,9 @@ def install() -> None:
 
 
 def serve(name: str, package: str) -> None:
-    """Redirect an old top-level package of the checkout to its current location.
+    """Redirect an old top-level package of the checkout, such as "probes", to its current location.
 
-    Args:
-        name: The caller's ``__name__``. For "__main__", the current package is run instead of imported.
-        package: The old package name, such as "probes".
+    `name` is the caller's ``__name__``. For "__main__", the current package is run instead of imported.
     """
     if name == "__main__":
         runpy.run_module(current(package), run_name=name, alter_sys=True)
@@ -168,11 +166,7 @@ def _public(names: Iterable[str]) -> list[str]:
 def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
     """Resolve an old attribute name. This function becomes the module's ``__getattr__``.
 
-    Args:
-        module: The module whose attribute is requested.
-        short: The module's name without "clusterspec.".
-        own: The module's original ``__getattr__``, or None.
-        name: The requested attribute.
+    `short` is the module's name without "clusterspec.", and `own` is its original ``__getattr__``, or None.
     """
     if name in NAMES.get(short, ()):
         return Amendments(module, short).load_target(NAMES[short][name])

@@ -66,11 +66,11 @@ def parent_zone_has_the_address(
 ) -> None:
     """Assert that the parent zone's name server resolves the test website to the address of the VPS."""
     server, host = _parent(inventory), inventory.services["test-app"].host or names.domain
-    answer = record(
+    response = record(
         f"{host} at the parent zone", dns.query(internet, server, host, "A", recurse=False), internet
     )
     with blaming(UNEXPECTED_DNS_ANSWER, Ref("Host", "", host)):
-        assert has_only_address(answer, names.vps), str(answer)
+        assert has_only_address(response, names.vps), str(response)
 
 
 def refresh_is_short(names: NameServers, record: Recorder, least: int, most: int) -> None:
@@ -152,9 +152,9 @@ def registry_serves(
 ) -> None:
     """Assert that the operator's workstation can list the tags of an image in a Harbor project."""
     url = f"https://{inventory.host_of('harbor')}/v2/{project}/{image}/tags/list"
-    answer = record(url, http.get(workstation, url, verify=acme.chosen.roots), workstation)
+    response = record(url, http.get(workstation, url, verify=acme.chosen.roots), workstation)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host_of(url))):
-        assert _listed(answer) == f"{project}/{image}", f"{url}: {answer}"
+        assert _listed(response) == f"{project}/{image}", f"{url}: {response}"
 
 
 def _listed(answer: Response | NetworkFailure) -> str | None:

@@ -27,9 +27,7 @@ class Building:
     """The stages of rendering a repository, for programs that call each stage separately.
 
     Attributes:
-        renderer: Runs Kustomize.
         known: The repository's kustomization files.
-        folders: The repository's directories.
         written: The Kubernetes objects as they appear in the source files, before rendering.
         sources: The parsed source documents. No method uses this field any more.
         scopes: Tells which kinds are namespaced and which are cluster-scoped.

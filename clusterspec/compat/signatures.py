@@ -24,7 +24,6 @@ class _Signature(NamedTuple):
     """One current or old parameter list of a function.
 
     Attributes:
-        parameters: The parameter names, in order.
         required: The parameters that have no default.
         implementation: The "module:function" that handles such calls, or "" if the current function does.
     """

@@ -33,7 +33,6 @@ class Evidence:
     """The evidence recorded for one failed scenario.
 
     Attributes:
-        scenario: The name of the scenario.
         observed: The values that the scenario's steps observed, including the last poll of a failed wait, as encoded
             by `diagnosis.facts`.
         snapshots: The snapshots taken after the failure (DNS, nodes and so on), keyed by their class.
@@ -209,10 +208,10 @@ class KnownIssue:
             for name, value in values_by_name.items()
         )
 
-    def _hosts(self, value: object, settings: Mapping[str, str]) -> tuple[str, ...]:
+    def _hosts(self, affected_object: object, settings: Mapping[str, str]) -> tuple[str, ...]:
         if self.host:
-            return (fill_template(self.host, settings).replace(OBJECT_PLACEHOLDER, str(value)),)
-        return tuple(getattr(value, "hosts", ()))
+            return (fill_template(self.host, settings).replace(OBJECT_PLACEHOLDER, str(affected_object)),)
+        return tuple(getattr(affected_object, "hosts", ()))
 
     def as_suspect(self, finding: ObjectFinding, settings: Mapping[str, str]) -> ObjectFinding:
         """Mark a finding as unconfirmed, and replace its remediation with the read-only inspection step."""

@@ -33,8 +33,6 @@ class Signature:
     """Conditions that a root cause, or an object on its dependency path, must meet. An empty field matches anything.
 
     Attributes:
-        slug: The identifier of the known issue.
-        kinds: The Kubernetes kinds that the object may have.
         names: Glob patterns for the object name.
         rules: The finding must have one of these rules, unless `own_reasons` matches.
         own_reasons: Status reasons reported by the object's controller, accepted as an alternative to `rules`.

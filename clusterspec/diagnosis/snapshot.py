@@ -162,7 +162,7 @@ class Context:
         return self.vantages["internet"]
 
     def api(self) -> Api:
-        """Return the API at its VIP, or else on the first control-plane node that answers."""
+        """Return the API at its VIP, or else on the first control-plane node that responds."""
         return self.once(Context.api, self._connect_api)
 
     def _connect_api(self) -> Api:

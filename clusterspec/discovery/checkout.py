@@ -16,15 +16,10 @@ from clusterspec.repository.values import get
 
 
 def discover_repository(root: Path, within: IPv4Network) -> Iterator[Fact]:
-    """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route.
+    """Yield the nodes' registry mirrors and DNS resolvers, and the advertised route. Raises NotADirectoryError.
 
-    Raises NotADirectoryError if `root` is not a directory.
-
-    Args:
-        root: The directory of the Git checkout.
-        within: The smallest network that contains the cluster's load balancer addresses. Only routes that cover this
-            network are used, because a repository may describe several clusters.
-
+    `within` is the smallest network that contains the cluster's load balancer addresses. Only routes that cover it are
+    used, because a repository may describe several clusters.
     """
     yield Fact("repository.path", str(root.absolute()))
     repository = read(root)

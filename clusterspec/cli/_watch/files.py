@@ -53,9 +53,11 @@ class WatchedFiles:
         for _ in range(_REWRITE_POLLS):
             pause(_SETTLE_SECONDS)
             previous, stamps = stamps, self._read_stamps(self._list_files())
-            if stamps == previous and all(stamps.get(file, (0,))[0] for file in self._compare(stamps)):
+            if stamps == previous and all(
+                stamps.get(file, (0,))[0] for file in self._find_changed_files(stamps)
+            ):
                 break
-        changed, self._stamps = self._compare(stamps), stamps
+        changed, self._stamps = self._find_changed_files(stamps), stamps
         return changed
 
     def unload(self) -> None:
@@ -68,7 +70,7 @@ class WatchedFiles:
         linecache.clearcache()
         importlib.invalidate_caches()
 
-    def _compare(self, stamps: dict[Path, _Stamp]) -> set[Path]:
+    def _find_changed_files(self, stamps: dict[Path, _Stamp]) -> set[Path]:
         return {file for file, _ in stamps.items() ^ self._stamps.items()}
 
     def _list_files(self) -> Iterator[Path]:

@@ -63,15 +63,10 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """The certificate snapshot.
+    """The certificate snapshot. `websites` is keyed by hostname.
 
-    Attributes:
-        plan: The expected ACME settings from the inventory.
-        websites: The TLS handshakes, keyed by hostname.
-        issuers: The cert-manager issuers.
-        certificates: The cert-manager Certificate resources.
-        issuance: The resources that track issuance, such as CertificateRequests and Orders, including completed ones.
-
+    `issuance` holds the resources that track issuance, such as CertificateRequests and Orders, including completed
+    ones.
     """
 
     plan: Plan | Unavailable

@@ -1,4 +1,4 @@
-"""The control plane: the API at its VIP and on each control-plane node, etcd, leaders, anonymous access."""
+"""Snapshot of the control plane: the API at its VIP and on each node, etcd, leader leases and anonymous access."""
 
 from __future__ import annotations
 

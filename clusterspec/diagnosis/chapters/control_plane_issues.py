@@ -157,12 +157,12 @@ def _are_members_confirmed_down(evidence: Evidence) -> bool:
 
 def _describe_lost_members(evidence: Evidence) -> str:
     snapshot = evidence.snapshot(Observations)
-    lost = len(_find_lost_members(evidence, snapshot)) if snapshot else 0
-    members = len(value_or(snapshot.members, {})) if snapshot else 0
+    lost_count = len(_find_lost_members(evidence, snapshot)) if snapshot else 0
+    member_count = len(value_or(snapshot.members, {})) if snapshot else 0
     state = "down" if _are_members_confirmed_down(evidence) else "not reachable from the workstation"
-    if members == 1:
+    if member_count == 1:
         return f"The only member of etcd is {state}."
-    return f"{lost} of {members} members of etcd {'is' if lost == 1 else 'are'} {state}."
+    return f"{lost_count} of {member_count} members of etcd {'is' if lost_count == 1 else 'are'} {state}."
 
 
 def _match_stopped_everywhere(program: str) -> Callable[[nodes.Observations], bool]:

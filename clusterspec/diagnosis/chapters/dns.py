@@ -67,16 +67,13 @@ class Observations:
     """A snapshot of the name servers and the PowerDNS configuration.
 
     Attributes:
-        plan: The expected zone settings.
         soas: The SOA responses of the primary and the VPS, keyed by the query names in `_list_soa_queries`.
         name_servers: The NS responses from `PRIMARY`, `VPS` and `PARENT`.
         addresses: The primary's A responses for the name servers in the inventory.
         transfers: The zone transfers, keyed by client. `VPS` and `WORKSTATION` query the primary; `INTERNET` queries
             the VPS.
         settings: The PowerDNS settings by name.
-        pod: The PowerDNS pod.
         probing: The tcp_mtu_probing sysctl in the PowerDNS pod: "0", "1" or "2".
-        services: The Services of PowerDNS.
         kind: The PowerDNS zone kind on the primary, such as "Native".
         kind_at_vps: The PowerDNS zone kind on the VPS.
         workloads: The PowerDNS and external-dns workloads.
@@ -112,8 +109,8 @@ class Observations:
 
     def soa(self, server: str) -> Soa | None:
         """Return the SOA of a name server; None without one."""
-        answer = value_or(self.soas, {}).get(server)
-        return None if answer is None else serials.extract_soa(answer)
+        response = value_or(self.soas, {}).get(server)
+        return None if response is None else serials.extract_soa(response)
 
     @property
     def frozen(self) -> bool:

@@ -132,7 +132,6 @@ class Realm:
     Attributes:
         code_lifetime: The authorization code lifetime, in seconds.
         groups_in: The responses that include the groups claim: `ID_TOKEN`, `USERINFO`, both or neither.
-        flow: The steps of the browser authentication flow.
         clients: The registered OIDC clients, keyed by relying party.
 
     """
@@ -144,7 +143,7 @@ class Realm:
 
     @property
     def taken(self) -> frozenset[str]:
-        """The active steps of the flow: neither they nor a flow around them is disabled."""
+        """The steps of the browser authentication flow that are neither disabled nor inside a disabled subflow."""
         return frozenset(_iter_active_steps(self.flow))
 
 
@@ -163,12 +162,10 @@ class Observations:
     """A snapshot of SSO as seen from the public internet.
 
     Attributes:
-        plan: The expected SSO settings.
         shown: The TLS handshake at the identity provider's public hostname.
         described: The discovery document of each issuer.
         logins: The start of a login at each relying party.
         exchanges: For each relying party, the result of exchanging an invalid code with its client secret.
-        realm: The settings of the Keycloak realm.
         ahead: The number of seconds by which the identity provider's clock is ahead of this machine's clock.
         gitea_groups: Gitea's admin groups.
         waiting: The waiting pods, excluding pods that scenarios created.
@@ -236,13 +233,15 @@ def _start_logins(context: Context) -> Mapping[str, Login]:
     kind, parties = _require_identity(context).kind, context.inventory.relying_parties
 
     def start_login(name: str) -> Login:
-        walker = LoginSession(
+        login_session = LoginSession(
             _get_external_vantage(context), context.inventory.public_roots, timeout=_PAGE_TIMEOUT_SECONDS
         )
-        start = try_observe(lambda: APPLICATIONS[name].api.begin(walker, parties[name]))
+        start = try_observe(lambda: APPLICATIONS[name].api.begin(login_session, parties[name]))
         if not isinstance(start, Start):
             return Login(start)
-        return Login(start, try_observe(lambda: codes.open_authorization(walker, kind, start.location)))
+        return Login(
+            start, try_observe(lambda: codes.open_authorization(login_session, kind, start.location))
+        )
 
     logins = _probe_concurrently(start_login, parties)
     return {name: Login(login) if isinstance(login, Unavailable) else login for name, login in logins.items()}
@@ -250,8 +249,6 @@ def _start_logins(context: Context) -> Mapping[str, Login]:
 
 @dataclass(frozen=True, slots=True)
 class _ClientSecret:
-    """A client secret."""
-
     value: str = field(repr=False)
 
     def reveal(self) -> str:

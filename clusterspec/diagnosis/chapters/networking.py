@@ -24,13 +24,7 @@ CNI_NAMES = frozenset({"calico", "calico-node", "cilium", "flannel", "kube-flann
 class Plan:
     """The network configuration that the inventory expects.
 
-    Attributes:
-        pools: The MetalLB address pools.
-        route: The network that the cluster advertises on the tailnet.
-        interface: The name of the nodes' network interface.
-        controlplanes: The names of the control-plane nodes.
-        workers: The names of the worker nodes.
-
+    `route` is the network that the cluster advertises on the tailnet. `controlplanes` and `workers` are node names.
     """
 
     pools: tuple[AddressPool, ...]
@@ -45,7 +39,6 @@ class Observations:
     """A snapshot of the cluster networks.
 
     Attributes:
-        plan: The expected values from the inventory.
         hops: The next hop of the route from each node to the pods of every other node, keyed by source node and then
             by destination node. Nodes that did not respond are omitted.
         workloads: The CNI agents, the MetalLB speakers and the cluster DNS.

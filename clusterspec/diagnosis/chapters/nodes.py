@@ -65,7 +65,6 @@ class Observations:
     """A snapshot of the nodes. Mappings are keyed by node name and omit nodes that did not respond.
 
     Attributes:
-        plan: The expected values from the inventory.
         kubelets: Each kubelet's response to an unauthenticated request for /pods, without the body. The value is
             `Connected` if the kubelet accepts the connection but does not respond.
         programs: The services that each node's init system supervises.

@@ -56,7 +56,7 @@ def _find_regenerated_secrets(snapshot: Observations) -> list[ExternalSecret]:
     ]
 
 
-def _pair_differs(snapshot: Observations) -> bool:
+def _is_sealing_pair_mismatched(snapshot: Observations) -> bool:
     """Return whether the sealing key from layer 00 does not match its certificate or the cluster's keys."""
     pair = value_or(snapshot.pair, None)
     keys = {key.certificate.public_key for key in value_or(snapshot.keys, ())}
@@ -68,7 +68,9 @@ def _may_have_wrong_key_pair(snapshot: Observations) -> bool:
 
     Decryption also fails for a SealedSecret that was sealed for a different name or namespace.
     """
-    return _pair_differs(snapshot) or any(secret.undecryptable for secret in value_or(snapshot.sealed, ()))
+    return _is_sealing_pair_mismatched(snapshot) or any(
+        secret.undecryptable for secret in value_or(snapshot.sealed, ())
+    )
 
 
 def _has_extra_key_pair(snapshot: Observations) -> bool:

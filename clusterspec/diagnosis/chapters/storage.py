@@ -14,14 +14,7 @@ from clusterspec.probes.cluster.storage import Claim, Deployment, StorageClass, 
 
 @dataclass(frozen=True, slots=True)
 class Observations:
-    """A snapshot of the cluster's storage.
-
-    Attributes:
-        claims: The PVCs.
-        provisioners: The workloads of the inventory's "storage" service.
-        pending: The pods in the Pending phase.
-
-    """
+    """A snapshot of the cluster's storage. `provisioners` are the workloads of the inventory's "storage" service."""
 
     classes: tuple[StorageClass, ...] | Unavailable
     volumes: tuple[Volume, ...] | Unavailable
