@@ -161,7 +161,7 @@ def _list_mounted_secrets(workload: Workload) -> Iterator[str]:
 
 
 def _list_secret_keys(known: DiscoveredCluster, namespace: str) -> Iterator[SecretKeyRef]:
-    """Yield every key of the Secrets of a namespace: those that exist, and those that External Secrets writes."""
+    """Yield the keys of a namespace's Secrets, including the keys that External Secrets will write."""
     for (secret_namespace, name), keys in known.cluster.secrets.items():
         if secret_namespace == namespace:
             yield from ((namespace, name, key) for key in keys)

@@ -97,10 +97,9 @@ class DiscoverySources:
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A drafted inventory and its summary.
+    """A drafted inventory as TOML text, and its summary.
 
     Attributes:
-        text: The inventory as TOML.
         missing: Validation errors in the cluster access settings. The draft is valid if there are none.
         found: The number of keys for which a value was discovered.
         guessed: The number of those keys that the user should review.
@@ -126,7 +125,7 @@ def build_draft(sources: DiscoverySources) -> Draft:
 
     Raises:
         UserError: the kubeconfig is invalid.
-        CannotObserve: the API does not answer.
+        CannotObserve: the API server does not respond.
 
     """
     kubeconfig.register_secrets(sources.kubeconfig)

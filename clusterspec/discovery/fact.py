@@ -15,7 +15,6 @@ class Fact:
 
     Attributes:
         key: A dotted key such as "vips.dns", or the name of a list of tables such as "nodes".
-        value: The value to write as TOML.
         source: A description of where the value was read, shown as a comment in the drafted inventory.
         guess: Whether the value lacks evidence. A guess is commented out, so no scenario checks it.
         assumed: Whether the value was not observed, but is likely enough to use.

@@ -34,10 +34,7 @@ _TIMEOUT_SECONDS = 20.0
 def discover_vps(vps: Vantage, domain: str) -> Iterator[Fact]:
     """Yield the addresses and services of the VPS. Raises CannotObserve if the SSH command fails.
 
-    Args:
-        vps: Runs commands on the VPS.
-        domain: The cluster's DNS zone. Websites outside this zone count as hosted by the VPS itself.
-
+    `domain` is the cluster's DNS zone. Websites outside this zone count as hosted by the VPS itself.
     """
     process = vps.run(["/bin/sh", "-c", SCRIPT], timeout=_TIMEOUT_SECONDS)
     if process.returncode:

@@ -94,8 +94,8 @@ def _list_provider_hosts(sign_in_facts: Iterable[Fact]) -> Iterator[str]:
 
 
 def _discover_provider(known: DiscoveredCluster, host: str, redirects: list[Start]) -> Iterator[Fact]:
-    workload, running = known.products[known.provider], known.products.keys() & IDENTITY_PROVIDERS
-    yield Fact("identity.kind", known.provider, str(workload)).tied_with(running)
+    workload, running_providers = known.products[known.provider], known.products.keys() & IDENTITY_PROVIDERS
+    yield Fact("identity.kind", known.provider, str(workload)).tied_with(running_providers)
     if known.provider == "authentik":
         yield Fact("identity.issuer", f"https://{host}/application/o/{{client}}/", "usual for authentik")
     settings = (
@@ -161,10 +161,10 @@ def _read_setting(
     known: DiscoveredCluster, application: Application, key: str
 ) -> tuple[tuple[str, ...], str]:
     """Return the values that the application's settings have for a key, and their source."""
-    name, *value = application.sign_in.settings[key]
-    settings = known.settings(application.name.lower(), name)
-    if value:
-        matches = ((re.search(value[0], setting.value), setting.source) for setting in settings)
+    name_pattern, *value_patterns = application.sign_in.settings[key]
+    settings = known.settings(application.name.lower(), name_pattern)
+    if value_patterns:
+        matches = ((re.search(value_patterns[0], setting.value), setting.source) for setting in settings)
         return next((((match[1],), source) for match, source in matches if match), ((), ""))
     return tuple(setting.value for setting in settings), settings[0].source if settings else ""
 

@@ -61,20 +61,21 @@ def _find_common_domain(known: DiscoveredCluster) -> str:
 
 def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """Yield the DNS zone, its delegation, and the settings of PowerDNS and external-dns."""
-    name = infer_zone(known)
-    if not name:
+    zone = infer_zone(known)
+    if not zone:
         return
     source = "external-dns, cert-manager's solvers or the published hosts"
-    yield Fact("cluster.domain", name, source).tied_with(_list_configured_zones(known))
-    servers = map_concurrently(
-        lambda server: dns.query(workstation, server, name, "SOA", timeout=_TIMEOUT_SECONDS),
+    yield Fact("cluster.domain", zone, source).tied_with(_list_configured_zones(known))
+    soa_responses = map_concurrently(
+        lambda server: dns.query(workstation, server, zone, "SOA", timeout=_TIMEOUT_SECONDS),
         _list_dns_servers(known),
     )
     lookup = ZoneLookup(
-        workstation, tuple(server for server, answer in servers.items() if isinstance(answer, Answer))
+        workstation,
+        tuple(server for server, response in soa_responses.items() if isinstance(response, Answer)),
     )
-    yield from lookup.timers(name)
-    yield from lookup.parent(name)
+    yield from lookup.timers(zone)
+    yield from lookup.parent(zone)
     for setting in known.settings("powerdns", "allow-axfr-ips|allow_axfr_ips"):
         networks = [_to_cidr(address) for address in re.split(r"[,\s]+", setting.value) if ":" not in address]
         yield Fact("dns.transfer_clients", networks, setting.source)

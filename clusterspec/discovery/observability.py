@@ -22,12 +22,12 @@ _QUERY_PORTS: Mapping[str, tuple[int, ...]] = {
     "tempo": (3200, 3100),
     "grafana": (3000,),
 }
-"""The ports on which each product answers queries, by the name of its image."""
+"""The ports on which each product serves queries, by the name of its image."""
 _PRODUCT_BY_IMAGE = {"all-in-one": "jaeger", "jaeger-query": "jaeger"}
 _NON_QUERY_COMPONENTS = frozenset(
     {"write", "backend", "ingester", "distributor", "compactor", "ruler", "index-gateway", "query-scheduler"}
 )
-"""The components of a distributed Loki or Tempo that answer no query."""
+"""The components of a distributed Loki or Tempo that serve no queries."""
 _LOG_COLLECTORS = frozenset(
     {"promtail", "alloy", "fluent-bit", "fluentd", "vector", "vlagent", "log-collector"}
 )

@@ -65,7 +65,7 @@ class Workstation:
         return isinstance(outcome, HttpStatus) and outcome.status not in _DENIED
 
     def kubelet_status(self, node: str) -> int | None:
-        """Return the status of a kubelet's health page through the API server; None without an answer."""
+        """Return the status of a kubelet's health page through the API server; None without a response."""
         api = Api(self.kubeconfig, self.vantage, timeout=_TIMEOUT_SECONDS)
         reply = api.request("GET", f"/api/v1/nodes/{node}/proxy/healthz", what=f"the kubelet of {node}")
         return None if isinstance(reply, NetworkFailure) else reply.status
@@ -77,7 +77,7 @@ class Workstation:
         ).returncode
 
     def can_reach_talos(self, address: str) -> bool:
-        """Return whether talosctl is installed, and gets an answer from a node."""
+        """Return whether talosctl is installed, and gets a response from a node."""
         with suppress(CannotObserve):
             return isinstance(
                 talos_api.version(self.vantage, address, self.talosconfig, 2 * _TIMEOUT_SECONDS), str
@@ -111,7 +111,7 @@ def _list_probes(
         _addresses(filter(is_control_plane, nodes)),
     )
     vips = {fact.key: [str(fact.value)] for fact in networks.discover_vips(known)}
-    direct: dict[EndpointName, tuple[Callable[[str], bool], list[str]]] = {
+    direct_probes: dict[EndpointName, tuple[Callable[[str], bool], list[str]]] = {
         "api-servers": (workstation.can_reach_api, control_plane_addresses),
         "api-vip": (workstation.can_reach_api, vips.get("vips.api", [])),
         "etcd": (partial(workstation.connects, ETCD_PORT), control_plane_addresses),
@@ -122,7 +122,7 @@ def _list_probes(
             node_addresses if networks.runs_talos(known) else [],
         ),
     }
-    for name, (probe, addresses) in direct.items():
+    for name, (probe, addresses) in direct_probes.items():
         yield name, partial(_can_reach_all, probe, addresses)
     if names := [namespace_and_name(node)[1] for node in nodes]:
         # One responding kubelet is enough: if others fail, the cluster is at fault. For "pods", HTTP 403 also counts,
@@ -141,10 +141,10 @@ def _addresses(nodes: Iterable[JsonObject]) -> list[str]:
 
 def _can_reach_all(probe: Callable[[str], bool], addresses: Iterable[str]) -> bool:
     """Return whether all addresses respond. Loopback does not count: it is the workstation itself."""
-    answers = map_concurrently(
+    reachable_by_address = map_concurrently(
         lambda address: not IPv4Address(address).is_loopback and probe(address), addresses
     )
-    return all(answers.values())
+    return all(reachable_by_address.values())
 
 
 def _can_reach_any_website(workstation: Workstation, hosts: Iterable[str]) -> bool:

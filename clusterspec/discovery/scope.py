@@ -19,18 +19,13 @@ def read_permitted_scope(
 ) -> tuple[T, list[str]]:
     """Read the cluster as far as the user is permitted to, and return the result with notes for the user.
 
-    Args:
-        take: Reads the given namespace ("" for all). It must list pods first, and raise CannotObserve if that is
-            forbidden.
-        api: The Kubernetes API client.
-        config: The path of the kubeconfig.
-        namespace: The namespace that the user requested, or "" for all.
-        otherwise: The namespace to fall back to if cluster-wide access is forbidden. It defaults to the namespace of
-            the kubeconfig context.
+    `take` reads a namespace ("" for all). It must list pods first, and raise CannotObserve if that is forbidden. If
+    cluster-wide access is forbidden, the fallback is `otherwise`, or else the namespace of the context in the
+    kubeconfig `config`.
 
     Raises:
         UserError: there is no such namespace, or the user may not see its pods.
-        CannotObserve: the API does not answer.
+        CannotObserve: the API server does not respond.
 
     """
     notes = list[str]()

@@ -33,7 +33,6 @@ class Setting:
     Attributes:
         name: An environment variable, a flag, or a dotted path in a file. Examples are
             "GITEA__oauth2_client__USERNAME", "--name", "oidc_providers.0.idp_id" and "server.DOMAIN".
-        value: The value as text.
         source: A description of where the value was read.
 
     """

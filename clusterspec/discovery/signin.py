@@ -82,16 +82,20 @@ def _discover_from_settings(client: Stranger, known: DiscoveredCluster, hosts: s
         if host_of(url) in hosts
         for issuer in issuers.list_parent_urls(strip_query(url))
     }
-    served = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
+    issuer_by_url = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
     return [
-        *pick_first_candidate("sign_in.issuer", ((issuer, sources[url]) for url, issuer in served.items()))
+        *pick_first_candidate(
+            "sign_in.issuer", ((issuer, sources[url]) for url, issuer in issuer_by_url.items())
+        )
     ]
 
 
 def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:
-    served = _fetch_issuers(client, (f"https://{host}" for host in sorted(hosts)))
+    issuer_by_url = _fetch_issuers(client, (f"https://{host}" for host in sorted(hosts)))
     source = "the only published host with an OIDC discovery document"
-    return [Fact("sign_in.issuer", issuer, source) for issuer in served.values() if len(served) == 1]
+    return [
+        Fact("sign_in.issuer", issuer, source) for issuer in issuer_by_url.values() if len(issuer_by_url) == 1
+    ]
 
 
 def _fetch_issuers(client: Stranger, candidates: Iterable[str]) -> dict[str, str]:

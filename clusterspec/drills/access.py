@@ -34,7 +34,6 @@ class StorageAccess:
         folder: the mount path of the source PVC; "" if the tool stores a dump instead of mounting it.
         sub_path: the subPath of that mount, if any.
         usual_host: the hostname prefix of the snapshots if the invocation sets no hostname.
-        metadata: the pod's metadata.
         confidential: additional environment variables whose values come from another namespace.
         init_container: the init container that must be running while another tool restores into the PVC, if any.
         claim_annotations: the annotations that the external tool needs on the target PVC.
@@ -163,14 +162,14 @@ def adapt_volumes(
     pod_volumes: list[JsonObject] = []
     placement: JsonObject = {}
     for volume in (volume for volume in get_list(access.spec, "volumes") if volume["name"] in mounted):
-        if settings := pods.copy_config_volume(volume):
-            pod_volumes.append(settings)
+        if config_volume := pods.copy_config_volume(volume):
+            pod_volumes.append(config_volume)
         elif "ephemeral" in volume or "cache" in volume["name"]:
             pod_volumes.append({"name": volume["name"], "emptyDir": {}})
         else:
-            source, nodes = _resolve_shared_volume(site, origin, access, volume)
+            source, volume_placement = _resolve_shared_volume(site, origin, access, volume)
             pod_volumes.append({"name": volume["name"], **source})
-            placement |= nodes
+            placement |= volume_placement
     return pod_volumes, placement
 
 

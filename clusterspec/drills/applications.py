@@ -38,7 +38,6 @@ class RestoredApplication:
         workload: The production workload that was copied.
         pod: The name of the pod in the test namespace.
         container: The first container that mounts a restored PVC.
-        address: The pod's IP address.
         port: The first declared container port, or 0 if there is none.
         names: The Service hostnames of the production workload.
         is_isolated: Whether the NetworkPolicy was verified to block the pod's traffic.
@@ -69,22 +68,22 @@ def get_mount_path(files: RestoredFiles) -> str:
 
 def map_volumes_to_pvcs(workload: Ref, item: JsonObject, known: Sequence[Ref]) -> dict[str, Ref]:
     """Map a workload's volume names to their PVCs, for the PVCs in `known`. `item` is the workload's manifest."""
-    volume_claims = {
+    pvc_by_volume = {
         volume["name"]: Ref(
             PVC_KIND, workload.namespace, get_mapping(volume, "persistentVolumeClaim").get("claimName", "")
         )
         for volume in get_list(get_pod_template(item), "spec", "volumes")
     }
-    for claim_template in get_list(item, "spec", "volumeClaimTemplates"):
-        name = claim_template["metadata"]["name"]
-        for claim in known:
-            stem, _, ordinal = claim.name.rpartition("-")
-            if (claim.namespace, stem) == (
+    for pvc_template in get_list(item, "spec", "volumeClaimTemplates"):
+        name = pvc_template["metadata"]["name"]
+        for pvc in known:
+            stem, _, ordinal = pvc.name.rpartition("-")
+            if (pvc.namespace, stem) == (
                 workload.namespace,
                 f"{name}-{workload.name}",
             ) and ordinal.isdigit():
-                volume_claims[name] = claim
-    return {name: claim for name, claim in volume_claims.items() if claim in known}
+                pvc_by_volume[name] = pvc
+    return {name: pvc for name, pvc in pvc_by_volume.items() if pvc in known}
 
 
 def resolve_path_in_pvc(workload: Ref, item: JsonObject, claim: Ref, path: str) -> PurePosixPath | None:
@@ -105,38 +104,35 @@ def resolve_path_in_pvc(workload: Ref, item: JsonObject, claim: Ref, path: str) 
 
 
 def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
-    """Build the pod spec for a copy of a workload.
+    """Build the pod spec for a copy of a workload, whose manifest is `item`.
 
-    Containers that mount no restored PVC, such as tunnels and exporters, only serve production and are dropped.
-
-    Args:
-        item: The manifest of the production workload.
-        claims: The names of the restored PVCs, by volume name. Other data volumes become emptyDirs.
-        initialised: Whether to keep the init containers.
-
+    `claims` maps volume names to restored PVCs; other data volumes become emptyDirs. Containers that mount no restored
+    PVC, such as tunnels and exporters, only serve production and are dropped. `initialised` keeps the init containers.
     """
-    source = get_pod_template(item)["spec"]
+    production_spec = get_pod_template(item)["spec"]
 
     def has_data(container: JsonObject) -> bool:
         return any(mount["name"] in claims for mount in get_list(container, "volumeMounts"))
 
-    main = [container for container in source["containers"] if has_data(container)] or source["containers"]
+    main_containers = [
+        container for container in production_spec["containers"] if has_data(container)
+    ] or production_spec["containers"]
     init_containers = [
         container
-        for container in get_list(source, "initContainers")
+        for container in get_list(production_spec, "initContainers")
         if initialised and "restartPolicy" not in container
     ]
     config_volumes = {
-        volume["name"]: pods.copy_config_volume(volume) for volume in get_list(source, "volumes")
+        volume["name"]: pods.copy_config_volume(volume) for volume in get_list(production_spec, "volumes")
     }
     mounted = {
         mount["name"]
-        for container in (*init_containers, *main)
+        for container in (*init_containers, *main_containers)
         for mount in get_list(container, "volumeMounts")
     }
     read_only = {
         volume["name"]
-        for volume in get_list(source, "volumes")
+        for volume in get_list(production_spec, "volumes")
         if get_mapping(volume, "persistentVolumeClaim").get("readOnly")
     }
 
@@ -149,9 +145,9 @@ def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: 
         return container_copy
 
     return {
-        **pods.get_sandbox_fields(source),
+        **pods.get_sandbox_fields(production_spec),
         "initContainers": [copy_container(container) for container in init_containers],
-        "containers": [copy_container(container) for container in main],
+        "containers": [copy_container(container) for container in main_containers],
         "volumes": [
             {"name": name, "persistentVolumeClaim": {"claimName": claims[name]}}
             if name in claims
@@ -176,18 +172,11 @@ def start(
     initialised: bool = True,
     dedicated: Collection[str] = (),
 ) -> RestoredApplication:
-    """Start a copy of a workload, and wait until it is ready.
+    """Start a copy of a production workload, and wait until it is ready.
 
-    Args:
-        site: The restore test's access to the cluster.
-        snapshot: The cluster's objects.
-        workload: The production workload to copy.
-        claims: Maps each production PVC to the name of the PVC that replaces it.
-        files: The restored PVCs to mount additionally at `get_mount_path`.
-        tools: A restored PVC whose restore image has a shell; the helper containers use that image.
-        others: The copies of other workloads that this copy may connect to.
-        initialised: Whether to run the workload's init containers.
-        dedicated: The names of the restored PVCs that have their own file system.
+    `claims` maps each production PVC to the name of its replacement, and `dedicated` names the replacements that have
+    their own file system. `files` are mounted additionally at `get_mount_path`. The helper containers use the restore
+    image of `tools`, which has a shell. The copy may connect to `others`. `initialised` runs the init containers.
 
     Raises:
         Found: the pod does not become ready.
@@ -195,19 +184,19 @@ def start(
 
     """
     manifest = site.live(workload, snapshot)
-    source = get_pod_template(manifest)["spec"]
-    by_volume = {
-        name: claims[claim] for name, claim in map_volumes_to_pvcs(workload, manifest, [*claims]).items()
+    production_spec = get_pod_template(manifest)["spec"]
+    pvc_by_volume = {
+        name: claims[pvc] for name, pvc in map_volumes_to_pvcs(workload, manifest, [*claims]).items()
     }
-    spec = build_pod_spec(manifest, by_volume, initialised=initialised)
-    spec["imagePullSecrets"] = pods.list_pull_secrets(site, workload.namespace, source)
+    spec = build_pod_spec(manifest, pvc_by_volume, initialised=initialised)
+    spec["imagePullSecrets"] = pods.list_pull_secrets(site, workload.namespace, production_spec)
     spec = pods.copy_referenced_config(site, workload.namespace, spec)
-    main = spec["containers"][0]
+    main_container = spec["containers"][0]
     container_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
     }
     _add_helper_containers(spec, files, tools, dedicated, has_sidecars=_supports_native_sidecars(snapshot))
-    spec |= tools.placement if files else pods.get_node_constraints(source)
+    spec |= tools.placement if files else pods.get_node_constraints(production_spec)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
     pods.create(
@@ -226,13 +215,13 @@ def start(
     )
     site.scratch.discard_volumes()
     is_isolated = isolation.isolate(site, ContainerRef(name, _GATE), workload)
-    gate, user = site.shell(ContainerRef(name, _GATE)), pods.get_run_as_user(spec, main)
+    gate, user = site.shell(ContainerRef(name, _GATE)), pods.get_run_as_user(spec, main_container)
     for restored in files:
         if restored.owner and user not in {None, restored.owner}:
             gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
-    min_ready_seconds = 0.0 if "readinessProbe" in main else _STAYS_UP_SECONDS
+    min_ready_seconds = 0.0 if "readinessProbe" in main_container else _STAYS_UP_SECONDS
     timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=min_ready_seconds)
     _require_started(
         site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
@@ -243,7 +232,7 @@ def start(
     address = get_mapping(site.pod(name), "status").get("podIP", "")
     names = tuple(list_service_hostnames(snapshot, workload.namespace, labels_of(get_pod_template(manifest))))
     return RestoredApplication(
-        workload, name, main["name"], address, next(iter(ports), 0), names, is_isolated
+        workload, name, main_container["name"], address, next(iter(ports), 0), names, is_isolated
     )
 
 
@@ -268,28 +257,28 @@ def _add_helper_containers(
     has_sidecars: bool,
 ) -> None:
     """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
-    image = tools.tools["containers"][0]
-    names = {
+    base_container = tools.tools["containers"][0]
+    volume_by_pvc = {
         get_mapping(volume, "persistentVolumeClaim").get("claimName"): volume["name"]
         for volume in spec["volumes"]
     }
     mounts: list[JsonObject] = []
     for number, restored in enumerate(files):
-        volume = names.get(restored.claim, f"clusterspec-files-{number}")
+        volume = volume_by_pvc.get(restored.claim, f"clusterspec-files-{number}")
         mounts.append({"name": volume, "mountPath": get_mount_path(restored), "subPath": restored.sub_path})
-        if restored.claim not in names:
+        if restored.claim not in volume_by_pvc:
             # This PVC holds a dump, which the client in the server's container must read.
             spec["volumes"].append({"name": volume, "persistentVolumeClaim": {"claimName": restored.claim}})
             spec["containers"][0].setdefault("volumeMounts", []).append(mounts[-1])
     gate = {
-        **image,
+        **base_container,
         "name": _GATE,
         "command": ["sh", "-c", f"trap 'exit 1' TERM; until [ -e {_GATE_OPEN_FILE} ]; do sleep 0.2; done"],
         "volumeMounts": [*mounts, {"name": _GATE, "mountPath": str(PurePosixPath(_GATE_OPEN_FILE).parent)}],
         "securityContext": pods.ROOT_SECURITY_CONTEXT,
     }
     reader: JsonObject = {
-        **image,
+        **base_container,
         "name": READER_CONTAINER,
         "volumeMounts": mounts,
         "securityContext": pods.ROOT_SECURITY_CONTEXT,

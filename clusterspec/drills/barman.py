@@ -136,17 +136,11 @@ def find_latest_backup(
 
 
 def copy_access(site: RestoreNamespace, namespace: str, external: JsonObject, plugin: JsonObject) -> None:
-    """Copy the object store credentials into the test namespace, and make `external` refer to the copies.
+    """Copy the object store credentials from the production `namespace`, and make `external` refer to the copies.
 
-    With the plugin, an ObjectStore is created too. This cannot alter the backups, because the plugin archives WAL and
-    applies retention only for Clusters that list it in `spec.plugins`.
-
-    Args:
-        site: The restore test's access to the cluster.
-        namespace: The namespace of the production Cluster.
-        external: The `externalClusters` entry of the recovery Cluster, which is modified in place.
-        plugin: The ObjectStore spec from `get_plugin_store`; empty if the plugin is not used.
-
+    `external` is the `externalClusters` entry of the recovery Cluster. `plugin` is the spec from `get_plugin_store`;
+    unless it is empty, an ObjectStore is created too. This cannot alter the backups, because the plugin archives WAL
+    and applies retention only for Clusters that list it in `spec.plugins`.
     """
     store = external[BUILT_IN_METHOD]
     selectors = [

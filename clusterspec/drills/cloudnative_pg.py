@@ -150,8 +150,8 @@ def _list_backups(site: RestoreNamespace, cluster: Ref) -> list[JsonObject]:
 
 def _get_source_storage_class(origin: RestoreSource) -> str:
     classes = (
-        get_mapping(origin.snapshot.get(claim), "spec").get("storageClassName", "")
-        for claim in origin.data.claims
+        get_mapping(origin.snapshot.get(pvc), "spec").get("storageClassName", "")
+        for pvc in origin.data.claims
     )
     return next(classes, "")
 
@@ -169,8 +169,8 @@ def _check_space_and_isolation(
     access = StorageAccess(
         origin.data.ref.namespace, {"imagePullSecrets": get_list(spec, "imagePullSecrets")}, container
     )
-    nodes = get_mapping(spec, "affinity")
-    placement = pods.get_node_constraints({**nodes, "affinity": nodes})
+    affinity = get_mapping(spec, "affinity")
+    placement = pods.get_node_constraints({**affinity, "affinity": affinity})
     files, _ = RestorePods(site, origin, access, placement).with_claim(used_bytes)
     try:
         isolation.isolate(site, files.reader, origin.data.ref)

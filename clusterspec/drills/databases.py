@@ -124,14 +124,10 @@ def query_sqlite(shell: Shell, file: str, statement: str) -> Completed:
 
 
 def load_dump(shell: Shell, plan: Ref, dump: Dump, folder: str) -> None:
-    """Load a dump into an empty database. Raises Found, with a finding, if loading fails.
+    """Load a dump into an empty database, through a shell in the server's container.
 
-    Args:
-        shell: A shell in the database server's container.
-        plan: The object that defines the backup, such as a CronJob. Findings are reported against it.
-        dump: The dump to load.
-        folder: The mount path of the PVC that holds the dump.
-
+    `folder` is the mount path of the dump's PVC. If loading fails, raises Found with a finding about `plan`, the object
+    that defines the backup, such as a CronJob.
     """
     script = f'unpack=$1 file=$2 archive=$3\ncommand -v "${{1%% *}}" >/dev/null || exit 127{_LOAD_SCRIPTS[dump.engine]}'
     arguments = (dump.unpack, f"{folder}/{dump.file}", "yes" if dump.is_archive else "")

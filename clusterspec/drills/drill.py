@@ -139,9 +139,9 @@ class RestoreTest:
         shell = site.shell(files.reader)
         # The server's user must be able to read the dump.
         size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
-        source = get_mapping(origin.snapshot.get(origin.data.claims[0]), "spec")
-        class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
-        max_bytes = int(parse_quantity(get_mapping(source, "resources", "requests").get("storage")))
+        pvc_spec = get_mapping(origin.snapshot.get(origin.data.claims[0]), "spec")
+        class_name = claims.choose_storage_class(site, pvc_spec.get("storageClassName", ""))
+        max_bytes = int(parse_quantity(get_mapping(pvc_spec, "resources", "requests").get("storage")))
         needed_bytes = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
         if not files.is_dedicated:
             claims.require_free_space(shell, files.folder, class_name, needed_bytes)
@@ -151,9 +151,9 @@ class RestoreTest:
         application = self._start(
             self._get_default_workload(), {origin.data.ref: empty_pvc}, initialised=True
         )
-        server = site.shell(ContainerRef(application.pod, application.container))
+        server_shell = site.shell(ContainerRef(application.pod, application.container))
         ping = site.wait(
-            lambda: databases.ping(server, dump.engine),
+            lambda: databases.ping(server_shell, dump.engine),
             lambda process: process.returncode in {0, EXIT_PROGRAM_MISSING},
             "the new server accepts its configured credentials",
             "pod_ready",
@@ -163,7 +163,7 @@ class RestoreTest:
         if ping.returncode:
             message = "the new database server rejects the credentials in its environment variables"
             raise rules.build_failure(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
-        databases.load_dump(server, origin.backup.plan, dump, applications.get_mount_path(files))
+        databases.load_dump(server_shell, origin.backup.plan, dump, applications.get_mount_path(files))
         self.copies[-1] = replace(
             self.copy,
             server=RestoredServer(application.pod, application.container, dump.engine, dump.database),
@@ -201,9 +201,13 @@ class RestoreTest:
         with self.watched():
             return self._start(workload or self._get_default_workload(), restored, initialised=initialised)
 
-    def _start(self, workload: Ref, restored: dict[Ref, str], *, initialised: bool) -> RestoredApplication:
+    def _start(
+        self, workload: Ref, restored_pvcs: dict[Ref, str], *, initialised: bool
+    ) -> RestoredApplication:
         site, snapshot = self.site, self.copy.origin.snapshot
-        mounted = applications.map_volumes_to_pvcs(workload, snapshot.get(workload), [*restored]).values()
+        mounted = applications.map_volumes_to_pvcs(
+            workload, snapshot.get(workload), [*restored_pvcs]
+        ).values()
         mounted_files = {
             number: copy.files
             for number, copy in enumerate(self.copies)
@@ -222,7 +226,7 @@ class RestoreTest:
             site,
             snapshot,
             workload,
-            claims=restored,
+            claims=restored_pvcs,
             files=[*mounted_files.values()],
             tools=tools,
             others=self.applications,
@@ -246,14 +250,14 @@ def _find_data(snapshot: Snapshot, name: str) -> Data:
     data_by_name = {all_data.format_name(data_set.ref): data_set for data_set in data_sets if data_set.claims}
     if name in data_by_name:
         return data_by_name[name]
-    namespace, slash, own_name = name.partition("/")
+    namespace, slash, pvc_name = name.partition("/")
     if not slash:
         raise ValueError(f'write "NAMESPACE/{name}", as `clusterspec backups` lists it')
     if not snapshot.knows("PersistentVolumeClaim", namespace):
         raise CannotObserve(f"the PVCs in {namespace}", "the workstation", "the PVCs could not be listed")
     suggestions = difflib.get_close_matches(name, data_by_name, n=1)
     message = f"there is no such PVC or database{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
-    raise rules.build_failure(Ref("PersistentVolumeClaim", namespace, own_name), NOT_FOUND, message)
+    raise rules.build_failure(Ref("PersistentVolumeClaim", namespace, pvc_name), NOT_FOUND, message)
 
 
 def _list_restore_sources(snapshot: Snapshot, data_set: Data, plan: str, path: str) -> list[RestoreSource]:

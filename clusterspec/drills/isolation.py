@@ -107,7 +107,7 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
             reason = "the CNI plugin does not enforce a NetworkPolicy"
         elif reached:
             reason = f"despite its NetworkPolicy, a pod reaches {join_with_and(reached)}"
-        elif foreign := _foreign_policies(site, pod):
+        elif foreign := _find_foreign_policies(site, pod):
             reason = (
                 "network policies are additive, and the restore test's namespace also has "
                 f"{join_with_and(foreign)}"
@@ -126,17 +126,17 @@ def _list_probe_targets(site: RestoreNamespace, pod: JsonObject) -> dict[str, tu
         if (address := service["spec"].get("clusterIP", "None")) != "None":
             targets["the cluster's DNS"] = ("53", address)
     for node in site.api.list("the nodes", "/api/v1/nodes"):
-        is_own = node["metadata"]["name"] == get_mapping(pod, "spec").get("nodeName")
+        is_pod_node = node["metadata"]["name"] == get_mapping(pod, "spec").get("nodeName")
         port = get_mapping(node, "status", "daemonEndpoints", "kubeletEndpoint").get("Port") or KUBELET_PORT
         for node_address in get_list(node, "status", "addresses"):
-            if node_address.get("type") == "InternalIP" and (is_own or is_ready(node)):
+            if node_address.get("type") == "InternalIP" and (is_pod_node or is_ready(node)):
                 targets.setdefault(
-                    "its own node" if is_own else "another node", (str(port), node_address["address"])
+                    "its own node" if is_pod_node else "another node", (str(port), node_address["address"])
                 )
     return targets
 
 
-def _foreign_policies(site: RestoreNamespace, pod: JsonObject) -> list[str]:
+def _find_foreign_policies(site: RestoreNamespace, pod: JsonObject) -> list[str]:
     """Return policies that a controller added to the namespace and that may allow the pod's traffic."""
     namespace_path = f"namespaces/{site.namespace}"
     policies = [

@@ -26,14 +26,9 @@ _CHECKSUM = 'md5sum "$@" 2>/dev/null'
 def compare(
     original: ProductionContainer, copy: RestoredFiles, reader: Shell, scope: ComparisonScope
 ) -> Comparison:
-    """Compare the production and restored files. Raises the same errors as `trees.list_trees`.
+    """Compare the production files with the restored files, to which the shell `reader` has access.
 
-    Args:
-        original: The production container that mounts the PVC.
-        copy: The PVC with the restored files.
-        reader: A shell with access to the restored files.
-        scope: The files that are allowed to be missing.
-
+    Raises the same errors as `trees.list_trees`.
     """
     first_trees = trees.list_trees(original, copy, reader, scope)
     result = Comparison("files", original.start.words)

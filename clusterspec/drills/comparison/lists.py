@@ -26,15 +26,10 @@ _NEXT_PAGE_LINK = re.compile(r'<([^>]+)>\s*;\s*rel="?next')
 def compare(
     original: ProductionContainer, gets: tuple[HttpGet, HttpGet], path: str, name: str, date: str
 ) -> Comparison:
-    """Fetch the list from both applications and compare the items. Raises CannotObserve.
+    """Fetch the JSON list at the URL path `path` from both applications and compare the items. Raises CannotObserve.
 
-    Args:
-        original: The production container, with the backup's start time.
-        gets: Two functions that send a GET request: to the production application, and to the restored one.
-        path: The URL path of the JSON endpoint.
-        name: The JSON field that holds an item's name.
-        date: The JSON field that holds an item's creation time.
-
+    `gets` sends GET requests to the production and the restored application, in that order. `name` and `date` are the
+    JSON fields with an item's name and creation time.
     """
     result = Comparison("items", original.start.words)
     original_items = _fetch_items(gets[0], path, name, date)

@@ -23,10 +23,9 @@ _NO_SHELL = "executable file not found"
 
 @dataclass(frozen=True, slots=True)
 class Mount:
-    """A PVC's mount in a container.
+    """A PVC's mount at `path` in a container.
 
     Attributes:
-        path: The mount path in the container.
         folder: The mounted directory of the PVC (the subPath), starting with "/".
         hidden: Other mount points below `path`, which hide the PVC's files there.
 
@@ -105,11 +104,11 @@ def _find_original(site: RestoreNamespace, copy: RestoredBackup, preferred: str)
             all(mount.folder != "/" for mount in candidate[1]),
         )
     )
-    for place, mounts, ready in candidates:
-        shell, now = site.for_namespace(namespace).shell(place), int(time.time())
+    for container_ref, mounts, ready in candidates:
+        shell, now = site.for_namespace(namespace).shell(container_ref), int(time.time())
         if ready and (container_time := _read_clock(shell)):
             return ProductionContainer(
-                namespace, place.pod, mounts, start.earlier(now - container_time), shell
+                namespace, container_ref.pod, mounts, start.earlier(now - container_time), shell
             )
     reason = "no container that mounts the PVC has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
@@ -152,11 +151,11 @@ def _find_mounting_containers(
     primary = get_mapping(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
     if primary not in {None, pod["metadata"]["name"]}:
         return
-    claims = {claim.name for claim in data.claims}
+    pvc_names = {pvc.name for pvc in data.claims}
     volumes = {
         volume["name"]
         for volume in get_list(pod, "spec", "volumes")
-        if get_mapping(volume, "persistentVolumeClaim").get("claimName") in claims
+        if get_mapping(volume, "persistentVolumeClaim").get("claimName") in pvc_names
     }
     for container in get_list(pod, "spec", "containers"):
         volume_mounts = get_list(container, "volumeMounts")

@@ -77,7 +77,7 @@ def compare_rows(
     on the server, and `sqlite` selects one SQLite file by its path.
     """
     copy, scope = drill.copy, _with_backup_exclusions(drill, scope)
-    server = None if sqlite else copy.server or _started_server(drill)
+    server = None if sqlite else copy.server or _find_started_server(drill)
     if server is None:
         if database:
             raise ValueError(
@@ -105,7 +105,7 @@ def compare_rows(
     )
 
 
-def _started_server(drill: RestoreTest) -> RestoredServer | None:
+def _find_started_server(drill: RestoreTest) -> RestoredServer | None:
     return (
         questions.await_database_server(drill, drill.applications[-1])
         if _is_application_started(drill)

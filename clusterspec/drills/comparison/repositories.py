@@ -45,12 +45,8 @@ def compare(
 ) -> Comparison:
     """Compare the restored Git repositories with the production repositories.
 
-    Args:
-        original: The production container, with the backup's start time.
-        tree_pair: The file listings of the production PVC and the restored PVC.
-        application: A shell in the restored application's container.
-        gets: Two functions that send a GET request: to the production application, and to the restored one.
-
+    `application` is a shell in the restored application's container. `gets` sends GET requests to the production and
+    the restored application, in that order.
     """
     result = Comparison("repositories", original.start.words)
     entries = tree_pair.original.entries

@@ -49,15 +49,9 @@ def compare_server_rows(
     scope: ComparisonScope,
     database: str = "",
 ) -> Comparison:
-    """Compare the rows of a production database server with the rows of the restored server.
+    """Compare the rows of `servers`: the production database server and the restored server, in that order.
 
-    Args:
-        original: The production container, with the backup's start time.
-        dump: The dump that was loaded into the restored server; None for a physical backup.
-        servers: The production server and the restored server, in that order.
-        scope: The tables that are allowed to be missing.
-        database: The database to compare, or "" for all databases in the backup.
-
+    `dump` is None for a physical backup. An empty `database` selects all databases in the backup.
     """
     (original_server, restored_server), start = servers, original.start
     dump_mtime = dump.written if dump else 0

@@ -81,10 +81,12 @@ def _read_cron_job(site: RestoreNamespace, origin: RestoreSource) -> tuple[Stora
         for container in get_containers(pod)
         for word in (*container.get("command", ()), *container.get("args", ()))
     )
-    mounted = (get_mapping(volume, "configMap").get("name") for volume in get_list(pod, "spec", "volumes"))
-    texts = (_read_config_map(site, access, name) for name in filter(None, mounted))
+    config_map_names = (
+        get_mapping(volume, "configMap").get("name") for volume in get_list(pod, "spec", "volumes")
+    )
+    config_map_data = (_read_config_map(site, access, name) for name in filter(None, config_map_names))
     return access, " ".join(
-        (command, *(text for data in texts for key, text in data.items() if key in command))
+        (command, *(text for data in config_map_data for key, text in data.items() if key in command))
     )
 
 

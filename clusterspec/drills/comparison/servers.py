@@ -161,13 +161,13 @@ class DatabaseReader(ABC):
             selects = ";\n".join(
                 self._select(number, name, columns[name]) for number, name in enumerate(pending)
             )
-            deferred: list[str] = []
+            deferred_tables: list[str] = []
             for number, *fields in self._query(database, selects, may_fail=True):
                 if fields[1] == _DEFERRED:
-                    deferred.append(pending[int(number)])
+                    deferred_tables.append(pending[int(number)])
                 else:
                     lines[pending[int(number)]].append(fields)
-            pending = deferred
+            pending = deferred_tables
         return lines
 
     def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
@@ -417,11 +417,11 @@ def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tup
     All transactions below the first bound are finished and flushed to disk now. All transactions below the second
     bound were already finished and flushed when the backup started.
     """
-    for next_xid, (oldest_open, seconds) in records.items():
+    for next_xid, (oldest_active_xid, seconds) in records.items():
         epoch, _, number = next_xid.partition(":")
         # In later epochs, transaction IDs have wrapped around.
         if epoch == "0":
-            flushed_xid = int(oldest_open) or int(number)
+            flushed_xid = int(oldest_active_xid) or int(number)
             return flushed_xid, flushed_xid if int(seconds) < start else 0
     return 0, 0
 

@@ -50,10 +50,9 @@ class _NotComparable(Exception):
 
 @dataclass(frozen=True, slots=True)
 class _FetchedDatabase:
-    """A database file and its WAL, if any.
+    """The content of a database file and of its WAL, if any.
 
     Attributes:
-        file: The content of the database file.
         log: The content of the write-ahead log (WAL), or None if there is none.
         times: The mtime of the database file, followed by the mtime of the WAL if the WAL is not empty.
         is_amid_write: Whether an active rollback journal shows that a transaction was in progress.
