@@ -146,12 +146,12 @@ class Replacer:
         for entry in iter_mappings(spec.get("dataFrom")):
             if reference := get(entry, "extract", default={}):
                 prefix = _find_added_prefix(entry)
-                wanted = {
+                expected_keys = {
                     key
                     for key in (*test_values, *(fields or self._expected_keys[name]))
                     if key.startswith(prefix)
                 }
-                for key in sorted(wanted or {f"{prefix}password"}):
+                for key in sorted(expected_keys or {f"{prefix}password"}):
                     yield reference, key.removeprefix(prefix), test_values.get(key)
 
 

@@ -159,7 +159,7 @@ class Trimmer:
         if _YAML_KEY.search(setting.rpartition("_")[2]) and _YAML_HINT.search(text):
             documents = yaml_files.parse_if_valid(text)
             if documents and all(isinstance(document, dict | list) for document in documents):
-                removed = [what for document in documents for what in self.trim(document)]
+                removed = [removal for document in documents for removal in self.trim(document)]
                 return yaml_files.format_documents(documents) if removed else text, removed
         if "_configs:" in text and _RECEIVER_BLOCK.search(text):
             return _SERVICE_URL.sub(LEFT_OUT_URL, _RECEIVER_BLOCK.sub("", text)), ["alert receiver"]

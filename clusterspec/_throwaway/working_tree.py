@@ -142,7 +142,7 @@ def _explain_omission(file: Path, size: int) -> str:
 
 def describe_access(text: str) -> str:
     """Return which kind of key or access file a text is, such as "a kubeconfig"; "" for any other text."""
-    return next((what for what, pattern in _ACCESS_FILES.items() if pattern.search(text)), "")
+    return next((access_kind for access_kind, pattern in _ACCESS_FILES.items() if pattern.search(text)), "")
 
 
 def _read_text(file: Path) -> str | None:
