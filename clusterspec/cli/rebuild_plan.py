@@ -13,8 +13,6 @@ from clusterspec.provisioning.rebuild import everyday, gate
 from clusterspec.provisioning.rebuild.everyday import Loss
 from clusterspec.text import pluralize, sanitize_text
 
-_VERDICTS = {Status.OK: "green", Status.RED: "red", Status.UNKNOWN: "unknown"}
-
 
 def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> CommandResult:
     """Check the plan in a file. ``allowed`` holds globs of resource addresses that may be destroyed."""
@@ -50,7 +48,7 @@ def check_plan(file: Path, allowed: Sequence[str], rebuild: Rebuild | None) -> C
         further = "further " * bool(allowed_losses)
         lines.append(f"green: {changes}, and replaces or deletes no {further}machine, disk, database or key.")
     data = {
-        "verdict": _VERDICTS[status],
+        "verdict": status.colour,
         "changes": assessment.changes,
         "refused": list(map(asdict, blocking_losses)),
         "not_judged": list(map(asdict, unchecked)),
