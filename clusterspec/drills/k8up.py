@@ -129,8 +129,8 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
     """Return the storage access of a Schedule or Backup. Raises CannotDrill if it cannot be derived."""
     backup_ref, operator = origin.backup.plan, _Operator(site, origin)
     backup_spec = _get_backup_spec(site, origin)
-    backend, pod = get_mapping(backup_spec, "backend"), _pod_config(site, backup_ref, backup_spec)
-    configured = next(iter(get_list(pod, "containers")), dict[str, object]())
+    backend, pod = get_mapping(backup_spec, "backend"), _get_pod_config(site, backup_ref, backup_spec)
+    template = next(iter(get_list(pod, "containers")), dict[str, object]())
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
     secrets = {
         variable: get_mapping(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()
@@ -143,26 +143,26 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
             "value": _build_repository_url(backup_ref, kind, get_mapping(backend, kind), operator),
         },
     ]
-    inherited = {
+    global_env = {
         variable: value
         for variable, option in _GLOBAL_CREDENTIALS.items()
         if variable in secrets and not secrets[variable] and (value := operator.setting(option))
     }
-    defined_names = {*inherited, *(variable["name"] for variable in env)}
+    defined_names = {*global_env, *(variable["name"] for variable in env)}
     container = {
-        **{key: configured[key] for key in ("imagePullPolicy", "securityContext") if key in configured},
+        **{key: template[key] for key in ("imagePullPolicy", "securityContext") if key in template},
         "image": operator.setting("image") or operator.container["image"],
         "env": [
-            *(variable for variable in get_list(configured, "env") if variable["name"] not in defined_names),
+            *(variable for variable in get_list(template, "env") if variable["name"] not in defined_names),
             *env,
         ],
-        "envFrom": [*get_list(configured, "envFrom"), *get_list(backend, "envFrom")],
+        "envFrom": [*get_list(template, "envFrom"), *get_list(backend, "envFrom")],
         "volumeMounts": get_list(backend, "volumeMounts"),
     }
     if (
         kind == "s3"
         and pod.get("serviceAccountName")
-        and not (secrets[_ACCESS_KEY_VARIABLE] or _ACCESS_KEY_VARIABLE in inherited or container["envFrom"])
+        and not (secrets[_ACCESS_KEY_VARIABLE] or _ACCESS_KEY_VARIABLE in global_env or container["envFrom"])
     ):
         raise CannotDrill(
             f"{backup_ref} has no access key, and a restore test cannot use its ServiceAccount: "
@@ -182,7 +182,7 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
         tags,
         (dump or folder,),
     )
-    return StorageAccess(backup_ref.namespace, spec, container, call, folder, confidential=inherited)
+    return StorageAccess(backup_ref.namespace, spec, container, call, folder, confidential=global_env)
 
 
 def _get_backup_spec(site: RestoreNamespace, origin: RestoreSource) -> JsonObject:
@@ -200,7 +200,7 @@ def _get_backup_spec(site: RestoreNamespace, origin: RestoreSource) -> JsonObjec
     return deep_merge(spec, get_mapping(spec, "backup"))
 
 
-def _pod_config(site: RestoreNamespace, backup_ref: Ref, backup_spec: JsonObject) -> JsonObject:
+def _get_pod_config(site: RestoreNamespace, backup_ref: Ref, backup_spec: JsonObject) -> JsonObject:
     name = get_mapping(backup_spec, "podConfigRef").get("name")
     pod_config = site.get(Ref("PodConfig", backup_ref.namespace, name), "k8up.io/v1") if name else None
     return get_mapping(pod_config or {}, "spec", "template", "spec")
@@ -239,7 +239,7 @@ def read_backup_selection(site: RestoreNamespace, origin: RestoreSource) -> tupl
     """Return the settings that determine a backup's content: restic's exclusions and the dump command."""
     backup_ref, pvc = origin.backup.plan, origin.data.ref
     backup_spec = _get_backup_spec(site, origin)
-    pod = _pod_config(site, backup_ref, backup_spec)
+    pod = _get_pod_config(site, backup_ref, backup_spec)
     variables = {
         env["name"]: env.get("value", "")
         for pod_container in get_list(pod, "containers")[:1]
@@ -288,7 +288,7 @@ def _is_dumped(origin: RestoreSource) -> bool:
 def _list_dump_pods(site: RestoreNamespace, pvc: Ref) -> list[tuple[str, JsonObject]]:
     """Return the dump path and the pod for each pod with a backup command in the PVC's namespace."""
     pods = site.api.list("the pods that K8up dumps", f"/api/v1/namespaces/{pvc.namespace}/pods")
-    return [(path, pod) for pod in pods if (path := _path_of_dump(pod))]
+    return [(path, pod) for pod in pods if (path := _get_dump_path(pod))]
 
 
 def _find_dump_pattern(site: RestoreNamespace, origin: RestoreSource) -> str:
@@ -298,7 +298,7 @@ def _find_dump_pattern(site: RestoreNamespace, origin: RestoreSource) -> str:
         return f"/{pvc.namespace}-*"
     paths = _list_dump_pods(site, pvc) if _is_dumped(origin) else []
     dump_path = next((path for path, pod in paths if _mounts_pvc(pod, pvc)), "")
-    if len({_first_owner(pod) for path, pod in paths if path == dump_path}) > 1:
+    if len({_get_first_owner_name(pod) for path, pod in paths if path == dump_path}) > 1:
         raise CannotDrill(
             f"{origin.backup.plan} stores the dumps of several pods as {dump_path}: give each its own "
             f"{_EXTENSION_ANNOTATION}"
@@ -306,7 +306,7 @@ def _find_dump_pattern(site: RestoreNamespace, origin: RestoreSource) -> str:
     return dump_path
 
 
-def _path_of_dump(pod: JsonObject) -> str:
+def _get_dump_path(pod: JsonObject) -> str:
     annotations = get_mapping(pod, "metadata", "annotations")
     if _COMMAND_ANNOTATION not in annotations or get_mapping(pod, "status").get("phase") != "Running":
         return ""
@@ -318,6 +318,6 @@ def _mounts_pvc(pod: JsonObject, pvc: Ref) -> bool:
     return pvc.name in list_pvc_names(get_mapping(pod, "spec"))
 
 
-def _first_owner(pod: JsonObject) -> str:
+def _get_first_owner_name(pod: JsonObject) -> str:
     """Return the name of a pod's first owner. K8up runs the backup command in only one pod per owner."""
     return next(iter(get_list(pod, "metadata", "ownerReferences")), pod["metadata"])["name"]

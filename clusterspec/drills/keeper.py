@@ -24,13 +24,9 @@ def create_job(
 ) -> JsonObject:
     """Create the Job and return it as stored by the API server. Raises CannotObserve.
 
-    Args:
-        site: The restore test's access to the cluster and to its temporary namespace.
-        preflight_pvc: The temporary PVC from the free space check. It supplies the image, the node placement, and
-            whether volumes of its StorageClass have their own file system.
-        pvc_names: The names of the PVCs that the operator will create.
-        user: The UID that owns the files on those PVCs.
-
+    `preflight_pvc`, the temporary PVC from the free space check, supplies the image, the node placement, and whether
+    volumes of its StorageClass have their own file system. `pvc_names` are the PVCs that the operator will create,
+    and `user` is the UID that owns their files.
     """
     name = site.new_name("keeper")
     context = {"runAsUser": user, "allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}

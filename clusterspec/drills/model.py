@@ -24,13 +24,10 @@ class CannotDrill(Exception):
 
 @dataclass(frozen=True, slots=True)
 class RestoreSource:
-    """A PVC or database, and the backup to restore it from.
+    """A production PVC or database, and the backup to restore it from.
 
-    Attributes:
-        data: The production PVC or database.
-        backup: The backup of that data. `backup.plan` is the object that defines it, such as a CronJob.
-        path: A glob pattern for a path within the backup, if the scenario specifies one.
-
+    `backup.plan` is the object that defines the backup, such as a CronJob. `path` is a glob pattern for a path within
+    the backup, if the scenario specifies one.
     """
 
     snapshot: Snapshot = field(repr=False)
@@ -112,7 +109,6 @@ class RestoredFiles:
         placement: The node constraints for pods that mount the PVC.
         sub_path: The PVC directory that holds the files, if the backup covers only that directory.
         owner: The UID of all files if a non-root restore lost their ownership; otherwise 0.
-        class_name: The PVC's StorageClass.
         is_dedicated: Whether the volume has its own file system, rather than a directory on a shared disk.
 
     """
@@ -133,7 +129,6 @@ class RestoredBackup:
     """A restored backup: files, a dump file, or a running server.
 
     Attributes:
-        origin: The production data and the backup that was restored.
         taken: The time of the backup in ISO 8601; "" if it is unknown.
         name: The backup's name in storage, as shown in messages.
         began: A time no later than when the backup started to read data; "" if the start must be looked up in

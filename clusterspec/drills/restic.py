@@ -49,9 +49,7 @@ class ResticSnapshot:
     """A restic snapshot and the location of the data in it.
 
     Attributes:
-        id: The short snapshot ID.
         taken: The time of the snapshot in ISO 8601.
-        size_bytes: The total size of the files.
         inside: The directory within the snapshot that holds the PVC's data.
         below: The directory, relative to the PVC's mount path, that `inside` corresponds to.
         owner: The "UID:GID" to give the target directory, if the snapshot does not include that directory itself.
@@ -70,11 +68,8 @@ class ResticSnapshot:
 class Repository:
     """The restic repository of one backup.
 
-    Attributes:
-        plan: The object that defines the backup, such as a CronJob. Findings are reported against it.
-        access: The backup's pod configuration and its parsed `restic backup` command.
-        shell: A shell in a container that has the backup's environment variables and mounted files.
-
+    Findings are reported against `plan`, the object that defines the backup, such as a CronJob. `shell` runs in a
+    container that has the backup's environment variables and mounted files.
     """
 
     plan: Ref

@@ -1,7 +1,4 @@
-"""Chooses and runs the restore method for each backup tool during a restore test.
-
-A backup that cannot be read safely is rejected with `CannotDrill` and a reason.
-"""
+"""Chooses and runs the restore method for each backup tool during a restore test."""
 
 from __future__ import annotations
 
@@ -57,13 +54,7 @@ RESTORERS: Mapping[str, Restorer] = {
 
 
 def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
-    """Restore the newest backup.
-
-    Raises:
-        Found: the restore fails.
-        CannotDrill: restore tests do not support this backup.
-
-    """
+    """Restore the newest backup. Raises Found if the restore fails, and CannotDrill if the backup is unsupported."""
     tool = origin.backup.tool
     if tool not in RESTORERS:
         reason = _UNSUPPORTED_TOOL_REASONS.get(tool, f"restore tests do not support {tool}")

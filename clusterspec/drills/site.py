@@ -96,13 +96,13 @@ class RestoreNamespace:
         self._owners: list[JsonObject] = []
 
     def for_namespace(self, namespace: str) -> RestoreNamespace:
-        """Return a Site for another namespace. Objects created there are deleted with the test namespace."""
+        """Return a copy for another namespace. Objects created there are deleted with the test namespace."""
         other = copy.copy(self)
         other.namespace = namespace
         return other
 
     def owned_by(self, owner: JsonObject) -> RestoreNamespace:
-        """Return a Site whose new objects have an owner reference to this object."""
+        """Return a copy whose new objects have an owner reference to `owner`."""
         other, metadata = copy.copy(self), owner["metadata"]
         reference = {key: owner[key] for key in ("apiVersion", "kind")}
         other._owners = [{**reference, "name": metadata["name"], "uid": metadata.get("uid")}]  # noqa: SLF001

@@ -22,16 +22,11 @@ _FAILING_VERDICTS = (Verdict.FAIL.value, Verdict.UNKNOWN.value)
 
 
 def select_tests(drills: Collection[str], known: Iterable[Drilled], number: int) -> list[str]:
-    """Return the scenario IDs of the restore tests for one nightly run.
+    """Return the scenario IDs of the failing restore tests and of the `number` tests that have waited longest.
 
+    `drills` lists all restore tests, and `known` holds the latest result of each test that has run before.
     Failing tests always run; otherwise the next run would pass without a fix. An unsupported test counts as
     having run, so it does not block the rotation.
-
-    Args:
-        drills: The scenario IDs of all restore tests.
-        known: The latest result of each test that has run before. The `tried` field is the time of that run.
-        number: How many tests to select in addition to the failing tests.
-
     """
     last_results = {test_result.scenario: test_result for test_result in known}
     failing_ids = sorted(
@@ -64,18 +59,10 @@ def read_skipped_tests(out: Path, inventory: str, night: str) -> list[str] | Non
 def choose_skipped_tests(
     out: Path, inventory: str, night: str, drills: Collection[str], number: int
 ) -> list[str]:
-    """Choose the restore tests that a nightly run skips. The first worker decides for all workers.
+    """Choose the restore tests that `select_tests` leaves out. The first worker decides for all workers.
 
-    Args:
-        out: The directory of saved runs.
-        inventory: The file name of the inventory.
-        night: The ID of the nightly run.
-        drills: The scenario IDs of all restore tests.
-        number: How many tests to run in addition to the failing tests.
-
-    Raises:
-        OSError: The selection cannot be stored.
-
+    `out` is the directory of saved runs, `inventory` the inventory's file name, and `night` the ID of the nightly run.
+    Raises OSError if the selection cannot be stored.
     """
     file = _get_state_path(out, inventory)
     with locks.lock_exclusively(file.with_suffix(".lock")):

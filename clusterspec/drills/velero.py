@@ -136,8 +136,7 @@ def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> Jso
             f"{plan} keeps {pvc} as a storage snapshot. Restoring it requires a Velero Restore, "
             "which writes to backup storage and outside the test namespace; a restore test needs snapshotMoveData"
         )
-    # There is one entry per record that this run backed up the PVC: why the record is uncertain, or "" if it is
-    # certain.
+    # One entry per record of this run and PVC: the reason that the record is uncertain, or "" if it is certain.
     uncertainties = [
         backup_record.doubt
         for backup_record in origin.backup.copied

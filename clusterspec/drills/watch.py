@@ -89,13 +89,9 @@ def add_watchdog(
 ) -> None:
     """Configure a container as the watchdog for a pod's PVCs, its disk-backed emptyDirs and the node's disk.
 
-    Args:
-        spec: The pod spec, which is modified in place.
-        container: The container that runs the watchdog script, which is modified in place.
-        dedicated: The names of the PVCs that have their own file system, and so need no reserve.
-        armed: Whether the PVCs are known to hold only test data. If false, the watchdog changes nothing until
-            `arm_watchdog` is called.
-
+    `spec` and `container` are modified in place. `dedicated` names the PVCs that have their own file system, and so
+    need no reserve. Set `armed` if the PVCs are known to hold only test data; otherwise the watchdog changes nothing
+    until `arm_watchdog` is called.
     """
     disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE_VOLUME, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:

@@ -39,16 +39,7 @@ class RestorePods:
         access: StorageAccess,
         placement: JsonObject | None = None,
     ) -> None:
-        """Store the settings without starting a pod.
-
-        Args:
-            site: The access to the cluster and to the namespace in which the pods run.
-            origin: The source PVC or database, and its backup.
-            access: The pod configuration that the backup tool uses to reach its storage.
-            placement: The scheduling constraints of the pods. By default, the pods use the constraints of the
-                application that owns the data.
-
-        """
+        """`placement` overrides the scheduling constraints, which default to those of the data's application."""
         self._site, self._origin, self._access, self._placement = site, origin, access, placement
         self._user_of_image: int | None = None
 
@@ -217,7 +208,7 @@ class RestorePods:
 
     @contextlib.contextmanager
     def with_source(self, folder: str) -> Generator[Shell]:
-        """Provide a shell with write access to the source PVC. The Site must use the PVC's namespace."""
+        """Provide a shell with write access to the source PVC. The `site` must be in the PVC's namespace."""
         place = self._start_pod(self._origin.data.ref.name, folder, self._access.sub_path)
         yield self._site.shell(place)
         self._site.remove_pod(place.pod)
@@ -233,12 +224,9 @@ class RestorePods:
     ) -> tuple[RestoredFiles, Shell]:
         """Create a PVC with enough free space, and return it with a shell in a pod that mounts the PVC.
 
-        Args:
-            needed_bytes: The free space that the restored data needs.
-            folder: The mount path of the PVC.
-            sub_path: The subPath of the mount; "" for the whole PVC.
-            size_bytes: The size to request for the PVC; 0 to derive the size from `needed_bytes`.
-            is_assumed: Whether `needed_bytes` is the source PVC's capacity rather than a measured size.
+        The PVC's `sub_path` ("" for the whole PVC) is mounted at `folder`. `size_bytes` is the size to request; 0
+        derives it from `needed_bytes`. `is_assumed` means that `needed_bytes` is the source PVC's capacity rather than
+        a measured size.
 
         Raises:
             Found: There is not enough free space, which fails the test.

@@ -55,9 +55,7 @@ class Kind(Protocol):
     def before(self, target: Target) -> SavedState:
         """Return the state that ``revert`` will need. Changes nothing.
 
-        Raises:
-            LookupError: the affected object is not in the expected state, or would not change.
-
+        Raises LookupError if the affected object is not in the expected state, or would not change.
         """
         ...
 
@@ -86,7 +84,6 @@ class Fault:
 
     Attributes:
         slug: The fault's unique name, such as "kubelet_paused".
-        kind: The mechanism that injects and reverts the fault.
         says: A one-sentence description, without an initial capital or a full stop.
         cause: The root cause that the report must give: the reason of a finding, or the ID of a known issue in
             `diagnosis.chapters`.

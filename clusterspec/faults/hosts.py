@@ -10,19 +10,11 @@ from clusterspec.provisioning.target import Target
 
 _ORDINALS = ("first", "second", "third")
 NON_CLUSTER_HOSTS = ("gateway", "vps", "internet", "parent", "workstation")
-"""The lab's hosts that are not cluster nodes.
-
-"parent" is the name server of the parent DNS zone.
-"""
+"""The lab's hosts that are not cluster nodes. "parent" is the name server of the parent DNS zone."""
 
 
 def select(target: Target, selector: str) -> tuple[str, ...]:
-    """Return the names of the hosts that match a selector.
-
-    Raises:
-        LookupError: the target has no such host.
-
-    """
+    """Return the names of the hosts that match a selector. Raises LookupError if there are none."""
     control_plane = tuple(node.name for node in target.inventory.controlplanes)
     workers = tuple(node.name for node in target.inventory.workers)
     if selector in NON_CLUSTER_HOSTS:

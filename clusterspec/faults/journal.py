@@ -32,7 +32,6 @@ class Entry:
 
     Attributes:
         fault: The name of the fault.
-        memo: The original state that is needed to revert the fault.
         started: When the entry was written, as an ISO 8601 timestamp in UTC.
         identity: The unique ID of the affected cluster; "" if unknown.
 

@@ -26,7 +26,7 @@ from clusterspec.provisioning.target import Target
 _DOMAIN = "orchard.example.net"
 _GATEWAY_API, _TRAEFIK = "gateway.networking.k8s.io/v1", "traefik.io/v1alpha1"
 _RESOLVER = "203.0.113.10"
-_FORMER_ADDRESS = "2001:db8:113::99"
+_PREVIOUS_ADDRESS = "2001:db8:113::99"
 _LOGIN_FEATURES = ("identity/any_provider", "identity/any_account")
 
 
@@ -45,7 +45,6 @@ def _add_object(version: str, kind: str, namespace: str, name: str, **spec: obje
 
 
 def _add_public_route(name: str, host: str) -> ObjectAdded:
-    """Return a fault kind that adds an HTTPRoute from the public Gateway to the home page."""
     listener = {"name": "public", "namespace": "edge", "sectionName": "https"}
     rule = {"backendRefs": [{"name": "homepage", "port": 80}]}
     return _add_object(
@@ -100,13 +99,13 @@ ROUTE_WITHOUT_RECORD = Fault(
 )
 IPV6_RECORD_OUTDATED = Fault(
     slug="ipv6_record_outdated",
-    kind=RecordChanged(_DOMAIN, "public", "AAAA", _FORMER_ADDRESS),
+    kind=RecordChanged(_DOMAIN, "public", "AAAA", _PREVIOUS_ADDRESS),
     says="the public Gateway's AAAA record points to the router's previous address",
     cause="NoConnection",
-    object=f"Address {_FORMER_ADDRESS}",
+    object=f"Address {_PREVIOUS_ADDRESS}",
     must_fail=("hosts-answer",),
     may_fail=_LOGIN_FEATURES,
-    shows=_detect_aaaa_record(f"public.{_DOMAIN}", _FORMER_ADDRESS),
+    shows=_detect_aaaa_record(f"public.{_DOMAIN}", _PREVIOUS_ADDRESS),
     variant="gateway",
 )
 ROUTE_TO_ABSENT_LISTENER = Fault(

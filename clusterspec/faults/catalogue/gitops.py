@@ -55,7 +55,7 @@ def _add_kustomization(name: str, source: str = "{gitops.source}", **spec: Any) 
     )
 
 
-def _add_release(name: str, then: dict[str, Any]) -> ObjectAdded:
+def _add_release(name: str, patch: dict[str, Any]) -> ObjectAdded:
     """Add a HelmRelease that installs only a ServiceAccount, then patch it.
 
     An existing release is not used, because its Helm history could not be restored.
@@ -75,7 +75,7 @@ def _add_release(name: str, then: dict[str, Any]) -> ObjectAdded:
                 "values": {"createController": False, "rbac": {"create": False}},
             },
         },
-        then=then,
+        then=patch,
     )
 
 

@@ -127,12 +127,12 @@ NEEDS_ITSELF = Fault(
     may_fail=("decisions/*", "workloads-have-pods"),
 )
 # The schedule is relative to today, because a fixed date would be less than a day away once a year.
-_IN_HALF_A_YEAR = f"0 0 1 {(datetime.now(UTC).month + 5) % 12 + 1} *"
+_YEARLY_SCHEDULE = f"0 0 1 {(datetime.now(UTC).month + 5) % 12 + 1} *"
 BACKUPS_RARE = Fault(
     slug="backups_rare",
     kind=Together(
         tuple(
-            kubernetes.ObjectChanged(job, {"spec": {"schedule": _IN_HALF_A_YEAR}})
+            kubernetes.ObjectChanged(job, {"spec": {"schedule": _YEARLY_SCHEDULE}})
             for job in _SNAPSHOT_CRON_JOBS
         )
     ),

@@ -49,7 +49,6 @@ def _edit_proxy_config(*changes: tuple[str, str]) -> files.FileChanged:
 
 
 def _limit_body_size(service: str, size: str) -> kubernetes.ObjectChanged:
-    """Return a fault kind that limits the request body size on a service's Ingresses."""
     # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
     annotations = {
         f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": size,

@@ -8,7 +8,7 @@ from clusterspec.faults.kinds import kubernetes
 from clusterspec.faults.kinds.patches import TextReplaced
 
 _GITEA = kubernetes.workload_path("gitea")
-_TO_THE_TEST_WEBSITE = {
+_MISROUTED_JWKS_PATH = {
     "path": "/realms/platform/protocol/openid-connect/certs",
     "pathType": "Exact",
     "backend": {"service": {"name": "test-web-server", "port": {"name": "http"}}},
@@ -43,7 +43,7 @@ PROVIDER_KEYS_MISROUTED = Fault(
             "metadata": {"name": "certs"},
             "spec": {
                 "ingressClassName": "{ingress.class_name}",
-                "rules": [{"host": "{services.identity.host}", "http": {"paths": [_TO_THE_TEST_WEBSITE]}}],
+                "rules": [{"host": "{services.identity.host}", "http": {"paths": [_MISROUTED_JWKS_PATH]}}],
             },
         },
     ),

@@ -40,12 +40,7 @@ cat /dev/zero >"$1/filler" || true
 
 @dataclass(frozen=True, slots=True)
 class OfBackup(FaultKind):
-    """Base class for faults that affect one backup CronJob.
-
-    Attributes:
-        path: The CronJob's API path, which may contain placeholders.
-
-    """
+    """Base class for faults that affect the backup CronJob at the API `path`, which may contain placeholders."""
 
     path: str
 
@@ -55,14 +50,12 @@ class OfBackup(FaultKind):
         return frozenset({f": {self.path}"})
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return (
             super(OfBackup, self)._why_not(target) if get_object(target, path) else f"{path} does not exist"
         )
 
     def _where(self, target: Target) -> tuple[str]:
-        """Return the API path of the CronJob to change."""
         return (expand_text(target, self.path),)
 
 
@@ -95,10 +88,7 @@ class LastStartBackdated(OfBackup):
 class BackupRun(OfBackup):
     """Run an extra Job from the CronJob.
 
-    Attributes:
-        pod: A patch for the Job's pod spec (see `faults.kinds.patches`).
-        fails: Whether the Job is expected to fail.
-
+    `pod` is a patch for the Job's pod spec (see `faults.kinds.patches`). Set `fails` if the Job is expected to fail.
     """
 
     pod: Mapping[str, Any] = field(default_factory=dict[str, Any])

@@ -44,20 +44,14 @@ Json = dict[str, Any]
 
 @dataclass(frozen=True, slots=True)
 class OtherAuthority(OfCluster, Change):
-    """Switch the issuer to the other ACME environment and reissue one website's certificate.
+    """Switch the issuer from ACME production to staging, and reissue the certificate of the inventory's `service`.
 
-    The issuer changes from production to staging. The staging root certificates are also added to the CA bundle
-    ConfigMap that applications use.
-
-    Attributes:
-        service: The website's name in the inventory.
-
+    The staging root certificates are also added to the CA bundle ConfigMap that applications use.
     """
 
     service: str
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         acme = target.inventory.acme
         if acme is None:
             return _NO_ACME_MESSAGE
@@ -69,7 +63,6 @@ class OtherAuthority(OfCluster, Change):
         )
 
     def _objects(self, target: Target, _place: str) -> Iterable[str]:
-        """Return the API paths of the objects that this fault modifies: the ClusterIssuer and the CA bundle."""
         return _get_issuer_path(target), _locate_ca_bundle(target)[0]
 
     def _read(self, target: Target, _place: str) -> Json:
@@ -80,7 +73,6 @@ class OtherAuthority(OfCluster, Change):
         return {"directory": cluster_issuer["spec"]["acme"]["server"], "bundle": str(roots)}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
-        """Return the staging ACME directory URL, and the CA bundle with the staging roots appended."""
         acme = _require_acme(target)
         roots = acme.staging.roots.read_text() if acme.staging.roots else ""
         return {"directory": acme.other.directory, "bundle": saved["bundle"] + roots}
@@ -103,27 +95,20 @@ class OtherAuthority(OfCluster, Change):
 
 @dataclass(frozen=True, slots=True)
 class UntrustedCertificate(FaultKind):
-    """Put an otherwise valid certificate from an untrusted CA into a website's TLS Secret.
+    """Put an otherwise valid certificate from an untrusted CA into the TLS Secret of the inventory's `service`.
 
-    cert-manager must be scaled down, or it would replace the certificate immediately.
-
-    Attributes:
-        service: The website's name in the inventory.
-        expired: Whether to use a self-signed certificate that expired yesterday instead, and mark its renewal
-            as overdue.
-
+    cert-manager must be scaled down, or it would replace the certificate immediately. With `expired`, the certificate
+    is instead self-signed and expired yesterday, and its renewal is marked as overdue.
     """
 
     service: str
     expired: bool = False
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         find_certificate(target, self.service)
         return None if target.inventory.acme else _NO_ACME_MESSAGE
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the API path of the TLS Secret to change."""
         resource = find_certificate(target, self.service)
         return (secret_path(resource.namespace, resource.secret),)
 
@@ -198,9 +183,11 @@ def make_expiring_signer(authority: str) -> Callable[[Target, Path], None]:
 def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
     """Reissue the client certificate in a kubeconfig so that it expires in three days."""
     text = file.read_text()
-    old = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
+    old_data = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
     file.write_text(
-        text.replace(old, _encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old))))
+        text.replace(
+            old_data, _encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old_data)))
+        )
     )
 
 

@@ -40,13 +40,7 @@ def detect_missing_agent() -> Gate[Target]:
 
 @dataclass(frozen=True, slots=True)
 class AgentConfigured(Change):
-    """Override a Cilium setting on one node with a CiliumNodeConfig, and restart the node's agent.
-
-    Attributes:
-        on: A host selector.
-        key: The name of the Cilium setting.
-
-    """
+    """Override the Cilium setting `key` on one node with a CiliumNodeConfig, and restart the node's agent."""
 
     on: str
     key: str
@@ -58,7 +52,6 @@ class AgentConfigured(Change):
         return frozenset({f"the Cilium agent on {self.on}"})
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
             if self._find_ready_agent(target, hosts.select_one(target, self.on))
@@ -66,7 +59,6 @@ class AgentConfigured(Change):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the name of the node to change, which the methods below receive as `place`."""
         return (hosts.select_one(target, self.on),)
 
     def _find_ready_agent(self, target: Target, node: str) -> kubernetes.Pod | None:
@@ -85,7 +77,6 @@ class AgentConfigured(Change):
         )
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> str:
-        """Return the faulty value of the setting."""
         return self.value
 
     def _write(self, target: Target, place: str, value: object) -> None:
@@ -130,7 +121,6 @@ class EndpointRemoved(FaultKind):
     pod: str
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return None if get_agents(target).pods() else f"{target.name} has no Cilium"
 
     def _inject(self, target: Target, _place: str, _saved: None) -> None:

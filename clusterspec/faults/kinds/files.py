@@ -38,7 +38,6 @@ class FileChanged(FaultKind):
     Paths and changes may contain placeholders.
 
     Attributes:
-        on: A host selector.
         paths: Absolute paths on the machine. Paths after the first are ignored if their directory is missing.
         changes: Pairs of a regular expression and its replacement.
         restarts: The name of the service to restart; "" for none.
@@ -60,7 +59,6 @@ class FileChanged(FaultKind):
         return frozenset(f"{self.on}: {path}" for path in self.paths)
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the names of the hosts whose files are edited."""
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, host: str) -> str:
@@ -125,7 +123,6 @@ class FileMade(FaultKind):
         return self.on == LAYER_00
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         if (lab := target_access.find_lab(target)) is None:
             return target_access.NOT_A_LAB_MESSAGE
         is_missing = self.on == LAYER_00 and not (lab.persistent / self.path).exists()

@@ -41,7 +41,6 @@ class BranchPushed(FaultKind):
         return frozenset({f"branch {self.branch}"})
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         gitops = target.inventory.gitops
         if gitops is None or not gitops.writable:
             return "the inventory does not allow pushes (gitops.writable)"
@@ -85,13 +84,9 @@ class BranchPushed(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class TextCommitted(Change):
-    """Commit a text replacement to the branch that Flux applies. A second commit restores the file on revert.
+    """Commit a change that replaces `text` with `by` in the file at `path`, on the branch that Flux applies.
 
-    Attributes:
-        path: The file's path in the repository.
-        text: The text to replace.
-        by: The replacement text.
-
+    A second commit restores the file on revert.
     """
 
     path: str
@@ -99,7 +94,6 @@ class TextCommitted(Change):
     by: str
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the path of the file to change."""
         return (expand_text(target, self.path),)
 
     def _read(self, target: Target, place: str) -> str:
@@ -107,7 +101,6 @@ class TextCommitted(Change):
             return git_repository.read(*branch, place)[place]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
-        """Return the file's content with the replacement applied."""
         return saved.replace(self.text, self.by)
 
     def _write(self, target: Target, place: str, value: str) -> None:

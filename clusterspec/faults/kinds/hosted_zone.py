@@ -20,11 +20,7 @@ _TSIG_SECRET_PATH = kubernetes.secret_path(hosted_zone.KEY_NAMESPACE, hosted_zon
 class RecordChanged(Change):
     """Create or replace a DNS record with a signed dynamic update, as cert-manager does for challenges.
 
-    Attributes:
-        label: The record name, relative to the zone.
-        type: The record type, such as "AAAA".
-        content: The new record data.
-
+    `label` is the record name relative to the zone, and `content` is the new record data.
     """
 
     zone: str
@@ -43,7 +39,6 @@ class RecordChanged(Change):
         return frozenset({f"{self.type} of {self.name}"})
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
             if kubernetes.get_object(target, _TSIG_SECRET_PATH)

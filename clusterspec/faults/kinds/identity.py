@@ -45,7 +45,6 @@ class ProviderChanged(Change):
     settings: Mapping[str, Any]
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         resource_type, *name = self.of.split()
         return explain_unavailable(target, name[0] if resource_type in {"client", "secret"} else "")
 

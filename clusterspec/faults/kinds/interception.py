@@ -1,7 +1,4 @@
-"""A fault kind that truncates zone transfers with a proxy in front of the primary DNS server.
-
-The proxy runs on the lab's gateway host.
-"""
+"""A fault kind that truncates zone transfers with a proxy on the lab's gateway, in front of the primary DNS server."""
 
 from __future__ import annotations
 
@@ -27,10 +24,8 @@ _HOST = "gateway"
 class ProxyStarted(FaultKind):
     """Start a gateway proxy for the DNS VIP that forwards only the first message of each response.
 
-    Attributes:
-        port: The port to listen on, at the gateway's address in the Tailscale network.
-        linger: The number of seconds to wait before closing a truncated connection.
-
+    The proxy listens on `port` at the gateway's tailnet address, and closes a truncated connection after `linger`
+    seconds.
     """
 
     port: int
