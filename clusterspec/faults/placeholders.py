@@ -141,7 +141,6 @@ def _compute_etcd_quota(target: Target) -> str:
 
 
 def _find_website_service(target: Target) -> str:
-    """Return the Service behind the test website."""
     namespace = _get_inventory_value(target.inventory, "services.test-app").namespace
     ingresses = target_access.connect_api(target).list(
         "the Ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses"

@@ -146,7 +146,6 @@ API_UNREACHABLE: Gate[Target] = _make_gate(
     "the API does not respond at its VIP",
     lambda target: not _is_api_responding(target, str(target.inventory.vips.api)),
 )
-"""The API does not respond at its VIP."""
 
 
 def detect_api_server_down(on: str) -> Gate[Target]:
@@ -196,12 +195,9 @@ def detect_no_pods(service: str, kind: str = "Deployment") -> Gate[Target]:
 
 
 def detect_certificate_chain(service: str, by: str) -> Gate[Target]:
-    """Detect that a website serves a certificate chain from the given CA at the ingress VIP.
+    """Detect that the website of the inventory's `service` serves a chain from the given CA at the ingress VIP.
 
-    Args:
-        service: The website's name in the inventory.
-        by: The ACME environment that issued the chain, "production" or "staging"; "" for any other CA.
-
+    `by` is the ACME environment that issued the chain, "production" or "staging"; "" for any other CA.
     """
 
     def observe(target: Target) -> bool:
@@ -314,14 +310,10 @@ def detect_provider_issuer(host: str) -> Gate[Target]:
 
 
 def detect_unsynced_secrets(name: str, *, ready: bool, version: str = "v2") -> Gate[Target]:
-    """Detect that a ClusterSecretStore's ExternalSecrets have failed, which happens at their next refresh.
+    """Detect that the ExternalSecrets of the ClusterSecretStore `name` have failed, as they do at their next refresh.
 
-    Args:
-        name: The name of the ClusterSecretStore.
-        ready: Whether the store is expected to be Ready. A Ready store counts as the cause only if all its
-            ExternalSecrets have failed.
-        version: The version of Vault's KV secrets engine that the store reads.
-
+    `ready` is the store's expected readiness. A Ready store counts as the cause only if all its ExternalSecrets have
+    failed. `version` is the version of Vault's KV secrets engine that the store reads.
     """
 
     def observe(target: Target) -> bool:

@@ -40,12 +40,7 @@ def find_lab(target: Target) -> Lab | None:
 
 
 def require_lab(target: Target) -> Lab:
-    """Return the target's lab.
-
-    Raises:
-        OSError: the target is not a local lab.
-
-    """
+    """Return the target's lab. Raises OSError if the target is not a local lab."""
     local_lab = find_lab(target)
     if local_lab is None:
         raise OSError(f"{target.name}: {NOT_A_LAB_MESSAGE}")

@@ -1,6 +1,6 @@
 """Marks the few log lines of a finding's evidence that are shown without ``-v``.
 
-A stored run keeps evidence as plain strings, so the mark is the beginning of the source.
+A saved run keeps evidence as plain strings, so an excerpt is recognized by its "excerpt from" prefix.
 """
 
 from __future__ import annotations

@@ -23,7 +23,6 @@ class Link:
     """One element of a dependency path: a Kubernetes object, or a network endpoint that the request passes.
 
     Attributes:
-        subject: The object or endpoint.
         state: One of `OK`, `BROKEN`, `AFFECTED` and `UNKNOWN`.
         note: The reason of the object's finding, or the response that the endpoint gave.
         ready: The number of ready pods, if the subject is a workload.

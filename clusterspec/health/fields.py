@@ -134,16 +134,14 @@ class PodIndex:
         if owner_ref in snapshot.objects:
             return self.top(owner_ref) if owner_ref.kind != ref.kind else ref
         # A ReplicaSet's name is its Deployment's name plus a hash.
-        own_labels = labels_of(snapshot.get(ref))
+        labels = labels_of(snapshot.get(ref))
         name, _, suffix = owner_ref.name.rpartition("-")
         deployment = Ref("Deployment", ref.namespace, name)
-        name_matches = (
-            owner_ref.kind == "ReplicaSet" and own_labels.get("pod-template-hash", suffix) == suffix
-        )
+        name_matches = owner_ref.kind == "ReplicaSet" and labels.get("pod-template-hash", suffix) == suffix
         selector = get_mapping(snapshot.get(deployment), "spec", "selector")
         return (
             deployment
-            if name_matches and deployment in snapshot.objects and selector_matches(selector, own_labels)
+            if name_matches and deployment in snapshot.objects and selector_matches(selector, labels)
             else ref
         )
 

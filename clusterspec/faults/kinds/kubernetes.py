@@ -63,11 +63,9 @@ class OfCluster(FaultKind):
         ]
 
     def _hold_off(self, target: Target, reconciler: str) -> None:
-        """Disable Flux reconciliation for the object at the API path `reconciler`."""
         send_write_request(target, "PATCH", reconciler, _build_reconcile_patch("disabled"))
 
     def _release(self, target: Target, reconciler: str) -> None:
-        """Enable Flux reconciliation for the object at the API path `reconciler` again."""
         send_write_request(target, "PATCH", reconciler, _build_reconcile_patch(None), fine=(NOT_FOUND,))
 
 
@@ -99,14 +97,12 @@ class ObjectChanged(OfCluster):
         return frozenset(f"{self.on}: {path}" for path in (self.path, self.rolls) if path)
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         paths = self._where(target)
         if not paths:
             return f"{self.path} would not change"
         return next((f"{place} does not exist" for place in paths if get_object(target, place) is None), None)
 
     def _where(self, target: Target) -> Sequence[str]:
-        """Return the API paths of the objects to patch."""
         path = expand_text(target, self.path, on=hosts.select_one(target, self.on) if self.on else "")
         if not path.endswith(_WILDCARD_SUFFIX):
             return (path,)
@@ -153,10 +149,7 @@ class ObjectChanged(OfCluster):
         return is_restored and (not self.rolls or is_settled(target, expand_text(target, self.rolls)))
 
     def _roll(self, target: Target, why: str | None) -> None:
-        """Restart the Deployment in `rolls`, if any.
-
-        `why` is the value of the restart annotation (see `restart_deployment`).
-        """
+        """Restart the Deployment in `rolls`, if any. `why` is the value of the restart annotation."""
         if self.rolls:
             restart_deployment(target, expand_text(target, self.rolls), why)
 
@@ -167,7 +160,6 @@ class ObjectAdded(FaultKind):
 
     Attributes:
         collection: The API path without the object's name.
-        manifest: The object to create.
         then: A merge patch to apply once the new workload is running.
         by: The name of the field manager; "" for clusterspec's default.
         new_kind: Whether an earlier step of the same fault creates the object's CRD.
@@ -181,14 +173,12 @@ class ObjectAdded(FaultKind):
     new_kind: bool = False
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return (
             f"{path} exists already" if not self.new_kind and get_object(target, path) is not None else None
         )
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the API path of the object to create."""
         return (f"{expand_text(target, self.collection)}/{quote(self.manifest['metadata']['name'])}",)
 
     def _save(self, target: Target, _place: str) -> None:
@@ -238,12 +228,10 @@ class ExistingObject(OfCluster):
     path: str
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         (path,) = self._where(target)
         return None if get_object(target, path) is not None else f"{path} does not exist"
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the API path of the object to change."""
         return (expand_text(target, self.path),)
 
 
@@ -321,9 +309,7 @@ def set_environment(path: str, variables: Mapping[str, str]) -> ObjectChanged:
 class DeletionRequested(FaultKind):
     """Delete an object that is in use, so that it stays Terminating until it is released.
 
-    Attributes:
-        path: The API path of an object that another step of the same fault created.
-
+    Another step of the same fault must create the object at `path`.
     """
 
     path: str

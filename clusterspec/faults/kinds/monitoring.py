@@ -48,13 +48,9 @@ class Reconfigured(ObjectChanged):
 
 @dataclass(frozen=True, slots=True)
 class Silenced(FaultKind):
-    """Create an Alertmanager silence.
+    """Create an Alertmanager silence that lasts for `days`.
 
-    Attributes:
-        matchers: For each alert label, the regular expression that its value must match.
-        days: The duration of the silence.
-        comment: The silence's comment, which also identifies the silence on revert.
-
+    `matchers` maps alert labels to regular expressions. `comment` also identifies the silence on revert.
     """
 
     matchers: Mapping[str, str]

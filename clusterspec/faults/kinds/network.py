@@ -50,7 +50,7 @@ class NetworkChanged(Change):
         return frozenset({self.what}) if self.what.startswith("route ") else frozenset()
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return one "HOST SETTING" string per selected host. The base class passes each string as `place`."""
+        """Return one "HOST SETTING" string per selected host."""
         # Expand placeholders once, here, so that reverting works without the Kubernetes API.
         setting = expand_text(target, self.what)
         return [f"{host} {setting}" for host in hosts.select(target, self.on)]

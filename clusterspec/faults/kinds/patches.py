@@ -24,9 +24,7 @@ EACH_ELEMENT = "*"
 class TextReplaced:
     """A patch value that replaces all matches in a string, or in each string of a list. No match is not an error.
 
-    Attributes:
-        pairs: Pairs of a regular expression and its replacement.
-
+    Each of `pairs` is a regular expression and its replacement.
     """
 
     pairs: Replacements

@@ -36,7 +36,6 @@ class ProgramInterrupted(FaultKind):
     by: Literal["stop", "kill", "pause", "crash"] = "stop"
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         if self.by == "crash":
             return super(ProgramInterrupted, self)._why_not(target)
         return (
@@ -46,7 +45,6 @@ class ProgramInterrupted(FaultKind):
         )
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the names of the hosts on which the service is interrupted."""
         return hosts.select(target, self.on)
 
     def _save(self, target: Target, _place: str) -> str:
@@ -80,21 +78,13 @@ class ProgramInterrupted(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class ProgramAdded(FaultKind):
-    """Run an additional service on a lab machine.
-
-    Attributes:
-        program: The name of the new service.
-        on: A host selector.
-        script: The /bin/sh script that the service runs.
-
-    """
+    """Run the /bin/sh `script` as an additional service named `program` on a lab machine."""
 
     program: str
     on: str
     script: str
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the names of the hosts that get the service."""
         return hosts.select(target, self.on)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -129,7 +119,6 @@ class PoweredOff(Change):
     on: str
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             None
             if target_access.find_power_controller(target)
@@ -144,7 +133,6 @@ class PoweredOff(Change):
         return _require_power_control(target).is_on(place)
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> bool:
-        """Return the power state during the fault: off."""
         return False
 
     def _write(self, target: Target, place: str, value: object) -> None:

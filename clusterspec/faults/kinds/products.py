@@ -63,7 +63,6 @@ class VaultPolicyExtended(Change):
         return response["data"]["policy"]
 
     def _alter(self, _target: Target, _place: str, saved: str) -> str:
-        """Return the original policy text with the rule appended."""
         return f"{saved}\n{self.rule}\n"
 
     def _write(self, target: Target, _place: str, value: str) -> None:
@@ -74,19 +73,15 @@ class VaultPolicyExtended(Change):
 
 @dataclass(frozen=True, slots=True)
 class TokenStored(FaultKind):
-    """Store a Vault token without permissions in a Secret.
+    """Store a Vault token without permissions in a new Secret.
 
-    Attributes:
-        secrets: The API path of the Secret collection in which the Secret is created.
-        ttl: The token's lifetime, as a Vault duration.
-
+    `secrets` is the API path of the Secret collection, and `ttl` is the token's lifetime as a Vault duration.
     """
 
     secrets: str
     ttl: str
 
     def _where(self, target: Target) -> tuple[str]:
-        """Return the API path of the Secret to create."""
         return (f"{expand_text(target, self.secrets)}/{RESOURCE_NAME}",)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -122,7 +117,6 @@ class ProviderKeyAdded(FaultKind):
     days: int
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return identity.explain_unavailable(target)
 
     def _inject(self, target: Target, place: str, _saved: None) -> None:
@@ -155,15 +149,9 @@ class ProviderKeyAdded(FaultKind):
 
 @dataclass(frozen=True, slots=True)
 class AddedToGitea(FaultKind):
-    """Create a resource in Gitea.
+    """Create a resource in Gitea by posting the JSON `body` to `collection`. It is read and deleted at `path`.
 
     Both paths are relative to /api/v1, and the word ADMINISTRATOR in a path stands for the admin's username.
-
-    Attributes:
-        collection: The API path to which the new resource is posted.
-        body: The JSON body of that request.
-        path: The API path at which the created resource is read and deleted.
-
     """
 
     collection: str

@@ -23,5 +23,4 @@ class SysctlRefused(FileChanged):
         for pod in get_list(get_object(target, "/api/v1/pods") or {}, "items"):
             if get_mapping(pod, "status").get("reason") == "SysctlForbidden":
                 path = "/api/v1/namespaces/{namespace}/pods/{name}".format_map(pod["metadata"])
-                # `fine` lists the HTTP error statuses to ignore.
                 send_write_request(target, "DELETE", path, None, fine=(404,))

@@ -85,13 +85,8 @@ class VaultSealed(FaultKind):
 class SecretOverwritten(ExistingObject):
     """Replace a value in a Secret, and keep the original under another key of the same Secret.
 
-    Any controller that would restore the value must be suspended.
-
-    Attributes:
-        path: The Secret's API path, which may contain placeholders.
-        key: The data key to change; "" for the first key in alphabetical order.
-        by: A function that returns the new value. If `by` is None, the key is removed.
-
+    `key` is the data key to change; "" for the first in alphabetical order. `by` returns the new value; if `by` is
+    None, the key is removed. Any controller that would restore the value must be suspended.
     """
 
     key: str = ""
@@ -134,10 +129,8 @@ class UnsealKeyOverwritten(SecretOverwritten):
 class SealingKeyAdded(FaultKind):
     """Give the sealed-secrets controller a newly generated key pair.
 
-    Attributes:
-        instead: Whether the new key pair replaces the existing key pairs. Their Secrets are then renamed and
-            unlabelled, so that the controller does not find them.
-
+    With `instead`, the new key pair replaces the existing ones, whose Secrets are renamed and unlabelled so that the
+    controller does not find them.
     """
 
     instead: bool
@@ -147,7 +140,6 @@ class SealingKeyAdded(FaultKind):
         return (expand_text(target, workload_path("sealed-secrets")),)
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         self.before(target)
         return None
 
@@ -183,7 +175,6 @@ class SealingKeyAdded(FaultKind):
 
 
 def _list_backup_keys(data: Mapping[str, str]) -> list[str]:
-    """Return the data keys that hold backups of original values."""
     return [key for key in data if key.endswith(_BACKUP_SUFFIX)]
 
 

@@ -98,13 +98,11 @@ class _InTailnet(FaultKind):
     on: str
 
     def _why_not(self, target: Target, /) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or (
             None if target_access.find_lab(target) else target_access.NOT_A_LAB_MESSAGE
         )
 
     def _where(self, target: Target, /) -> Iterable[str]:
-        """Return the names of the hosts that `on` selects. The other methods receive each name as `place`."""
         if self.on not in {ACTIVE_ROUTER, STANDBY_ROUTER, ALL_STANDBY_ROUTERS}:
             return hosts.select(target, self.on)
         with open_survey(target) as survey:
@@ -133,7 +131,6 @@ class PreferenceSet(_InTailnet, Change):
     value: bool | str
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         if self.on == "vps":
             return explain_first_unmet(target.inventory, _REQUIRED_INVENTORY_KEYS) or None
         return super(PreferenceSet, self)._why_not(target)
@@ -143,7 +140,6 @@ class PreferenceSet(_InTailnet, Change):
         return value if isinstance(value, bool) else ",".join(value or ())
 
     def _alter(self, _target: Target, _place: str, _saved: object) -> Any:
-        """Return the faulty value of the preference."""
         return self.value
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -160,7 +156,6 @@ class ApprovalWithdrawn(_InTailnet, Change):
     """Withdraw approval of the advertised route from the selected routers. Other routes stay approved."""
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             explain_first_unmet(
                 target.inventory, (*_REQUIRED_INVENTORY_KEYS, f"credentials.{HEADSCALE_API_CREDENTIAL}")
@@ -181,7 +176,6 @@ class ApprovalWithdrawn(_InTailnet, Change):
         )
 
     def _alter(self, target: Target, _place: str, saved: Any) -> Any:
-        """Return the approved routes without the cluster's advertised route."""
         return [route for route in saved if route != str(target.inventory.routes.advertised)]
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -194,7 +188,6 @@ class ControlStopped(FaultKind):
     """Stop the control server on the VPS."""
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return (
             explain_first_unmet(target.inventory, (*_REQUIRED_INVENTORY_KEYS, "tailnet.service", "vps"))
             or None
@@ -332,9 +325,7 @@ class FullSegmentsInvited(_InTailnet, Change):
 class Certificate:
     """A `files.FileMade` callback that reissues the control server's TLS certificate.
 
-    Attributes:
-        valid: The time until the new certificate expires; negative for an expired certificate.
-
+    `valid` is the time until the new certificate expires; negative for an expired certificate.
     """
 
     valid: timedelta

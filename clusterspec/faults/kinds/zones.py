@@ -62,27 +62,24 @@ class ZoneChanged(Change):
     returns: bool = False
 
     def _why_not(self, target: Target) -> str | None:
-        """Return why this fault cannot be injected into the target, or None if it can."""
         return None if target.inventory.dns else NO_DNS_MESSAGE
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the zone property to change, with its placeholders expanded."""
         return (expand_text(target, self.what),)
 
-    def _read(self, target: Target, at: str) -> Json:  # here, `at` is the zone property
+    def _read(self, target: Target, place: str) -> Json:
         zone = target.inventory.cluster.domain
-        if rrset := _parse_rrset(at):
+        if rrset := _parse_rrset(place):
             return _read_rrset(target, zone, *rrset)
-        if at == ZONE_KIND:
+        if place == ZONE_KIND:
             zone_kind = powerdns.zone_kind(get_server_vantage(target, self.server), zone).lower()
             return {"values": [{"master": "primary", "slave": "secondary"}.get(zone_kind, zone_kind)]}
-        prefix = f"{at} = "
-        output_lines = run_powerdns_command(target, CLUSTER, "pdnsutil", "get-meta", zone, at).splitlines()
+        prefix = f"{place} = "
+        output_lines = run_powerdns_command(target, CLUSTER, "pdnsutil", "get-meta", zone, place).splitlines()
         lines = [line.removeprefix(prefix) for line in output_lines if line.startswith(prefix)]
         return {"values": [value.strip() for line in lines for value in line.split(",") if value.strip()]}
 
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
-        """Return the faulty values of the property, given the original values."""
         values = saved["values"] if self.changes else [expand_text(target, value) for value in self.values]
         for pattern, replacement in self.changes:
             expanded_pattern, expanded_replacement = (
@@ -123,14 +120,12 @@ class ZoneChanged(Change):
             processes.start("vps", program)
 
     def _settled(self, target: Target, _place: str) -> bool:
-        """Return whether the restored value is in effect."""
-        return self.server == CLUSTER or is_secondary_in_sync(
-            target
-        )  # a secondary must also have the current serial
+        # A secondary must also have the current serial.
+        return self.server == CLUSTER or is_secondary_in_sync(target)
 
-    def _same(self, one: Json, other: Json) -> bool:
+    def _same(self, first: Json, second: Json) -> bool:
         """Return whether two states of the property have the same values, ignoring the SOA serial."""
-        values = (one["values"], other["values"])
+        values = (first["values"], second["values"])
         left, right = (
             (map(_strip_serial, soa_values) for soa_values in values) if _is_soa(self.what) else values
         )
@@ -170,7 +165,6 @@ class RefreshChanged(Change):
     seconds: int
 
     def _where(self, target: Target) -> Iterable[str]:
-        """Return the name of the zone to change."""
         return (expand_text(target, self.zone),)
 
     def _read(self, target: Target, place: str) -> str:
@@ -178,7 +172,6 @@ class RefreshChanged(Change):
         return soa.split()[3]
 
     def _alter(self, _target: Target, _place: str, _saved: str) -> str:
-        """Return the faulty refresh interval in seconds."""
         return str(self.seconds)
 
     def _write(self, target: Target, place: str, value: str) -> None:

@@ -151,19 +151,19 @@ def _classify_rejection(message: str, namespace: str) -> tuple[Rule, list[Ref]]:
     return ADMISSION_DENIED if _DENIED_ERROR.search(message) else FAILED_CREATE, []
 
 
-def _advise_on_webhook(snapshot: Snapshot, configuration: Ref, victim: Ref, message: str) -> str | None:
+def _advise_on_webhook(snapshot: Snapshot, configuration: Ref, workload: Ref, message: str) -> str | None:
     """Return the next step for a webhook call that failed; None if the error does not say at which stage."""
     command = f"`{configuration.kubectl('describe')}`"
     if "x509:" in message:
         return f"Renew the webhook server's certificate, or correct the caBundle: {command}"
     if not messages.NO_RESPONSE.search(message.rpartition('": ')[2]):
         return None
-    template = get_pod_template(snapshot.get(victim))
-    is_system_agent = victim.namespace == "kube-system" and get_mapping(template, "spec").get("hostNetwork")
-    if victim.kind == "DaemonSet" and (is_system_agent or is_cni_agent(template)):
+    template = get_pod_template(snapshot.get(workload))
+    is_system_agent = workload.namespace == "kube-system" and get_mapping(template, "spec").get("hostNetwork")
+    if workload.kind == "DaemonSet" and (is_system_agent or is_cni_agent(template)):
         return (
-            f"The webhook needs the pod network, which may need {victim}. "
-            f"Exclude namespace {victim.namespace} in the webhook's namespaceSelector: {command}"
+            f"The webhook needs the pod network, which may need {workload}. "
+            f"Exclude namespace {workload.namespace} in the webhook's namespaceSelector: {command}"
         )
     return (
         "The API server gets no response. Check the pod network, firewalls and NetworkPolicies between it and the "

@@ -164,13 +164,13 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
     """
     cron_job, latest_completion = snapshot.get(ref), ""
     is_mounted = _mounts_data(ref, cron_job, data)
-    own_jobs = snapshot.derived(PodIndex).owned.get(ref, ())
+    owned_jobs = snapshot.derived(PodIndex).owned.get(ref, ())
     # Only the latest log is read, so assume that earlier Jobs skipped data too.
     incomplete_job = next(
-        (job_ref for job_ref in own_jobs if job_ref in snapshot.derived(_find_incomplete_jobs)), None
+        (job_ref for job_ref in owned_jobs if job_ref in snapshot.derived(_find_incomplete_jobs)), None
     )
     doubt = f"the log of {incomplete_job} reports skipped data" if incomplete_job else ""
-    for job_ref in own_jobs:
+    for job_ref in owned_jobs:
         job = snapshot.get(job_ref)
         if (complete_condition := get_condition(job, "Complete")).get("status") != "True":
             continue
@@ -270,10 +270,10 @@ def _split_volumes(manifest: JsonObject) -> tuple[list[JsonObject], list[JsonObj
     writable_volumes: list[JsonObject] = []
     for volume in filter_mappings(mapping_or_empty(get_pod_template(manifest), "spec").get("volumes")):
         if volume_mounts := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
-            only_read = inline_volumes.is_read_only(volume) or all(
+            is_read_only = inline_volumes.is_read_only(volume) or all(
                 mount.get("readOnly") for mount in volume_mounts
             )
-            (read_only_volumes if only_read else writable_volumes).append(volume)
+            (read_only_volumes if is_read_only else writable_volumes).append(volume)
     return read_only_volumes, writable_volumes
 
 

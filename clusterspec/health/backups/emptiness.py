@@ -33,15 +33,8 @@ _SAME_DEPLOYMENT_SECONDS = 60
 _LOCATION_FIELDS = ("spec.hostPath.path", "spec.local.path", "spec.nfs.path", "spec.csi.volumeHandle")
 
 
-class _Look(NamedTuple):
-    """A volume size measured by a backup.
-
-    Attributes:
-        at: the time of the measurement.
-        by: the backup object that reported the size.
-        total_bytes: the size; None if the tool does not report it.
-
-    """
+class _Measurement(NamedTuple):
+    """A volume size that the backup object `by` measured at time `at`; None if the tool does not report sizes."""
 
     at: str
     by: Ref
@@ -59,7 +52,7 @@ def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> st
         return _explain_never_restored(snapshot, claim, former)
     earlier = _read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid"))
     previous_bytes = max(
-        earlier, key=lambda measurement: measurement.at, default=_Look("", claim, None)
+        earlier, key=lambda measurement: measurement.at, default=_Measurement("", claim, None)
     ).total_bytes
     capacity_bytes = parse_quantity(text_at(former, "spec.capacity.storage") or "0")
     is_small = last.total_bytes * _SHRUNK_FACTOR < (
@@ -154,24 +147,24 @@ def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]
     return writers
 
 
-def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Look]:
+def _read_velero_sizes(snapshot: Snapshot, uid: str) -> Iterator[_Measurement]:
     for kind in ("PodVolumeBackup", "DataUpload") if uid else ():
         for ref, item in get_by_kind(snapshot, ("velero.io", kind)).items():
             if (
                 labels_of(item).get("velero.io/pvc-uid") == uid
                 and text_at(item, "status.phase") == "Completed"
             ):
-                yield _Look(
+                yield _Measurement(
                     time_at(item, "status.startTimestamp") or get_creation_time(item),
                     ref,
                     uploaded_bytes(item),
                 )
 
 
-def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Look]:
+def _read_volsync_sizes(snapshot: Snapshot, claim: Ref) -> Iterator[_Measurement]:
     for ref, item in get_by_kind(snapshot, ("volsync.backube", "ReplicationSource")).items():
-        at = time_at(item, "status.lastSyncTime")
+        sync_time = time_at(item, "status.lastSyncTime")
         backs_up_pvc = (ref.namespace, text_at(item, "spec.sourcePVC")) == (claim.namespace, claim.name)
-        if backs_up_pvc and at > get_creation_time(snapshot.get(claim)):
+        if backs_up_pvc and sync_time > get_creation_time(snapshot.get(claim)):
             is_empty = "Directory is empty" in text_at(item, "status.latestMoverStatus.logs")
-            yield _Look(at, ref, 0 if is_empty else None)
+            yield _Measurement(sync_time, ref, 0 if is_empty else None)

@@ -41,10 +41,7 @@ _PROVISIONER_VARIABLES = frozenset({"PROVISIONER_NAME", "PV_DIR"})
 class Usage:
     """How the workloads of one namespace use an inline volume.
 
-    Attributes:
-        writers: the workloads that mount it writable.
-        nodes: for a hostPath, the nodes of their pods. Each node has its own data.
-
+    `writers` mount it writable. For a hostPath, `nodes` are the nodes of their pods; each node has its own data.
     """
 
     writers: set[Ref] = field(default_factory=set[Ref])

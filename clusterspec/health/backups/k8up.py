@@ -47,7 +47,7 @@ _BACKUP_ANNOTATION, _RESTIC_ARGS_ANNOTATION, _COMMAND_ANNOTATION = (
     "k8up.io/backupcommand",
 )
 _BACKENDS = ("spec.backup.backend", "spec.backend")
-_FILTERED = "the files that pass its restic filters"
+_FILTERED_PART = "the files that pass its restic filters"
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
 """The values that Go's ``strconv.ParseBool`` accepts as true."""
 
@@ -59,16 +59,16 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         if spec := mapping_or_empty(item, "spec", "backup"):
             data = _select_pvcs(snapshot, ref.namespace, spec)
             schedule_runs = runs.pop((ref.namespace, ref.name), ())
-            backup = _with_evidence(snapshot, build_backup(snapshot, ref, data, _BACKUP, schedule_runs))
+            backup = _add_evidence(snapshot, build_backup(snapshot, ref, data, _BACKUP, schedule_runs))
             settings = {**mapping_or_empty(item, "spec"), **spec}
             history_limit = settings.get("successfulJobsHistoryLimit", settings.get("keepJobs"))
             yield _add_snapshot_evidence(snapshot, backup) if history_limit == 0 else backup
     for ref in (ref for refs in runs.values() for ref in refs):
         data = _select_pvcs(snapshot, ref.namespace, mapping_or_empty(snapshot.get(ref), "spec"))
-        yield _with_evidence(snapshot, build_backup(snapshot, ref, data, runs=[ref]))
+        yield _add_evidence(snapshot, build_backup(snapshot, ref, data, runs=[ref]))
 
 
-def _annotations(item: JsonObject) -> JsonObject:
+def _get_annotations(item: JsonObject) -> JsonObject:
     return mapping_or_empty(item, "metadata", "annotations")
 
 
@@ -76,24 +76,24 @@ def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterat
     """Yield the PVCs that K8up's ``listAndFilterPVCs`` selects."""
     selectors = filter_mappings(spec.get("labelSelectors")) or [{}]
     for ref, pvc in snapshot.of(PVC_KIND, namespace).items():
-        annotation = _annotations(pvc).get(_BACKUP_ANNOTATION)
+        annotation = _get_annotations(pvc).get(_BACKUP_ANNOTATION)
         if annotation is None:
             modes = values_at(pvc, "spec.accessModes")
-            is_wanted = not snapshot.derived(_needs_annotation) and (
+            is_selected = not snapshot.derived(_requires_opt_in) and (
                 not modes or "ReadWriteOnce" in modes or "ReadWriteMany" in modes
             )
         else:
-            is_wanted = annotation in _GO_TRUE
+            is_selected = annotation in _GO_TRUE
         is_bound = mapping_or_empty(pvc, "status").get("phase") == "Bound"
         if (
-            is_wanted
+            is_selected
             and is_bound
             and any(selector_matches(selector, labels_of(pvc)) for selector in selectors)
         ):
             yield ref
 
 
-def _needs_annotation(snapshot: Snapshot) -> bool:
+def _requires_opt_in(snapshot: Snapshot) -> bool:
     return any(
         variable.get("name") == "BACKUP_SKIP_WITHOUT_ANNOTATION" and variable.get("value") in _GO_TRUE
         for deployment in snapshot.of("Deployment").values()
@@ -112,11 +112,11 @@ def _index_jobs(snapshot: Snapshot) -> dict[tuple[str, str], list[JsonObject]]:
     return jobs_by_backup
 
 
-def _jobs_of(snapshot: Snapshot, run: Run) -> list[JsonObject]:
+def _list_jobs(snapshot: Snapshot, run: Run) -> list[JsonObject]:
     return snapshot.derived(_index_jobs).get((run.object.namespace, run.object.name), [])
 
 
-def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
+def _add_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add the evidence of all successful runs, and the PVCs that the last successful run skipped."""
     if not backup.succeeded:
         return backup
@@ -157,7 +157,7 @@ def _with_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
             LeftOut(pvc, last_run.object, reason, "Mount a persistent volume at the backend's path.")
             for pvc in missing_pvcs
         )
-    elif _jobs_of(snapshot, last_run) or "nothing to backup" in message:
+    elif _list_jobs(snapshot, last_run) or "nothing to backup" in message:
         remediation = (
             f"Check the K8up operator's log. K8up skips a PVC whose {_RESTIC_ARGS_ANNOTATION} annotation is not valid "
             "JSON."
@@ -261,7 +261,7 @@ def _was_annotated_before(pvc: JsonObject, run: Run) -> bool:
     """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
     writes = [get_last_write_time(pvc, field) for field in ("metadata.annotations", "spec.volumeName")]
     return (
-        _annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
+        _get_annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
         and bool(writes[0])
         and max(writes) < run.started
     )
@@ -269,18 +269,18 @@ def _was_annotated_before(pvc: JsonObject, run: Run) -> bool:
 
 def _list_source_pvcs(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:
     """Return the PVCs that a Job backs up: volumes named after their PVC and not added by the Backup."""
-    added = texts_at(snapshot.get(run.object), "spec.volumes.name")
+    added_volumes = texts_at(snapshot.get(run.object), "spec.volumes.name")
     return [
         str(volume["name"])
         for volume in filter_mappings(mapping_or_empty(get_pod_template(job), "spec").get("volumes"))
         if text_at(volume, "persistentVolumeClaim.claimName") == volume.get("name")
-        and volume["name"] not in added
+        and volume["name"] not in added_volumes
     ]
 
 
 def _has_ephemeral_repository(snapshot: Snapshot, run: Run) -> bool:
     """Whether the repository is a directory in the backup pod, and is therefore lost with that pod."""
-    jobs, spec = _jobs_of(snapshot, run), mapping_or_empty(snapshot.get(run.object), "spec")
+    jobs, spec = _list_jobs(snapshot, run), mapping_or_empty(snapshot.get(run.object), "spec")
     if "local" not in mapping_or_empty(spec, "backend"):
         return False
     if not jobs:
@@ -295,9 +295,9 @@ def _has_ephemeral_repository(snapshot: Snapshot, run: Run) -> bool:
 
 
 def _read_job_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
-    for job in _jobs_of(snapshot, run):
+    for job in _list_jobs(snapshot, run):
         settings = texts_at(get_pod_template(job), "spec.containers.args", "spec.containers.env.name")
-        part = _FILTERED if any(map(K8UP_FILTER.match, settings)) else ""
+        part = _FILTERED_PART if any(map(K8UP_FILTER.match, settings)) else ""
         for name in _list_source_pvcs(snapshot, run, job):
             record = run.copy_of(Ref(PVC_KIND, run.object.namespace, name))
             # A run may be queued, so its Job can start later than the run.
@@ -314,7 +314,7 @@ def _find_snapshot_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
 def _read_snapshot_evidence(snapshot: Snapshot, run: Run, item: JsonObject) -> Iterator[Copied]:
     for path in texts_at(item, "spec.paths"):
         pvc = Ref(PVC_KIND, run.object.namespace, path.removeprefix("/data/"))
-        part = _FILTERED if _RESTIC_ARGS_ANNOTATION in _annotations(snapshot.get(pvc)) else ""
+        part = _FILTERED_PART if _RESTIC_ARGS_ANNOTATION in _get_annotations(snapshot.get(pvc)) else ""
         yield replace(run.copy_of(pvc), part=part)
 
 
@@ -327,7 +327,7 @@ def _index_snapshots(snapshot: Snapshot) -> dict[str, dict[Ref, JsonObject]]:
 
 def _read_dump_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
     """Yield uncertain evidence for the volumes of pods whose backup command a run executed."""
-    if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _jobs_of(snapshot, run)):
+    if not any(str(job["metadata"]["name"]).endswith("-prebackup") for job in _list_jobs(snapshot, run)):
         return
     namespace = run.object.namespace
     pods_by_volume = {
@@ -339,7 +339,7 @@ def _read_dump_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]:
                 pod for writer in usage.writers for pod, _ in snapshot.derived(PodIndex).alive(writer)
             ]
     for volume, pods in pods_by_volume.items():
-        if any(_COMMAND_ANNOTATION in _annotations(snapshot.get(pod)) for pod in pods):
+        if any(_COMMAND_ANNOTATION in _get_annotations(snapshot.get(pod)) for pod in pods):
             doubt = (
                 f"{run.object} stored the output of the pod's {_COMMAND_ANNOTATION}; only a restore can "
                 "verify its content"

@@ -46,20 +46,20 @@ def _index_volumes(snapshot: Snapshot) -> dict[Ref, Ref]:
     volume_by_pvc: dict[Ref, Ref] = {}
     for ref, item in get_by_kind(snapshot, (_GROUP, "Volume")).items():
         status = mapping_or_empty(item, "status", "kubernetesStatus")
-        claim = Ref(PVC_KIND, text_at(status, "namespace"), text_at(status, "pvcName"))
+        pvc = Ref(PVC_KIND, text_at(status, "namespace"), text_at(status, "pvcName"))
         # A released volume keeps the name of its former PVC.
-        if claim.name and get_bound_pv(snapshot, claim).name in {"", text_at(status, "pvName") or ref.name}:
-            volume_by_pvc[claim] = ref
+        if pvc.name and get_bound_pv(snapshot, pvc).name in {"", text_at(status, "pvName") or ref.name}:
+            volume_by_pvc[pvc] = ref
     return volume_by_pvc
 
 
 def nodes_with_replicas(snapshot: Snapshot, claim: Ref) -> list[Ref]:
     """Return the nodes with a replica of a PVC that is neither failed nor rebuilding."""
     volume = map_pvcs_to_volumes(snapshot).get(claim)
-    return snapshot.derived(_replica_nodes).get(volume.name, []) if volume else []
+    return snapshot.derived(_index_replica_nodes).get(volume.name, []) if volume else []
 
 
-def _replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
+def _index_replica_nodes(snapshot: Snapshot) -> dict[str, list[Ref]]:
     nodes_by_volume = defaultdict[str, list[Ref]](list)
     for replica in get_by_kind(snapshot, (_GROUP, "Replica")).values():
         is_being_built = mapping_or_empty(replica, "spec").get("healthyAt") == ""
@@ -80,15 +80,15 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, job in jobs.items():
         if is_redacted(text_at(job, "spec.task")):
             yield Backup("Longhorn", ref, (), is_unreadable=True)
-    for claim, volume in map_pvcs_to_volumes(snapshot).items():
+    for pvc, volume in map_pvcs_to_volumes(snapshot).items():
         item = snapshot.get(volume)
         tasks = {ref: text_at(job, "spec.task") for ref, job in jobs.items() if _selects(ref, job, item)}
         volume_backup = build_backup(
-            snapshot, volume, [claim], _BACKUP, runs.get((volume.namespace, volume.name), ())
+            snapshot, volume, [pvc], _BACKUP, runs.get((volume.namespace, volume.name), ())
         )
         for job, task in tasks.items():
             if task in _BACKUP_TASKS:
-                yield _assign_to_job(snapshot, job, _with_target(snapshot, job, volume_backup))
+                yield _assign_to_job(snapshot, job, _add_backup_target(snapshot, job, volume_backup))
             elif task in _SNAPSHOT_TASKS:
                 yield _assign_to_job(
                     snapshot, job, _build_snapshot_backup(snapshot, volume_backup, snapshots[volume.name])
@@ -126,8 +126,8 @@ def _assign_to_job(snapshot: Snapshot, job: Ref, volume_backup: Backup) -> Backu
 
 def _collect_evidence(snapshot: Snapshot, volume_backup: Backup) -> tuple[Copied, ...]:
     """Return evidence for the currently bound PVC, since Longhorn tracks backups per volume."""
-    (claim,), last = volume_backup.data, volume_backup.last_success
-    return (Copied(claim, volume_backup.plan, last, last, uid_of(snapshot.get(claim))),) if last else ()
+    (pvc,), last = volume_backup.data, volume_backup.last_success
+    return (Copied(pvc, volume_backup.plan, last, last, uid_of(snapshot.get(pvc))),) if last else ()
 
 
 def _is_unused_since(volume: JsonObject, last_backup_time: str) -> bool:
@@ -139,7 +139,7 @@ def _is_unused_since(volume: JsonObject, last_backup_time: str) -> bool:
     return text_at(volume, "status.state") == "detached" and last_use <= last_backup_time
 
 
-def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
+def _add_backup_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
     name = text_at(snapshot.get(backup.plan), "spec.backupTargetName") or "default"
     target = resolve_ref(snapshot, _TARGET, job.namespace, name)
     is_empty = target in snapshot.objects and not text_at(snapshot.get(target), "spec.backupTargetURL")
@@ -152,5 +152,5 @@ def _with_target(snapshot: Snapshot, job: Ref, backup: Backup) -> Backup:
 
 def _build_snapshot_backup(snapshot: Snapshot, backup: Backup, refs: Sequence[Ref]) -> Backup:
     is_known = snapshot.knows("Snapshot", backup.plan.namespace)
-    last = get_last_success_time(list_runs(snapshot, refs)) if is_known else None
-    return replace(backup, runs=(), last_success=last, is_snapshot=True)
+    last_success = get_last_success_time(list_runs(snapshot, refs)) if is_known else None
+    return replace(backup, runs=(), last_success=last_success, is_snapshot=True)

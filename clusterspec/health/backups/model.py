@@ -57,10 +57,8 @@ class Copied:
     """Evidence that a run backed up a PVC or database. The status "backed up" requires such evidence.
 
     Attributes:
-        data: the PVC or database.
         run: the object that provides the evidence.
         started: the start time. Without a UID, the evidence only applies to data that existed by then.
-        ended: the completion time.
         uid: the UID of the data, if the tool records it.
         expires: when the tool deletes the backup; "" if unknown.
         part: the content of a partial backup, such as "the folder settings".
@@ -97,14 +95,10 @@ class LeftOut:
 
 @dataclass(frozen=True, slots=True)
 class Needed:
-    """An object that a backup depends on.
+    """An object (`target`) that a backup depends on.
 
-    Attributes:
-        target: the required object.
-        what: the role of the target, "destination" or "credential".
-        by: the object that refers to the target.
-        is_absent: whether the target is known not to exist.
-
+    `what` is the target's role, "destination" or "credential". `by` is the object that refers to the target, and
+    `is_absent` means that the target is known not to exist.
     """
 
     target: Ref

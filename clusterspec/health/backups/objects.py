@@ -29,9 +29,9 @@ def get_by_kind(snapshot: Snapshot, kind: GroupKind) -> Mapping[Ref, JsonObject]
 
 def _index_by_kind(snapshot: Snapshot) -> dict[GroupKind, dict[Ref, JsonObject]]:
     index = defaultdict[GroupKind, dict[Ref, JsonObject]](dict)
-    known = tools.load_kinds()
+    known_kinds = tools.load_kinds()
     for ref, item in snapshot.objects.items():
-        if (kind := tools.group_kind(item)) in known and "deletionTimestamp" not in item["metadata"]:
+        if (kind := tools.group_kind(item)) in known_kinds and "deletionTimestamp" not in item["metadata"]:
             index[kind][ref] = item
     return index
 
@@ -103,7 +103,7 @@ def group_by_plan(snapshot: Snapshot, kind: GroupKind) -> Mapping[tuple[str, str
 
 
 def get_last_success_time(runs: Iterable[Run]) -> str:
-    """Return when the last of these runs has succeeded; "" if none has."""
+    """Return when the last of these runs succeeded; "" if none did."""
     return max((run.ended or run.started for run in runs if run.state == "succeeded"), default="")
 
 

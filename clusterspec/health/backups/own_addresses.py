@@ -15,11 +15,11 @@ from clusterspec.kube import routes
 KINDS = ("Node", "Service", "Pod", "Gateway", *ROUTE_KINDS)
 """Kinds that have an address, by priority: a hostNetwork pod shares the address of its node."""
 _PATHS = ("status.podIPs.ip", "spec.clusterIPs", "spec.externalIPs", "status.addresses.address")
-_PUBLISHED_NAMES = "external-dns.alpha.kubernetes.io/hostname"
+_HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 
 def map_address_owners(snapshot: Snapshot) -> Mapping[str, Sequence[Ref]]:
-    """Return for each address, name or wildcard the objects that have it, in the order of `KINDS`."""
+    """Map each IP address, hostname or wildcard to the objects that have it, in the order of `KINDS`."""
     return snapshot.derived(_index_owners)
 
 
@@ -35,7 +35,7 @@ def _index_owners(snapshot: Snapshot) -> dict[str, list[Ref]]:
 
 def list_hostnames(item: JsonObject) -> list[str]:
     """Return the hostnames that an object requests. Unlike IP addresses, these identify the object."""
-    published = str(mapping_or_empty(item, "metadata", "annotations").get(_PUBLISHED_NAMES) or "")
+    published = str(mapping_or_empty(item, "metadata", "annotations").get(_HOSTNAME_ANNOTATION) or "")
     return [*map(_normalize_host, (*routes.list_hostnames(item), *published.replace(",", " ").split()))]
 
 

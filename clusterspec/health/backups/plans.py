@@ -68,7 +68,7 @@ def _read_volsync(snapshot: Snapshot) -> Iterator[Backup]:
         name = text_at(item, "spec.sourcePVC")
         data = [Ref(PVC_KIND, ref.namespace, name)] if name and not is_redacted(name) else []
         backup = replace(build_backup(snapshot, ref, data, runs=[ref]), is_named=True)
-        # Without any trigger, one sync follows the other.
+        # Without a trigger, VolSync starts each sync as soon as the previous one finishes.
         schedules = backup.schedules if texts_at(item, "spec.trigger.*") else (CONTINUOUS_SCHEDULE,)
         evidence = tuple(_read_status_evidence(snapshot, backup, "spec.sourcePVC"))
         if OMITTED_DATA_PATTERN.search(text_at(item, "status.latestMoverStatus.logs")):
@@ -95,7 +95,7 @@ def _read_status_evidence(snapshot: Snapshot, backup: Backup, field: str) -> Ite
 def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
     runs = defaultdict[tuple[str, str], list[Ref]](list)
     for ref, item in get_by_kind(snapshot, (_KOPIUR, "Snapshot")).items():
-        runs[_policy_named_by(ref, item)].append(ref)
+        runs[_get_policy_key(ref, item)].append(ref)
     schedules = get_by_kind(snapshot, (_KOPIUR, "SnapshotSchedule"))
     for ref, policy in get_by_kind(snapshot, (_KOPIUR, "SnapshotPolicy")).items():
         sources = filter_mappings(mapping_or_empty(policy, "spec").get("sources"))
@@ -139,7 +139,7 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
         )
 
 
-def _policy_named_by(ref: Ref, item: JsonObject) -> tuple[str, str]:
+def _get_policy_key(ref: Ref, item: JsonObject) -> tuple[str, str]:
     return text_at(item, "spec.policyRef.namespace") or ref.namespace, text_at(item, "spec.policyRef.name")
 
 
@@ -147,7 +147,7 @@ def _triggers_policy(schedule: Ref, item: JsonObject, policy: Ref, policy_item: 
     if isinstance(mapping_or_empty(item, "spec").get("policySelector"), dict):
         selector = mapping_or_empty(item, "spec", "policySelector")
         return schedule.namespace == policy.namespace and selector_matches(selector, labels_of(policy_item))
-    return _policy_named_by(schedule, item) == (policy.namespace, policy.name)
+    return _get_policy_key(schedule, item) == (policy.namespace, policy.name)
 
 
 def _select_kopiur_pvcs(snapshot: Snapshot, policy: Ref, source: JsonObject) -> list[Ref]:
@@ -165,8 +165,8 @@ def _select_kopiur_pvcs(snapshot: Snapshot, policy: Ref, source: JsonObject) -> 
 def _read_volume_snapshots(snapshot: Snapshot) -> Iterator[Backup]:
     for ref, item in get_by_kind(snapshot, ("snapshot.storage.k8s.io", "VolumeSnapshot")).items():
         name = text_at(item, "spec.source.persistentVolumeClaimName")
-        is_part_of_another = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels_of(item)
-        if name and not is_part_of_another:
+        is_tool_snapshot = is_made_by_a_tool(snapshot, ref) or "velero.io/backup-name" in labels_of(item)
+        if name and not is_tool_snapshot:
             pvc = Ref(PVC_KIND, ref.namespace, name)
             backup = build_backup(snapshot, ref, [pvc], runs=[ref])
             yield replace(

@@ -31,7 +31,7 @@ CLUSTER_KIND = (_GROUP, "Cluster")
 _BACKUP = (_GROUP, "Backup")
 _DEFAULT_METHOD = "barmanObjectStore"
 _STORE = ("barmancloud.cnpg.io", "ObjectStore")
-_SKIPS_WAL = "cnpg.io/skipWalArchiving"
+_SKIP_WAL_KEY = "cnpg.io/skipWalArchiving"
 
 
 def list_pvcs(snapshot: Snapshot, cluster: Ref) -> list[Ref]:
@@ -47,10 +47,10 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """
     runs = defaultdict[tuple[Ref, str], list[Ref]](list)
     for ref, item in get_by_kind(snapshot, _BACKUP).items():
-        runs[_cluster_and_method(snapshot, ref, item)].append(ref)
+        runs[_get_cluster_and_method(snapshot, ref, item)].append(ref)
     scheduled = set[tuple[Ref, str]]()
     for ref, item in get_by_kind(snapshot, (_GROUP, "ScheduledBackup")).items():
-        cluster, method = _cluster_and_method(snapshot, ref, item)
+        cluster, method = _get_cluster_and_method(snapshot, ref, item)
         scheduled.add((cluster, method))
         backup = build_backup(
             snapshot, ref, [cluster] if cluster.name else [], _BACKUP, runs[cluster, method]
@@ -80,10 +80,12 @@ def explain_unlisted_schedules(snapshot: Snapshot, cluster: Ref) -> str:
     item = get_by_kind(snapshot, CLUSTER_KIND).get(cluster)
     if item is None or snapshot.knows("ScheduledBackup", cluster.namespace):
         return ""
-    if last := max(
-        time_at(item, get_tool_entry(item).last_success), _newest_in_store(snapshot, cluster) or ""
+    if last_success := max(
+        time_at(item, get_tool_entry(item).last_success), _get_newest_in_store(snapshot, cluster) or ""
     ):
-        return f"the database's status reports a backup at {last}, but ScheduledBackups were not listed"
+        return (
+            f"the database's status reports a backup at {last_success}, but ScheduledBackups were not listed"
+        )
     is_set_up = mapping_or_empty(item, "spec", "backup") or mapping_or_empty(item, "spec").get("plugins")
     return "ScheduledBackups were not listed" if is_set_up else ""
 
@@ -113,7 +115,7 @@ def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method:
 
     A Backup stays completed after its snapshots are deleted, and for a while after its store is emptied.
     """
-    newest = _newest_in_store(snapshot, cluster) if method == "plugin" else None
+    newest = _get_newest_in_store(snapshot, cluster) if method == "plugin" else None
     for run in backup.succeeded:
         item = snapshot.get(run.object)
         names = texts_at(item, "status.snapshotBackupStatus.elements.name")
@@ -131,17 +133,15 @@ def _read_run_evidence(snapshot: Snapshot, backup: Backup, cluster: Ref, method:
 def _explain_missing_wal(snapshot: Snapshot, cluster: Ref, record: Copied) -> str:
     """Explain why a base backup may be missing the WAL written while it ran; "" if it is not."""
     item = snapshot.get(cluster)
-    if mapping_or_empty(item, "metadata", "annotations").get(_SKIPS_WAL) == "enabled":
-        return (
-            f"{cluster} has the annotation {_SKIPS_WAL}, and a base backup cannot be restored without its WAL"
-        )
+    if mapping_or_empty(item, "metadata", "annotations").get(_SKIP_WAL_KEY) == "enabled":
+        return f"{cluster} has the annotation {_SKIP_WAL_KEY}, and a base backup cannot be restored without its WAL"
     since = time_at(get_condition(item, "ContinuousArchiving"), "lastTransitionTime")
     if _is_archiving_broken(snapshot, cluster) and since and since < record.ended:
         return f"{cluster} has archived no WAL since {since}, and a later base backup cannot be restored without it"
     return ""
 
 
-def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
+def _get_newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     """Return the time of the newest backup in the database's ObjectStore; None if it is not reported.
 
     The Barman Cloud plugin lists the store after each backup and at intervals
@@ -159,7 +159,7 @@ def _newest_in_store(snapshot: Snapshot, cluster: Ref) -> str | None:
     )
 
 
-def _cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple[Ref, str]:
+def _get_cluster_and_method(snapshot: Snapshot, ref: Ref, item: JsonObject) -> tuple[Ref, str]:
     cluster = resolve_ref(snapshot, CLUSTER_KIND, ref.namespace, text_at(item, "spec.cluster.name"))
     return cluster, text_at(item, "spec.method") or _DEFAULT_METHOD
 
@@ -175,7 +175,7 @@ def _read_reported_success(snapshot: Snapshot, cluster: Ref, method: str) -> str
     if item is None:
         return ""
     if method == "plugin":
-        return _newest_in_store(snapshot, cluster) or ""
+        return _get_newest_in_store(snapshot, cluster) or ""
     by_method = mapping_or_empty(item, "status", "lastSuccessfulBackupByMethod")
     if by_method and not is_redacted(method):
         return time_at(by_method, method)

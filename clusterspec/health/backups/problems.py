@@ -102,7 +102,7 @@ BACKUP_PROMISE_BROKEN = Rule(
     needs=("PersistentVolumeClaim",),
 )
 
-_HANGS_FACTOR = 10
+_STUCK_FACTOR = 10
 """A run is stuck if it takes this many times longer than the longest earlier run."""
 _DEFAULT_LIMIT_SECONDS = 86400
 """The time limit for a run when no earlier duration is known."""
@@ -284,7 +284,7 @@ def is_run_stuck(snapshot: Snapshot, backup: Backup, run: Run) -> bool:
     """Whether a run that is under way takes far too long."""
     usual_seconds = backup.usual_seconds
     limit_seconds = (
-        max(BACKUP_HANGS.grace, _HANGS_FACTOR * usual_seconds) if usual_seconds else _DEFAULT_LIMIT_SECONDS
+        max(BACKUP_HANGS.grace, _STUCK_FACTOR * usual_seconds) if usual_seconds else _DEFAULT_LIMIT_SECONDS
     )
     return snapshot.age(run.started) > limit_seconds
 
@@ -308,17 +308,17 @@ def _check_stuck_runs(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 def _check_replaced_source(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     """Report a backup of an old PVC whose application has moved to a PVC without a backup."""
     users = snapshot.derived(PvcUsers).workloads
-    own_plans = [backup.plan for backup in dataset.plans if not backup.is_suspended]
-    if dataset.ref.kind != PVC_KIND or not own_plans or users.get(dataset.ref, {}).keys() - own_plans:
+    active_plans = [backup.plan for backup in dataset.plans if not backup.is_suspended]
+    if dataset.ref.kind != PVC_KIND or not active_plans or users.get(dataset.ref, {}).keys() - active_plans:
         return
     for successor in data.list_data(snapshot):
         if successor.ref.namespace != dataset.ref.namespace or successor.plans or successor.doubt:
             continue
         for workload in users.get(successor.ref, ()):
-            if _has_replaced_pvc(snapshot, workload, dataset.ref, successor.ref, own_plans[0]):
+            if _has_replaced_pvc(snapshot, workload, dataset.ref, successor.ref, active_plans[0]):
                 yield Finding.of(
                     BACKUP_SOURCE_REPLACED,
-                    own_plans[0],
+                    active_plans[0],
                     f"it backs up {dataset.ref}, which no pod mounts; "
                     f"{workload} now uses {successor.ref}, which has no backup",
                     remediation=f"Back up {successor.ref} instead.",
@@ -333,12 +333,12 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
     if workload.kind not in {"Deployment", "StatefulSet"}:
         return False
     revisions = map(snapshot.get, snapshot.derived(PodIndex).owned.get(workload, ()))
-    earlier = [
+    pvcs_by_revision = [
         list_pvcs(workload.namespace, mapping_or_empty(get_pod_template(revision), "spec"))
         for revision in revisions
     ]
-    if with_old := [pvcs for pvcs in earlier if old in pvcs]:
-        return not any(new in pvcs for pvcs in with_old)
+    if revisions_with_old := [pvcs for pvcs in pvcs_by_revision if old in pvcs]:
+        return not any(new in pvcs for pvcs in revisions_with_old)
     workload_labels, pvc_labels = labels_of(snapshot.get(workload)), labels_of(snapshot.get(old))
     belongs_to_workload = workload.name in {old.name, plan.name} or any(
         key in workload_labels and workload_labels[key] == pvc_labels.get(key) for key in _APPLICATION_LABELS
@@ -347,12 +347,12 @@ def _has_replaced_pvc(snapshot: Snapshot, workload: Ref, old: Ref, new: Ref, pla
 
 
 def _check_removed_backup(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
-    former = snapshot.expectations.former_backups.get(str(dataset.ref))
-    if former and not dataset.plans and not dataset.doubt:
+    former_plan = snapshot.expectations.former_backups.get(str(dataset.ref))
+    if former_plan and not dataset.plans and not dataset.doubt:
         yield Finding.of(
             BACKUP_REMOVED,
             dataset.ref,
-            f"its scheduled backup by {former} was removed, and no other schedule covers it",
+            f"its scheduled backup by {former_plan} was removed, and no other schedule covers it",
             remediation="Recreate the backup schedule. If no backup is needed, run "
             f"`clusterspec backups --forget {data.format_name(dataset.ref)}`",
             latent=True,

@@ -21,11 +21,9 @@ class Drilled:
     """The result of a restore test. Times are in UTC, as Kubernetes writes them.
 
     Attributes:
-        scenario: the id of the restore test's scenario.
         cluster: the UID of the kube-system namespace, which identifies the cluster.
         data: the PVCs and databases that it restores, each like "PersistentVolumeClaim wiki/data".
         tried: the time of the last run.
-        verdict: the verdict of the last run.
         passed: when it last passed for this cluster and data; "" if it never has.
         seconds: the duration of the last pass.
 

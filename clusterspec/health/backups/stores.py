@@ -70,7 +70,7 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
         databases = [ref for ref in backup.data if ref.kind != PVC_KIND and backup.plan.kind != "CronJob"]
         needs = (*backup.needs, *(need for ref in databases for need in list_dependencies(snapshot, ref)))
         config_objects = [backup.plan, *databases, *(need.target for need in needs)]
-    declared = _hosts_in(
+    declared = _extract_hosts(
         mapping_or_empty(snapshot.get(backup.plan), "metadata", "annotations").get(BACKS_UP_TO_ANNOTATION)
     )
     hosts = [
@@ -97,7 +97,7 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
     )
 
 
-def _hosts_in(value: object) -> Sequence[tuple[str, int]]:
+def _extract_hosts(value: object) -> Sequence[tuple[str, int]]:
     """Return the (host, port) pairs in a value. The port is 0 if none is given."""
     return extract_addresses(str(value or ""))
 
@@ -106,7 +106,7 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
     item = snapshot.get(ref)
     if entry := tools.load_kinds().get(tools.group_kind(item)):
         for text in texts_at(item, *entry.address):
-            hosts = _hosts_in(text) or ([] if is_redacted(text) else [(text, 0)])
+            hosts = _extract_hosts(text) or ([] if is_redacted(text) else [(text, 0)])
             # Longhorn's s3://bucket@region/ has a region in place of the host. The endpoint is in a Secret.
             yield from ((host, port) for host, port in hosts if "." in host or entry.tool != "Longhorn")
     elif ref.kind == "CronJob":
@@ -114,7 +114,7 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
         for container in get_containers(get_pod_template(item)):
             for variable in filter_mappings(container.get("env")):
                 if _DESTINATION_VARIABLE.search(str(variable.get("name"))):
-                    yield from _hosts_in(variable.get("value"))
+                    yield from _extract_hosts(variable.get("value"))
         # Any in-cluster server that the CronJob calls but does not dump may be the destination.
         for host in extract_hostnames(item):
             for service in _resolve_host(snapshot, host, ref.namespace):

@@ -145,7 +145,7 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
         _summarize_backup(snapshot, dataset, backup) for backup in _select_displayed_backups(dataset)
     )
     involved = {ref for backup in dataset.backups if not backup.is_one_run for ref in backup.objects}
-    own_findings = [
+    row_findings = [
         finding
         for finding in snapshot.derived(_list_backup_findings)
         if (finding.check == "backups" and dataset.ref in {finding.object, *finding.related})
@@ -162,7 +162,7 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
     }
     problems = [
         finding
-        for finding in own_findings
+        for finding in row_findings
         if finding.level == "problem" and finding.object not in unrelated_failures
     ]
     usage = inline_volumes.find_all(snapshot).get(dataset.ref)
@@ -195,7 +195,7 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
             dataset, summaries, problems, has_manual_first_run=_has_manual_first_run(snapshot, dataset)
         ),
         summaries,
-        tuple(f"{finding.object}: {finding.reason}" for finding in own_findings),
+        tuple(f"{finding.object}: {finding.reason}" for finding in row_findings),
         (*([_describe_inline_volume(dataset.ref, usage)] if usage else []), *_list_notes(dataset), *failed),
         Restore(last_pass.passed, last_pass.seconds, last_pass.scenario) if last_pass else None,
     )
@@ -263,29 +263,21 @@ def _derive_state(
         return "lost"
     if problems and summaries:
         return "failing"
-    active = [
-        backup_summary
-        for backup_summary in summaries
-        if backup_summary.schedule and not backup_summary.suspended
-    ]
-    complete = [
-        backup_summary
-        for backup_summary in summaries
-        if backup_summary.last_success and not backup_summary.part
-    ]
+    active = [summary for summary in summaries if summary.schedule and not summary.suspended]
+    complete = [summary for summary in summaries if summary.last_success and not summary.part]
     states: dict[State, object] = {
-        "backed up": has_manual_first_run or any(backup_summary in active for backup_summary in complete),
+        "backed up": has_manual_first_run or any(summary in active for summary in complete),
         "unknown": dataset.guess
-        or any(backup_summary.last_success is None for backup_summary in active)
+        or any(summary.last_success is None for summary in active)
         or (dataset.doubt and not active),
-        "in part": any(backup_summary.part for backup_summary in active),
+        "in part": any(summary.part for summary in active),
         "not yet": active,
-        "suspended": any(backup_summary.suspended for backup_summary in summaries),
+        "suspended": any(summary.suspended for summary in summaries),
         "only once": complete,
         "holds copies": dataset.destination_of,
     }
     first: State | None = next((state for state, applies in states.items() if applies), None)
-    return first or ("in part" if any(backup_summary.part for backup_summary in summaries) else "no backup")
+    return first or ("in part" if any(summary.part for summary in summaries) else "no backup")
 
 
 def _list_notes(dataset: Data) -> Iterator[str]:

@@ -22,12 +22,12 @@ from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empt
 
 TOOLS_FILE = Path(__file__).with_name("tools.toml")
 VELERO_VOLUME_ANNOTATIONS = ("backup.velero.io/backup-volumes", "backup.velero.io/backup-volumes-excludes")
-"""The annotations of a pod that name the volumes whose files Velero copies, and those that it leaves out."""
+"""The pod annotations that list the volumes to include in, and exclude from, Velero's file system backup."""
 BACKS_UP_ANNOTATION = "clusterspec/backs-up"
 """The annotation that declares which data a CronJob backs up."""
 # --exclude, -iExcludeFile, --filesFrom, RESTIC_EXCLUDE
 K8UP_FILTER = re.compile(r"(?i)(?:--?|RESTIC_)(?:i?exclude(?!_?caches)|files_?from)[a-z_]{0,20}")
-"""The options and variables by which K8up's restic leaves out files: cmd/restic/main.go."""
+"""The options and variables that exclude files from K8up's restic backup (cmd/restic/main.go)."""
 # photos-backup, volumeSnapshot, persistentvolumeclaims, *, /data/photos, 2030-01-01T03:00:00Z
 _NAME_OR_WORD = re.compile(
     r"(?:/data/)?[a-z0-9*][a-z0-9.*-]{0,252}|[A-Za-z]{1,40}|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
@@ -40,14 +40,9 @@ GroupKind = tuple[str, str]
 
 @dataclass(frozen=True, slots=True)
 class Need:
-    """A field in which a backup object refers to an object that it depends on.
+    """The field, at the dotted `path`, in which a backup object names a dependency of this API `group` and `kind`.
 
-    Attributes:
-        path: the dotted path of the field that holds the dependency's name.
-        what: the dependency's role, "destination" or "credential".
-        group: the dependency's API group.
-        kind: the dependency's kind.
-
+    `what` is the dependency's role, "destination" or "credential".
     """
 
     path: str
@@ -134,10 +129,12 @@ def extract_preserved_values(item: JsonObject) -> list[tuple[tuple[str | int, ..
         ]
     entry = load_kinds().get(group_kind(item))
     paths = (*entry.kept, *(need.path for need in entry.needs)) if entry else ()
-    return [path_and_value for path in paths for path_and_value in _names_at(item, path.split("."), ())]
+    return [
+        path_and_value for path in paths for path_and_value in _find_plain_values(item, path.split("."), ())
+    ]
 
 
-def _names_at(
+def _find_plain_values(
     node: object, keys: Sequence[str], location: tuple[str | int, ...]
 ) -> list[tuple[tuple[str | int, ...], object]]:
     """Return the (path, value) pairs at `keys` whose values are plain names, words or timestamps."""
@@ -150,13 +147,13 @@ def _names_at(
         return [
             path_and_value
             for index, member in enumerate(members)
-            for path_and_value in _names_at(member, keys, (*location, index))
+            for path_and_value in _find_plain_values(member, keys, (*location, index))
         ]
     return [
         path_and_value
         for key, value in mapping_or_empty(cast("object", node)).items()
         if fnmatchcase(key, keys[0])
-        for path_and_value in _names_at(value, keys[1:], (*location, key))
+        for path_and_value in _find_plain_values(value, keys[1:], (*location, key))
     ]
 
 

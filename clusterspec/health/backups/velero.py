@@ -40,7 +40,7 @@ from clusterspec.kube.fields import labels_of
 
 _GROUP = "velero.io"
 _BACKUP, _LOCATION = (_GROUP, "Backup"), (_GROUP, "BackupStorageLocation")
-_BY_SNAPSHOTS = "snapshots"
+_SNAPSHOT_METHOD = "snapshots"
 """The `Backup.method` of backups that do not use the node agent."""
 _UPLOADS = ("PodVolumeBackup", "DataUpload")
 _SNAPSHOT_COUNTS = (
@@ -60,7 +60,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
         backup = build_backup(snapshot, ref, (), _BACKUP, runs.pop((ref.namespace, ref.name), ()))
         spec = mapping_or_empty(item, "spec", "template")
         if not spec.get("storageLocation"):
-            backup = _with_default_location(snapshot, backup)
+            backup = _add_default_location(snapshot, backup)
         backup = replace(
             backup,
             retention_seconds=_retention_seconds(snapshot, backup, spec),
@@ -75,7 +75,7 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             yield from _split_by_method(snapshot, backup, mapping_or_empty(snapshot.get(ref), "spec"))
 
 
-def _with_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
+def _add_default_location(snapshot: Snapshot, backup: Backup) -> Backup:
     """Add the default storage location. A server flag can also set it, so only having none is an error."""
     namespace = backup.plan.namespace
     all_locations = get_by_kind(snapshot, _LOCATION)
@@ -137,7 +137,7 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
             ):
                 left_out.append(_report_missing_upload(last_run, pvc))
     pvcs_by_method["files"] += sorted(ref for ref in in_last_run if ref.kind == INLINE_VOLUME)
-    backup = replace(backup, method=_BY_SNAPSHOTS if settings.get("snapshotMoveData") else "")
+    backup = replace(backup, method=_SNAPSHOT_METHOD if settings.get("snapshotMoveData") else "")
     yield replace(
         backup, data=tuple(pvcs_by_method.pop("files", ())), copied=tuple(evidence), left_out=tuple(left_out)
     )
@@ -146,7 +146,7 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
             backup,
             data=tuple(data),
             is_snapshot=method == "snapshot",
-            method=_BY_SNAPSHOTS if method == "snapshot" else backup.method,
+            method=_SNAPSHOT_METHOD if method == "snapshot" else backup.method,
             only_objects=method == "objects",
             is_unreadable=method == "unknown",
         )
@@ -170,17 +170,17 @@ def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc:
     )
 
 
-def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last: JsonObject) -> Method:
-    """Return a PVC's backup method. `last` is the last successful run, which did not upload the PVC."""
-    took_no_snapshots = bool(last) and not any(
-        mapping_or_empty(last, "status").get(count) for count in _SNAPSHOT_COUNTS
+def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last_run: JsonObject) -> Method:
+    """Return a PVC's backup method. `last_run` is the last successful run, which did not upload the PVC."""
+    took_no_snapshots = bool(last_run) and not any(
+        mapping_or_empty(last_run, "status").get(count) for count in _SNAPSHOT_COUNTS
     )
     # A resource policy's rules are in a ConfigMap, whose values the cluster snapshot omits.
     wants_files = None if spec.get("resourcePolicy") else selection.uses_fs_backup(snapshot, spec, pvc)
     if wants_files is None:
         return "unknown"
     if wants_files:
-        return "objects" if _name_unsupported_volume(snapshot, pvc) else "files"
+        return "objects" if _get_unsupported_type(snapshot, pvc) else "files"
     volume = mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec")
     if (
         spec.get("snapshotVolumes") is False
@@ -191,7 +191,7 @@ def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last: Json
     return "files" if spec.get("snapshotMoveData") else "snapshot"
 
 
-def _name_unsupported_volume(snapshot: Snapshot, pvc: Ref) -> str:
+def _get_unsupported_type(snapshot: Snapshot, pvc: Ref) -> str:
     if "hostPath" in mapping_or_empty(snapshot.get(get_bound_pv(snapshot, pvc)), "spec"):
         return "hostPath volume"
     return "block volume" if mapping_or_empty(snapshot.get(pvc), "spec").get("volumeMode") == "Block" else ""
@@ -255,16 +255,18 @@ def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]
     item = snapshot.get(run.object)
     if text_at(item, "status.phase") != "PartiallyFailed":
         return
-    hooks = mapping_or_empty(item, "status", "hookStatus").get("hooksFailed", 0)
-    uploads = snapshot.derived(_failed_uploads)[run.object.namespace, run.object.name]
-    if not 0 < mapping_or_empty(item, "status").get("errors", 0) <= uploads + hooks:
+    failed_hooks = mapping_or_empty(item, "status", "hookStatus").get("hooksFailed", 0)
+    failed_uploads = snapshot.derived(_count_failed_uploads)[run.object.namespace, run.object.name]
+    if not 0 < mapping_or_empty(item, "status").get("errors", 0) <= failed_uploads + failed_hooks:
         return
     for record in _read_upload_evidence(snapshot, run):
-        if not (hooks and selection.may_have_hooks(snapshot, mapping_or_empty(item, "spec"), record.data)):
+        if not (
+            failed_hooks and selection.may_have_hooks(snapshot, mapping_or_empty(item, "spec"), record.data)
+        ):
             yield record
 
 
-def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
+def _get_run_key(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
     parent = get_owner(snapshot, upload)
     return upload.namespace, parent.name if parent else labels_of(snapshot.get(upload)).get(
@@ -272,9 +274,9 @@ def _run_of(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     )
 
 
-def _failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
+def _count_failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
     return Counter(
-        _run_of(snapshot, ref)
+        _get_run_key(snapshot, ref)
         for kind in _UPLOADS
         for ref, item in get_by_kind(snapshot, (_GROUP, kind)).items()
         if text_at(item, "status.phase") in {"Failed", "Canceled"}
@@ -291,13 +293,13 @@ def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, 
             source_pvc = Ref(PVC_KIND, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
             uid = labels_of(item).get("velero.io/pvc-uid")
             if pvc := by_uid.get(uid) if uid else source_pvc:
-                uploads_by_run[_run_of(snapshot, run.object)].append((pvc, item))
+                uploads_by_run[_get_run_key(snapshot, run.object)].append((pvc, item))
             for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
-                uploads_by_run[_run_of(snapshot, run.object)].append((volume, item))
+                uploads_by_run[_get_run_key(snapshot, run.object)].append((volume, item))
     return uploads_by_run
 
 
-def _running_pods(snapshot: Snapshot, pvc: Ref) -> list[JsonObject]:
+def _list_running_pods(snapshot: Snapshot, pvc: Ref) -> list[JsonObject]:
     pods = map(snapshot.get, snapshot.derived(PvcUsers).pods.get(pvc, ()))
     return [pod for pod in pods if text_at(pod, "status.phase") == "Running"]
 
@@ -316,7 +318,7 @@ def _infer_uncertain_evidence(snapshot: Snapshot, run: Run, pvc: Ref) -> Iterato
     elif (
         method == "files"
         and not snapshot.knows(kind, namespace)
-        and (not by_node_agent or _running_pods(snapshot, pvc))
+        and (not by_node_agent or _list_running_pods(snapshot, pvc))
     ):
         doubt = f"{kind} objects were not read, so it is unknown whether {run.object} includes this PVC"
     if doubt:
@@ -330,7 +332,7 @@ def _explain_skipped_pvc(
     spec = mapping_or_empty(snapshot.get(run.object), "spec")
     if spec.get("resourcePolicy") or not selection.uses_fs_backup(snapshot, spec, pvc):
         return
-    if volume := _name_unsupported_volume(snapshot, pvc):
+    if volume := _get_unsupported_type(snapshot, pvc):
         remediation = "Move the data to another kind of volume, or back it up with another tool."
         yield LeftOut(pvc, run.object, f"Velero does not copy the files of a {volume}", remediation)
         return
@@ -338,7 +340,7 @@ def _explain_skipped_pvc(
     existed = any(get_creation_time(snapshot.get(user)) <= run.started for user in users)
     if not (existed and snapshot.knows("PodVolumeBackup", run.object.namespace)):
         return
-    pods, only_running = _running_pods(snapshot, pvc), "Velero copies only the volumes of running pods"
+    pods, only_running = _list_running_pods(snapshot, pvc), "Velero copies only the volumes of running pods"
     remediation = "Keep a pod running that mounts the PVC, or use volume snapshots."
     if not pods:
         yield LeftOut(pvc, run.object, f"no running pod mounts it, and {only_running}", remediation)

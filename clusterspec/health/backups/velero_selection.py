@@ -35,7 +35,9 @@ def excludes_volumes(spec: JsonObject) -> bool:
 
 def uses_fs_backup(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool | None:
     """Whether file system backup is enabled for a PVC; None if unknown."""
-    pod_settings = [_wants_files(spec, pod, claim) for pod in _selected_pods(snapshot, spec, claim)]
+    pod_settings = [
+        _pod_uses_fs_backup(spec, pod, claim) for pod in _list_selected_pods(snapshot, spec, claim)
+    ]
     return None if None in pod_settings else any(pod_settings)
 
 
@@ -78,13 +80,13 @@ def _matches(spec: JsonObject, item: JsonObject) -> bool:
     )
 
 
-def _selected_pods(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> list[JsonObject]:
+def _list_selected_pods(snapshot: Snapshot, spec: JsonObject, pvc: Ref) -> list[JsonObject]:
     """Return the selected pods that mount a PVC, or the pod templates if there are no pods."""
     users = snapshot.derived(PvcUsers)
-    pods = [*map(snapshot.get, users.pods.get(claim, ()))] or [
+    pods = [*map(snapshot.get, users.pods.get(pvc, ()))] or [
         get_pod_template(snapshot.get(workload))
-        for workload in users.workloads.get(claim, ())
-        if workload.kind != "CronJob" and not _is_left_over(snapshot, workload, claim)
+        for workload in users.workloads.get(pvc, ())
+        if workload.kind != "CronJob" and not _is_left_over(snapshot, workload, pvc)
     ]
     return [pod for pod in pods if _matches(spec, pod)] if _has_resource(spec, _POD_ALIASES) else []
 
@@ -96,19 +98,19 @@ def is_selected(snapshot: Snapshot, spec: JsonObject, claim: Ref) -> bool:
         _is_included(spec, "Namespaces", claim.namespace)
         and includes_pvcs(spec)
         and not (is_excluded(namespace) or is_excluded(item))
-        and (_matches(spec, item) or bool(_selected_pods(snapshot, spec, claim)))
+        and (_matches(spec, item) or bool(_list_selected_pods(snapshot, spec, claim)))
     )
 
 
-def _is_left_over(snapshot: Snapshot, workload: Ref, claim: Ref) -> bool:
+def _is_left_over(snapshot: Snapshot, workload: Ref, pvc: Ref) -> bool:
     """Whether a PVC is left over from scaling down a StatefulSet that still has replicas."""
-    _, name_infix, ordinal = claim.name.rpartition(f"-{workload.name}-")
+    _, name_infix, ordinal = pvc.name.rpartition(f"-{workload.name}-")
     if workload.kind != "StatefulSet" or not (name_infix and ordinal.isdigit()):
         return False
     return 0 < get_desired_replicas(workload, snapshot.get(workload)) <= int(ordinal)
 
 
-def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | None:
+def _pod_uses_fs_backup(settings: JsonObject, pod: JsonObject, pvc: Ref) -> bool | None:
     """Whether this pod enables file system backup for a PVC; None if unknown."""
     is_default = bool(settings.get("defaultVolumesToFsBackup") or settings.get("defaultVolumesToRestic"))
     opt_in, opt_out = VELERO_VOLUME_ANNOTATIONS
@@ -120,8 +122,8 @@ def _wants_files(settings: JsonObject, pod: JsonObject, claim: Ref) -> bool | No
     names = [
         volume.get("name")
         for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
-        if text_at(volume, "persistentVolumeClaim.claimName") == claim.name
+        if text_at(volume, "persistentVolumeClaim.claimName") == pvc.name
     ]
     # A StatefulSet's pod template omits the volume, but the PVC's name starts with the volume's name.
-    names = names or [name for name in annotation.split(",") if claim.name.startswith(f"{name}-")]
+    names = names or [name for name in annotation.split(",") if pvc.name.startswith(f"{name}-")]
     return any(name in annotation.split(",") for name in names) != is_default

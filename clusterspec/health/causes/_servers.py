@@ -31,18 +31,18 @@ _NAME_DOES_NOT_EXIST = re.compile(r"(?i)no such host|nxdomain|enotfound|not know
 _QUERIED_NAME = re.compile(r" ([\w.-]+)\. [A-Z]+: ")
 _RECENT_SECONDS = 600
 _MIN_UPSTREAM_ERRORS = 3
-_LAST_ERRORS = 3
+_LAST_ERROR_LINES = 3
 
 
 def list_resolvers(snapshot: Snapshot, effect: Finding) -> list[Ref]:
-    """Return the Service of the cluster DNS if a finding quotes a lookup that it may have failed to answer."""
+    """Return the cluster DNS Service if a finding quotes a failed lookup that the cluster DNS may have caused."""
     lookups = _list_failed_lookups(snapshot, effect)
     unanswered = any(not _NAME_DOES_NOT_EXIST.search(text) for text in lookups)
     return messages.find_dns_services(snapshot) if unanswered else []
 
 
 def find_failing_servers(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
-    """Yield the logged errors of the servers that fail the requests which a finding quotes."""
+    """Yield the errors logged by the servers whose failed requests `effect` quotes."""
     for finding in (*_find_dns_errors(snapshot, effect), *_find_server_errors(snapshot, effect)):
         is_disabled = snapshot.expectations.is_disabled(finding.reason, finding.rule)
         if finding.object != effect.object and not is_disabled:
@@ -52,7 +52,7 @@ def find_failing_servers(snapshot: Snapshot, effect: Finding) -> Iterator[Findin
 def _list_errors(effect: Finding) -> list[str]:
     """Return a pod's own errors. Kubelet errors, such as failed image pulls, involve other network paths."""
     if quotes := list_log_evidence(effect):
-        return [*quotes[0].text.splitlines()[-_LAST_ERRORS:], effect.message.partition(": ")[2]]
+        return [*quotes[0].text.splitlines()[-_LAST_ERROR_LINES:], effect.message.partition(": ")[2]]
     return [effect.message] if effect.check == "conditions" and effect.object.kind != "Node" else []
 
 
@@ -77,7 +77,7 @@ def _find_dns_errors(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
             for error in errors
             if (name := _QUERIED_NAME.search(error)) and any(_has_host(text, name[1]) for text in lookups)
         ]
-        # The cluster DNS answers for Services without its upstream servers.
+        # The cluster DNS resolves Service names without its upstream servers.
         needs_upstream = any(
             not _NAME_DOES_NOT_EXIST.search(text)
             and not any(service in snapshot.objects for service in _list_services(snapshot, effect, text))

@@ -26,7 +26,7 @@ from clusterspec.health.workloads.availability import NODE_NOT_READY
 
 CauseChain = tuple[Finding, ...]
 """A finding, then the one that explains it, and so on."""
-_LONGEST_CHAIN = 16
+_MAX_CHAIN_LENGTH = 16
 _MAX_BRANCHES = 8
 
 
@@ -45,13 +45,13 @@ def extend_to_root_causes(snapshot: Snapshot, chain: CauseChain) -> list[CauseCh
     dependencies = dict.fromkeys((*last.because, *_servers.list_resolvers(snapshot, last)))
     candidates = [
         finding
-        for ref in (dependencies if len(chain) < _LONGEST_CHAIN else ())
+        for ref in (dependencies if len(chain) < _MAX_CHAIN_LENGTH else ())
         for finding in _find_explanations(snapshot, last, ref)
         if finding not in chain
     ]
     best_rank = min(map(_rank_uncertainty, candidates), default=0)
     chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
-    chosen = chosen[:_MAX_BRANCHES] or [*_blocking_policies(snapshot, last)][:1]
+    chosen = chosen[:_MAX_BRANCHES] or [*_find_blocking_policies(snapshot, last)][:1]
     if not chosen:
         chosen = [server for server in _servers.find_failing_servers(snapshot, last) if server not in chain][
             :1
@@ -83,8 +83,8 @@ def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterato
         return
     # Dumps usually omit Secrets, and restricted users cannot list them, so go on to the object that writes the Secret.
     if ref.kind == "Secret" and ref not in snapshot.objects and not snapshot.lacks(ref):
-        for maker in snapshot.derived(ReferenceIndex).makers.get(ref, ()):
-            yield from _find_explanations(snapshot, effect, maker)
+        for producer in snapshot.derived(ReferenceIndex).makers.get(ref, ()):
+            yield from _find_explanations(snapshot, effect, producer)
     if effect.rule is QUOTA_NEARLY_FULL:
         yield from (
             candidate
@@ -112,7 +112,7 @@ def _can_explain(finding: Finding, effect: Finding) -> bool:
     return not (finding.rule in {NO_ADDRESS, NOT_ADVERTISED} and effect.check == "workloads")
 
 
-def _blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
+def _find_blocking_policies(snapshot: Snapshot, finding: Finding) -> Iterator[Finding]:
     """Yield the NetworkPolicies that block a connection that the log reports as unanswered."""
     log = "\n".join(quote.text for quote in list_log_evidence(finding))
     if messages.NO_RESPONSE.search(log) or messages.DNS_FAILURE.search(log):

@@ -79,13 +79,10 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Edge:
-    """A dependency of one object on another.
+    """A dependency on the object `target`.
 
-    Attributes:
-        target: the object that is depended on.
-        firm: whether this is a hard dependency, so that the request fails if the target fails.
-        port: the port number or name if the target is a Service; 0 if none is given.
-
+    `firm` marks a hard dependency: the request fails if the target fails. `port` is the port number or name if the
+    target is a Service; 0 if none is given.
     """
 
     target: Ref
@@ -148,17 +145,17 @@ def _list_host_edges(snapshot: Snapshot, host: str, request: Request) -> Iterato
         )
     elif is_dns_failure:
         # A host's backends play no part in DNS resolution.
-        yield from (Edge(server, firm=False) for server in _name_servers(snapshot))
+        yield from (Edge(server, firm=False) for server in _find_dns_servers(snapshot))
     else:
         yield from (Edge(route, firm=True) for route in host_routes)
-    host_services = () if is_dns_failure else snapshot.derived(_services_by_hostname).get(host, ())
+    host_services = () if is_dns_failure else snapshot.derived(_index_by_hostname).get(host, ())
     yield from (
         Edge(address_owner, firm=True)
         for address_owner in (*host_services, *snapshot.derived(_index_by_address).get(host, ()))
     )
 
 
-def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
+def _find_dns_servers(snapshot: Snapshot) -> Iterator[Ref]:
     for service, item in snapshot.of("Service").items():
         spec = get_mapping(item, "spec")
         ports = {(port["port"], port.get("protocol")) for port in get_list(spec, "ports")}
@@ -166,7 +163,7 @@ def _name_servers(snapshot: Snapshot) -> Iterator[Ref]:
             yield service
 
 
-def _services_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+def _index_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_name = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
         for name in (
@@ -203,7 +200,7 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
         for reference in _references(snapshot, route)
         if not (request.host and reference.host) or matches_hostname(reference.host, request.host)
     ]
-    # The backends come first, unless it is the certificate that has failed.
+    # List the backends first, unless the request failed with a TLS error.
     for_host.sort(key=lambda reference: (reference.target.kind == "Service") == (request.symptom == "tls"))
     matching_path = _longest_matching_path(snapshot, request)
     for reference in for_host:

@@ -15,13 +15,8 @@ Certainty = Literal["cause", "suspect", "unknown"]
 class Change:
     """A change to an object.
 
-    Attributes:
-        object: the changed object.
-        at: the time of the change, in ISO 8601.
-        what: a description, such as "created".
-        by: the field manager that made the change.
-        revision: the Git commit, if a GitOps controller applied the change.
-
+    `at` is the time in ISO 8601, `what` a description such as "created", and `by` the field manager. `revision` is the
+    Git commit, if a GitOps controller applied the change.
     """
 
     object: Ref
@@ -43,7 +38,6 @@ class Cause:
         start: the object or host whose failure was analyzed.
         certainty: "cause" if the finding makes `start` fail, "suspect" if it might, and "unknown" if there is no
             finding.
-        finding: the finding identified as the root cause.
         path: the chain of dependencies from `start` to the finding's object. Without a finding, the chain from
             `start` to its healthy workload.
         symptoms: the findings along `path` that result from the root cause.

@@ -135,20 +135,13 @@ def _rank_by_severity(cause: Cause) -> tuple[bool, int]:
 
 
 def trace_root_cause(snapshot: Snapshot, start: Ref | str, symptom: Symptom = "") -> Cause:
-    """Return why something fails.
+    """Return why an object or host fails. `symptom` says how a host failed, which rules out parts of its path.
 
-    Args:
-        snapshot: the cluster's objects at the time of the failure.
-        start: the failing object, or a string with an object reference, hostname, IP address, in-cluster DNS name
-            or URL.
-        symptom: how a host failed, which rules out parts of its path.
-
-    Raises:
-        ValueError: `start` is a string in none of these forms.
-
+    `start` is the failing object, or a string with an object reference, hostname, IP address, in-cluster DNS name or
+    URL. Raises ValueError for any other string.
     """
     request = Request.of(start, symptom)
-    candidates, healthy_path = _search(snapshot, request)
+    candidates, healthy_path = _search_dependencies(snapshot, request)
     nearest: dict[Finding | None, Cause] = {}
     for cause in candidates:
         nearest.setdefault(cause.finding, cause)
@@ -172,8 +165,8 @@ def find_host_problems(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
     If there are none, return one "unknown" cause with the healthy path to the host's pods.
     """
     request = Request.of(host)
-    candidates, healthy_path = _search(snapshot, request)
-    problems = snapshot.derived(_problems)
+    candidates, healthy_path = _search_dependencies(snapshot, request)
+    problems = snapshot.derived(_collect_active_problems)
     broken = (
         cause
         for cause in candidates
@@ -182,7 +175,7 @@ def find_host_problems(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
     return tuple(broken) or (Cause(request.start, "unknown", path=healthy_path),)
 
 
-def _problems(snapshot: Snapshot) -> set[Finding]:
+def _collect_active_problems(snapshot: Snapshot) -> set[Finding]:
     return {
         finding
         for finding in list_confirmed_findings(snapshot)
@@ -190,7 +183,7 @@ def _problems(snapshot: Snapshot) -> set[Finding]:
     }
 
 
-def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], DependencyPath]:
+def _search_dependencies(snapshot: Snapshot, request: Request) -> tuple[list[Cause], DependencyPath]:
     """Search the dependencies breadth-first.
 
     Return the causes and suspects, nearest first, and the first path of hard dependencies that reaches a workload.
@@ -202,7 +195,7 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Dependen
     while queue:
         path, soft_edges = queue.popleft()
         ref = path[-1]
-        causes, broken = _causes_at(snapshot, path, request, firm_path=not soft_edges)
+        causes, broken = _find_causes_at(snapshot, path, request, firm_path=not soft_edges)
         candidates += causes
         if not healthy_path and not soft_edges and ref in snapshot.derived(PodIndex).of:
             healthy_path = path
@@ -219,12 +212,12 @@ def _search(snapshot: Snapshot, request: Request) -> tuple[list[Cause], Dependen
             visited.add(visit)
             queue.append(((*path, edge.target), next_soft_edges))
             if not soft_edges and request.symptom != "tls":
-                blocking = _blocking_policies(snapshot, ref, edge)
+                blocking = _find_blocking_policies(snapshot, ref, edge)
                 candidates += (_build_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
     return candidates or [*_suspect_missing_route(snapshot, request)], healthy_path or (request.start,)
 
 
-def _causes_at(
+def _find_causes_at(
     snapshot: Snapshot, path: DependencyPath, request: Request, *, firm_path: bool
 ) -> tuple[list[Cause], bool]:
     """Return the causes and suspects at the end of a path, and whether one of them breaks it."""
@@ -283,7 +276,7 @@ def _has_healthy_pod(snapshot: Snapshot, ref: Ref) -> bool:
     return any(is_ready(item) and pod not in unhealthy_pods for pod, item in service.pods().items())
 
 
-def _blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[Finding]:
+def _find_blocking_policies(snapshot: Snapshot, client: Ref, edge: Edge) -> Iterator[Finding]:
     """Yield the NetworkPolicies between a route's controller or a workload, and the Service that it calls."""
     if edge.target.kind != "Service" or not snapshot.of("NetworkPolicy"):
         return

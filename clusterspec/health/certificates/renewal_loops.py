@@ -54,15 +54,8 @@ _MIN_LIFETIME_FRACTION = 0.05
 
 
 @dataclass(frozen=True, slots=True)
-class _Term:
-    """The validity period of the current certificate.
-
-    Attributes:
-        lifetime: seconds from notBefore to notAfter.
-        due: seconds from notBefore to the scheduled renewal.
-        age: seconds from notBefore to now.
-
-    """
+class _Validity:
+    """Seconds from the current certificate's notBefore to its notAfter, to its scheduled renewal, and to now."""
 
     lifetime: float
     due: float
@@ -70,7 +63,7 @@ class _Term:
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the Certificates that are due as soon as they are issued, and those that are issued far more often."""
+    """Report Certificates that are due for renewal as soon as they are issued, or are reissued too often."""
     for ref, certificate in snapshot.of("Certificate").items():
         if not certificate["metadata"].get("deletionTimestamp") and (
             period := _get_validity_period(snapshot, ref, certificate)
@@ -80,7 +73,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             )
 
 
-def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) -> _Term | None:
+def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) -> _Validity | None:
     spec, status = mapping_or_empty(certificate, "spec"), mapping_or_empty(certificate, "status")
     secret = snapshot.get(Ref("Secret", ref.namespace, str(spec.get("secretName"))))
     validity = status if status.get("notBefore") else mapping_or_empty(secret, "status")
@@ -89,11 +82,11 @@ def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) 
         return None
     lifetime = (end - start).total_seconds()
     renewal = text.parse_utc_time(str(status.get("renewalTime")))
-    due = (renewal - start).total_seconds() if renewal else lifetime - _renew_before(spec, lifetime)
-    return _Term(lifetime, due, snapshot.age(validity["notBefore"]))
+    due = (renewal - start).total_seconds() if renewal else lifetime - _get_renew_before(spec, lifetime)
+    return _Validity(lifetime, due, snapshot.age(validity["notBefore"]))
 
 
-def _renew_before(spec: JsonObject, lifetime: float) -> float:
+def _get_renew_before(spec: JsonObject, lifetime: float) -> float:
     before, percentage = (
         extract_timedelta(spec.get("renewBefore")).total_seconds(),
         spec.get("renewBeforePercentage"),
@@ -104,7 +97,7 @@ def _renew_before(spec: JsonObject, lifetime: float) -> float:
 
 
 def _check_renewal_loop(
-    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Term
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Validity
 ) -> Iterator[Finding]:
     references = snapshot.derived(ReferenceIndex).of.get(ref, ())
     issuer = next((reference.target for reference in references if reference.role == "issuer"), None)
@@ -144,7 +137,7 @@ def _check_renewal_loop(
 
 
 def _check_reissue_rate(
-    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Term
+    snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Validity
 ) -> Iterator[Finding]:
     """Report a Certificate that has more revisions than renewals and edits explain.
 

@@ -96,8 +96,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 replaced = list(_check_ca_replaced(snapshot, certificate, secret, issuer, ca_secret))
                 yield from replaced or _check_ca_expiry(snapshot, certificate, ca_secret)
     for secret, item in snapshot.of("Secret").items():
-        if issued := mapping_or_empty(item, "status").get("notBefore"):
-            yield from _check_stale_mounts(snapshot, secret, issued)
+        if not_before := mapping_or_empty(item, "status").get("notBefore"):
+            yield from _check_stale_mounts(snapshot, secret, not_before)
 
 
 def _get_reference_targets(snapshot: Snapshot, ref: Ref, role: ReferenceRole) -> list[Ref]:

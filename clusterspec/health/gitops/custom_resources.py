@@ -35,14 +35,7 @@ _READY_CONDITION_TYPES = ("Ready", "Available")
 
 @dataclass(frozen=True, slots=True)
 class Conditions:
-    """Custom resources grouped by readiness.
-
-    Attributes:
-        ready: the ready objects, as "Kind NAMESPACE/NAME".
-        unready: a finding for each object that is not ready.
-        suspended: the objects whose reconciliation is suspended.
-
-    """
+    """Custom resources grouped by readiness. `ready` and `suspended` hold "Kind NAMESPACE/NAME" strings."""
 
     ready: tuple[str, ...] = ()
     unready: tuple[Finding, ...] = ()

@@ -16,13 +16,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Settling:
-    """The convergence state of a cluster.
-
-    Attributes:
-        pending: the objects that are not ready, each with its reason.
-        objects: the number of objects checked.
-
-    """
+    """The convergence state of a cluster: the unready objects with their reasons, and the number of objects checked."""
 
     pending: tuple[str, ...]
     objects: int = field(compare=False)

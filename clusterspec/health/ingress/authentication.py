@@ -89,8 +89,8 @@ def middlewares_of_ingress(snapshot: Snapshot, ingress: Ref) -> Middlewares:
 def middlewares_of_filters(snapshot: Snapshot, route: Ref, filters: Iterable[JsonObject]) -> Middlewares:
     """Return the Traefik middlewares referenced by the filters of an HTTPRoute rule."""
     extensions = (mapping_or_empty(entry, "extensionRef") for entry in filters)
-    named_reference = [extension for extension in extensions if extension.get("kind") == "Middleware"]
-    return resolve_middlewares(snapshot, route.namespace, named_reference)
+    references = [extension for extension in extensions if extension.get("kind") == "Middleware"]
+    return resolve_middlewares(snapshot, route.namespace, references)
 
 
 def resolve_middlewares(snapshot: Snapshot, namespace: str, references: Iterable[JsonObject]) -> Middlewares:
@@ -185,15 +185,13 @@ def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> 
     spec = mapping_or_empty(snapshot.get(policy), "spec")
     by_name = any(
         Ref(
-            str(named_reference.get("kind")),
-            str(named_reference.get("namespace") or policy.namespace),
-            str(named_reference.get("name")),
+            str(target_ref.get("kind")),
+            str(target_ref.get("namespace") or policy.namespace),
+            str(target_ref.get("name")),
         )
         == target
-        and (named_reference.get("sectionName") or "") == section
-        for named_reference in filter_mappings(
-            [spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))]
-        )
+        and (target_ref.get("sectionName") or "") == section
+        for target_ref in filter_mappings([spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))])
     )
     selectable = not section and policy.namespace == target.namespace
     return by_name or any(

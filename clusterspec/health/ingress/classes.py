@@ -7,7 +7,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import routes
 
-_CERTIFICATES_ELSEWHERE = {
+_EXTERNAL_TLS_CONTROLLERS = {
     # The certificate comes from AWS Certificate Manager, selected by ARN or by hostname.
     "ingress.k8s.aws/alb": "alb",
     "eks.amazonaws.com/alb": "alb",
@@ -29,8 +29,8 @@ def uses_tls_secrets(snapshot: Snapshot, ingress: JsonObject) -> bool:
     if controllers := {
         mapping_or_empty(ingress_class, "spec").get("controller") for ingress_class in classes
     } - {None}:
-        return not controllers <= _CERTIFICATES_ELSEWHERE.keys()
-    return name not in _CERTIFICATES_ELSEWHERE.values()
+        return not controllers <= _EXTERNAL_TLS_CONTROLLERS.keys()
+    return name not in _EXTERNAL_TLS_CONTROLLERS.values()
 
 
 def _list_default_classes(snapshot: Snapshot) -> list[JsonObject]:

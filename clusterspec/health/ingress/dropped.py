@@ -40,7 +40,7 @@ _GROUP_BY_SNIPPET = {"auth-snippet": "ExternalAuth", "modsecurity-snippet": "Mod
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Compare the Ingresses of each class."""
+    """Report Ingresses that have a rejected snippet, or that lack the address which others of their class have."""
     ingresses_by_class = defaultdict[str, list[Ref]](list)
     for ref, item in snapshot.of("Ingress").items():
         # A manifest that was never applied has no creation time.

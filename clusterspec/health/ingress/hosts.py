@@ -38,7 +38,6 @@ class Path:
     """A URL path that a route rule matches, and how the proxy handles its requests.
 
     Attributes:
-        route: the Ingress or route.
         value: the path as written; "/" if the rule names none.
         match: how a request's path is compared with it.
         protocol: "tls" for TLS passthrough.

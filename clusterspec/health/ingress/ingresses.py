@@ -173,7 +173,7 @@ def _check_certificate_created(snapshot: Snapshot, ingress: Ref, manifest: JsonO
         yield Finding.of(NOT_FOUND, secret, "", check="other", because=(ingress,), needed_by=(ingress,))
 
 
-def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
+def _find_classes_with_address(snapshot: Snapshot) -> set[str]:
     return {
         get_ingress_class(manifest)
         for manifest in snapshot.of("Ingress").values()
@@ -181,7 +181,7 @@ def _classes_with_an_address(snapshot: Snapshot) -> set[str]:
     }
 
 
-def _controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
+def _index_controller_arguments(snapshot: Snapshot) -> dict[Ref, list[str]]:
     """Return the container arguments of the workloads that have a controller-class option."""
     arguments = {
         ref: [
@@ -200,16 +200,13 @@ def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
 
     The comparison is needed because not every controller publishes addresses.
     """
-    served = snapshot.derived(_classes_with_an_address)
+    served = snapshot.derived(_find_classes_with_address)
     is_past_grace = snapshot.age(get_creation_time(manifest)) > CLASS_NOT_SERVED.grace
     return bool(served) and get_ingress_class(manifest) not in served and is_past_grace
 
 
-def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
-    """Whether the Ingress has a unique address, which implies a controller without an IngressClass.
-
-    Cloud controllers are an example.
-    """
+def _has_unique_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
+    """Whether the Ingress has a unique address, which implies a controller without an IngressClass, as in clouds."""
     others = (
         other
         for kind in ("Ingress", "Service")
@@ -221,7 +218,7 @@ def _has_own_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
     }
 
 
-def _has_lost_its_class(snapshot: Snapshot, manifest: JsonObject) -> bool:
+def _was_class_removed(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """Whether this is the only Ingress without a class, and its last write was a user's edit.
 
     A controller leaves the old address in the status when the class is removed.
@@ -240,16 +237,16 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     """Check an Ingress without a class. Traefik serves it by default; ingress-nginx needs an option."""
     manifest = snapshot.get(ingress)
     classes = snapshot.of("IngressClass")
-    controllers = snapshot.derived(_controller_arguments)
+    controllers = snapshot.derived(_index_controller_arguments)
     watches_classless = any(_WITHOUT_CLASS_OPTION.match(arg) for args in controllers.values() for arg in args)
-    if watches_classless or _has_own_address(snapshot, manifest):
+    if watches_classless or _has_unique_address(snapshot, manifest):
         return
     has_default = any(map(is_default_class, classes.values()))
     only_nginx = bool(controllers) and all(
         get_mapping(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
     confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
-    class_was_removed = _has_lost_its_class(snapshot, manifest)
+    class_was_removed = _was_class_removed(snapshot, manifest)
     if has_default and list_status_addresses(manifest) and not (confirmed or class_was_removed):
         return
     likely = confirmed or (class_was_removed and not has_default)

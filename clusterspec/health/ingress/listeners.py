@@ -174,11 +174,11 @@ def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: Jso
     if source == "Same" and route.namespace != parent.namespace:
         return f"only accepts routes from namespace {parent.namespace}"
     namespace = snapshot.get(Ref("Namespace", "", route.namespace))
-    own_labels = {"kubernetes.io/metadata.name": route.namespace, **labels_of(namespace)}
+    labels = {"kubernetes.io/metadata.name": route.namespace, **labels_of(namespace)}
     if (
         source == "Selector"
         and namespace
-        and not selector_matches(mapping_or_empty(allowed, "namespaces", "selector"), own_labels)
+        and not selector_matches(mapping_or_empty(allowed, "namespaces", "selector"), labels)
     ):
         return f"does not select the namespace {route.namespace}"
     return ""

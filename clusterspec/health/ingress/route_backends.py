@@ -14,14 +14,10 @@ from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 
 
 @dataclass(frozen=True, slots=True)
-class _Backends:
-    """Where a route kind declares its backends.
+class _BackendLayout:
+    """The field `paths` of a route kind's backend entries, and the keys of the Service `name` and `port` in an entry.
 
-    Attributes:
-        paths: the field paths of the backend entries.
-        name: the key of the Service name within an entry.
-        port: the key of the Service port within an entry; "" if entries have no port.
-
+    `port` is "" if the entries have no port.
     """
 
     paths: tuple[str, ...]
@@ -29,16 +25,16 @@ class _Backends:
     port: str = "port"
 
 
-_TRAEFIK_LAYOUT = _Backends(("spec.routes.services",))
-_BY_GROUP_AND_KIND: Mapping[tuple[str, str], _Backends] = {
+_TRAEFIK_LAYOUT = _BackendLayout(("spec.routes.services",))
+_BY_GROUP_AND_KIND: Mapping[tuple[str, str], _BackendLayout] = {
     # A Route's `port.targetPort` is a pod port, not a Service port.
-    ("route.openshift.io", "Route"): _Backends(("spec.to", "spec.alternateBackends"), port=""),
-    ("projectcontour.io", "HTTPProxy"): _Backends(("spec.routes.services", "spec.tcpproxy.services")),
+    ("route.openshift.io", "Route"): _BackendLayout(("spec.to", "spec.alternateBackends"), port=""),
+    ("projectcontour.io", "HTTPProxy"): _BackendLayout(("spec.routes.services", "spec.tcpproxy.services")),
     ("traefik.io", "IngressRouteTCP"): _TRAEFIK_LAYOUT,
     ("traefik.io", "IngressRouteUDP"): _TRAEFIK_LAYOUT,
     ("traefik.containo.us", "IngressRouteTCP"): _TRAEFIK_LAYOUT,
     ("traefik.containo.us", "IngressRouteUDP"): _TRAEFIK_LAYOUT,
-    ("apisix.apache.org", "ApisixRoute"): _Backends(
+    ("apisix.apache.org", "ApisixRoute"): _BackendLayout(
         ("spec.http.backends", "spec.stream.backend"), "serviceName", "servicePort"
     ),
 }

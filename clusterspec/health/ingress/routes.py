@@ -38,11 +38,11 @@ _CHART_LABELS = ("app.kubernetes.io/name", "app.kubernetes.io/instance")
 
 def find_routes_for_host(snapshot: Snapshot, host: str) -> list[Ref]:
     """Return the Ingresses and routes for a host, falling back to wildcard routes."""
-    by_host = snapshot.derived(_routes_by_host)
+    by_host = snapshot.derived(_index_routes_by_host)
     return list(by_host.get(host) or by_host.get(f"*.{host.partition('.')[2]}", ()))
 
 
-def _routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
+def _index_routes_by_host(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_host = defaultdict[str, list[Ref]](list)
     for route, item in (entry for kind in ROUTE_KINDS for entry in snapshot.of(kind).items()):
         for host in dict.fromkeys(list_hostnames(item) or _list_inherited_hostnames(snapshot, route, item)):
@@ -62,7 +62,7 @@ def _list_inherited_hostnames(snapshot: Snapshot, route: Ref, item: JsonObject) 
 def find_controller_services(snapshot: Snapshot, route: Ref) -> list[Ref]:
     """Return the Services of a route's controller, matched by address or else by IngressClass labels."""
     item = snapshot.get(route)
-    exposed = snapshot.derived(_exposed_web_services)
+    exposed = snapshot.derived(_find_exposed_web_services)
     if same_address := [
         service
         for service in exposed
@@ -78,7 +78,7 @@ def find_controller_services(snapshot: Snapshot, route: Ref) -> list[Ref]:
     ]
 
 
-def _exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:
+def _find_exposed_web_services(snapshot: Snapshot) -> Mapping[Ref, JsonObject]:
     return {
         service: item
         for service, item in snapshot.of("Service").items()

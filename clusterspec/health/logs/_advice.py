@@ -1,4 +1,4 @@
-"""Chooses the next step for an error in a log: the fix if the pod's specification confirms the cause."""
+"""Chooses the advice for a logged error, which is a specific fix if the pod's spec confirms the cause."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ _UPSTREAM = re.compile(r"(?:->|dial \w+ )(\S+):(?:53|853): ")
 
 
 def advise_on_settings(pod: Ref) -> str:
-    """Return the next step after an error was quoted whose fix is unknown."""
+    """Return generic advice for a quoted error that has no known fix."""
     return f"Compare the error with the pod's image, arguments, variables and volumes: `{pod.kubectl('describe')}`"
 
 
 def advise_on_logged_error(snapshot: Snapshot, pod: Ref, container: str, rule: Rule, errors: str) -> str:
-    """Return the next step for the errors of a ready container."""
+    """Return the advice for the errors of a ready container."""
     upstream = _UPSTREAM.search(errors)
     if upstream and pod in list_dns_pods(snapshot):
         return (
@@ -97,6 +97,6 @@ def _advise_on_path(pod: JsonObject, spec: JsonObject, path: str, error: str) ->
                 "writable volume, or stop the program from changing them."
             )
     if _DENIED.search(error) and "persistentVolumeClaim" in volume and (user := security.get("runAsUser")):
-        how = "" if "fsGroup" in security else ", for example with fsGroup in the pod's securityContext"
-        return f"Give user {user} access to {path} on the volume {volume['name']}{how}."
+        example = "" if "fsGroup" in security else ", for example with fsGroup in the pod's securityContext"
+        return f"Give user {user} access to {path} on the volume {volume['name']}{example}."
     return ""

@@ -31,8 +31,8 @@ QUALIFIED_EXCEPTION = re.compile(r"(?:(?:[a-z_]\w*\.)+|(?:[A-Z]\w*::)+)[A-Z]+[a-
 # PostgreSQL
 _DETAIL = re.compile(r"\b(?:DETAIL|HINT):  ")
 # Invalid configuration:    .NET: fail: Microsoft.Hosting[11]
-_ANNOUNCEMENT = re.compile(r":\s*$|^\w{4}: [\w.]+\[\d+\]$")
-_CLOCK = re.compile(r"\d\d:\d\d:\d\d")
+_ENTRY_HEADER = re.compile(r":\s*$|^\w{4}: [\w.]+\[\d+\]$")
+_TIME_OF_DAY = re.compile(r"\d\d:\d\d:\d\d")
 _MAX_ENTRY_LINES = 6
 _MAX_LINE_LENGTH = 2000
 
@@ -60,7 +60,7 @@ def split_entries(texts: Iterable[str]) -> list[list[str]]:
     entries: list[list[str]] = []
     is_open = False
     for text, is_frame in _mark_frames(texts):
-        if is_open and not is_frame and _continues(entries[-1], text):
+        if is_open and not is_frame and _is_continuation(entries[-1], text):
             entries[-1].append(text)
         elif not is_frame:
             entries.append([text])
@@ -68,14 +68,16 @@ def split_entries(texts: Iterable[str]) -> list[list[str]]:
     return entries
 
 
-def _continues(entry: Sequence[str], text: str) -> bool:
+def _is_continuation(entry: Sequence[str], text: str) -> bool:
     if len(entry) >= _MAX_ENTRY_LINES or CAUSED_BY.match(text):
         return False
     if _DETAIL.search(text):
         return True
-    if _CLOCK.search(text[:40]) or (levels.parse_level(text[:_MAX_LINE_LENGTH]) and not text[0].isspace()):
+    if _TIME_OF_DAY.search(text[:40]) or (
+        levels.parse_level(text[:_MAX_LINE_LENGTH]) and not text[0].isspace()
+    ):
         return False
-    return _measure_indent(text) > _measure_indent(entry[0]) or bool(_ANNOUNCEMENT.search(entry[-1]))
+    return _measure_indent(text) > _measure_indent(entry[0]) or bool(_ENTRY_HEADER.search(entry[-1]))
 
 
 def _measure_indent(text: str) -> int:
@@ -83,9 +85,9 @@ def _measure_indent(text: str) -> int:
 
 
 def find_detail(texts: Sequence[str]) -> str:
-    """Return what the lines after an error line (`texts[0]`) add: its announced text, or its exception."""
+    """Return the rest of the multi-line error that starts at `texts[0]`: its message or exception; "" if none."""
     entries = split_entries(texts)
-    if entries and _ANNOUNCEMENT.search(texts[0]):
+    if entries and _ENTRY_HEADER.search(texts[0]):
         return " ".join(" ".join(entries[0][1:]).split())
     has_traceback = any(text.startswith("Traceback (") for text in texts[1:2])
     if len(entries) > 1 and (has_traceback or QUALIFIED_EXCEPTION.match(entries[1][0])):

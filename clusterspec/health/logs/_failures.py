@@ -1,4 +1,4 @@
-"""Quotes the last failure of a container, and the last errors of the other containers of its pod."""
+"""Quotes log excerpts for a failing container and for the other containers ("neighbors") in its pod."""
 
 from __future__ import annotations
 
@@ -35,10 +35,10 @@ def explain_with_excerpts(
 
 
 def advise_on_log(log: ContainerLog, *, has_exited: bool, previous: bool = False) -> str:
-    """Return the next step if the cause is unknown. The log is worth reading only if nothing in it is quoted."""
+    """Return the advice for an unknown cause. Suggest reading the log only if the finding does not quote it."""
     entries = _entries.split_entries(log.text.splitlines())
-    is_quoted_whole = has_exited and 0 < len(entries) <= len(_list_lines(log, has_exited=True))
-    if is_quoted_whole or _quote_excerpts(log, has_exited=False):
+    is_fully_quoted = has_exited and 0 < len(entries) <= len(_list_lines(log, has_exited=True))
+    if is_fully_quoted or _quote_excerpts(log, has_exited=False):
         return _advice.advise_on_settings(log.pod)
     options = ("-c", log.container, *(["--previous"] if previous else ()))
     lead = "Its last lines show no error. Read the whole log" if log.text else "Read its log"
@@ -69,7 +69,7 @@ def _quote_excerpts(log: ContainerLog, *, has_exited: bool) -> list[Evidence]:
 
 
 def _list_failing_neighbors(log: ContainerLog) -> list[ContainerLog]:
-    """Return the logs with errors of the other containers of an unready pod, those of unready containers first."""
+    """Return the logs of an unready pod's other containers that contain errors, unready containers first."""
     snapshot, pod = log.snapshot, log.snapshot.get(log.pod)
     logs = (
         ContainerLog(snapshot, log.workload, log.pod, status["name"], snapshot.log(log.pod, status["name"]))

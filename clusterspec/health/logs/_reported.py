@@ -20,7 +20,8 @@ _WORD = re.compile(r"[^\W\d]+")
 def find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Finding]) -> list[Finding]:
     """Return the findings about other objects that already report a controller's error.
 
-    Without a ClusterRoleBinding, a pod is taken for a controller only if its error both quotes and mentions the object.
+    A pod without a ClusterRoleBinding counts as a controller only if its error both repeats a finding's message and
+    mentions the finding's object.
     """
     workload = snapshot.derived(PodIndex).top(pod)
     is_controller = controllers.is_cluster_controller(snapshot, pod)
@@ -45,9 +46,10 @@ def _mentions_object(snapshot: Snapshot, text: str, ref: Ref) -> bool:
 
 
 def is_part_of_failure(snapshot: Snapshot, workload: Ref, text: str, failures: Collection[Finding]) -> bool:
-    """Whether the findings of a failing workload quote an error or one of its kind, or the failure can cause it.
+    """Whether the logged error `text` is covered by a failing workload's findings, or may result from the failure.
 
-    Healthy replicas and sidecars keep complaining that they cannot reach the container that is down.
+    An error is covered if the findings quote it or an error of the same type. Healthy replicas and sidecars keep
+    logging that they cannot reach the container that is down.
     """
     pods = snapshot.derived(PodIndex).of.get(workload, ())
     addresses = (get_mapping(snapshot.get(pod), "status").get("podIP") for pod in pods)

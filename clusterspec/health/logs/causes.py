@@ -149,7 +149,7 @@ class ContainerLog:
                 [service for service in possible_causes if snapshot.lacks(service)], called
             )
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
-            symptom = self._with_name_servers(symptom, name_servers, possible_causes if unresolved else ())
+            symptom = self._add_custom_dns(symptom, name_servers, possible_causes if unresolved else ())
         elif unresolved:
             possible_causes += messages.find_dns_services(snapshot)
         yield replace(
@@ -177,7 +177,7 @@ class ContainerLog:
         """Mark a finding about another object, such as a Secret, as affecting only this workload."""
         return replace(finding, related=(self.workload,), needed_by=(self.workload,))
 
-    def _with_name_servers(self, finding: Finding, name_servers: str, unresolved: Sequence[Ref]) -> Finding:
+    def _add_custom_dns(self, finding: Finding, name_servers: str, unresolved: Sequence[Ref]) -> Finding:
         """Add the pod's custom DNS servers to a finding if they can explain the failure."""
         spec = get_mapping(self.snapshot.get(self.pod), "spec")
         if existing := [service for service in unresolved if service in self.snapshot.objects]:
@@ -189,14 +189,14 @@ class ContainerLog:
             )
         # Node agents normally use the node's resolver, so suspect it only after a failed lookup.
         has_custom_dns = spec.get("dnsPolicy") == "None"
-        if messages.DNS_FAILURE.search(self.text) or (has_custom_dns and self._may_lack_a_connection()):
+        if messages.DNS_FAILURE.search(self.text) or (has_custom_dns and self._may_be_connection_failure()):
             return replace(
                 finding,
                 message=f"{finding.message}; possible cause: the pod queries {name_servers}, not the cluster's DNS",
             )
         return finding
 
-    def _may_lack_a_connection(self) -> bool:
+    def _may_be_connection_failure(self) -> bool:
         """Whether the log reports a connection failure, or no other known kind of failure."""
         key_line = crashes.find_key_line(self.text)
         return (

@@ -28,9 +28,9 @@ _PHRASE_WORDS = 6
 
 
 def names_object(text: str, ref: Ref) -> bool:
-    """Whether a line is about an object, or about one that is named after it, such as its pod.
+    """Whether a log line is about an object, or about an object named after it, such as its pod.
 
-    A name alone is not enough: applications share it with their namespace and their hostname.
+    The name alone is not enough, because an application's namespace and hostname often have the same name.
     """
     tokens = _TOKEN.findall(text.lower()) if ref.name in text else []
     if ref.namespace and any(f"{token}.".startswith(f"{ref.name}.{ref.namespace}.") for token in tokens):

@@ -30,7 +30,7 @@ _LAST_ERRORS = 3
 _SHOWN_ENTRIES = 3
 _NEARBY_ENTRIES = 3
 _WORD = re.compile(r"[^\W\d]{2,}")
-_VARYING = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
+_NUMBERS_AND_IDS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _MAX_LINE_LENGTH = 2000
 
 
@@ -41,10 +41,10 @@ def find_key_line(log: str) -> str:
 
 def find_raw_key_line(log: str) -> str:
     """Return the line that best explains a failure, exactly as it was logged."""
-    texts = _without_frames(log)
+    texts = _strip_stack_frames(log)
     errors = _last_failure(texts)
-    for kind in (_entries.CAUSED_BY.match, _PANIC.match):
-        if matches := [text for text in errors if kind(text)]:
+    for is_match in (_entries.CAUSED_BY.match, _PANIC.match):
+        if matches := [text for text in errors if is_match(text)]:
             return matches[-1]
     if fatal := [text for text in errors if levels.is_fatal(text[:_MAX_LINE_LENGTH])]:
         return fatal[-1]
@@ -55,21 +55,23 @@ def find_raw_key_line(log: str) -> str:
         return attempts[-1]
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
-    return min(latest_first, key=_rank_vagueness, default=_find_option_error(log) or _last_line(texts, log))
+    return min(
+        latest_first, key=_rank_vagueness, default=_find_option_error(log) or _get_last_line(texts, log)
+    )
 
 
 def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
     """Return up to three distinct entries of the last failure, oldest first, each as its lines.
 
-    One line is rarely enough: the fatal line often says only what failed, and a line near it says why. The last
-    words of a container that has exited count even if they do not look like an error.
+    One line is rarely enough: the fatal line often says only what failed, and a nearby line says why. If the
+    container has exited, its last lines count even if they do not look like errors.
     """
     entries = [
         entry for entry in _entries.split_entries(sanitize_text(log).splitlines()) if _WORD.search(entry[0])
     ]
     key_line, errors = (
         find_raw_key_line(log),
-        {*_last_failure(_without_frames(log)), *retries.find_last_attempts(log)},
+        {*_last_failure(_strip_stack_frames(log)), *retries.find_last_attempts(log)},
     )
     last = len(entries) - 1
     key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
@@ -90,9 +92,9 @@ def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
         )
         if any(conditions):
             ranks[index] = (conditions.index(True), *_rank_vagueness(text))
-    # Of equal entries, keep the best and latest.
+    # Among duplicate entries, keep the best-ranked one, and then the latest.
     distinct = {
-        _VARYING.sub("", " ".join(entries[index])): index
+        _NUMBERS_AND_IDS.sub("", " ".join(entries[index])): index
         for index in sorted(ranks, key=lambda index: (-ranks[index][0], index))
     }
     # Among equally good entries, the first error tends to be the cause, and the last ones its consequences.
@@ -112,7 +114,7 @@ def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) ->
     )
 
 
-def _last_line(texts: list[str], log: str) -> str:
+def _get_last_line(texts: list[str], log: str) -> str:
     """Return the last line, or the first line of the usage text if the log has nothing else."""
     return texts[-1] if texts else next(filter(_entries.HELP.match, sanitize_text(log).splitlines()), "")
 
@@ -128,7 +130,7 @@ def _find_option_error(log: str) -> str:
 def error_lines(log: str) -> list[str]:
     """Return the error lines, oldest first, without stack frames and informational lines other than failed retries."""
     attempts = retries.find_last_attempts(log)
-    return [text for text in _without_frames(log) if text in attempts or _is_error_line(text)]
+    return [text for text in _strip_stack_frames(log) if text in attempts or _is_error_line(text)]
 
 
 def classify_failure_line(text: str) -> Rule | None:
@@ -137,7 +139,7 @@ def classify_failure_line(text: str) -> Rule | None:
     return rule if lines.parse_level(text) != "info" and not lines.is_failed_request(text) else None
 
 
-def _without_frames(log: str) -> list[str]:
+def _strip_stack_frames(log: str) -> list[str]:
     return _entries.remove_frames(sanitize_text(log).splitlines())
 
 

@@ -49,7 +49,7 @@ _EXPECTED_BY_SCRIPT = re.compile(
 # controller-runtime: {"controllerKind": "Widget", "Widget": {"name": "chat", "namespace": "shop"}}
 _RECONCILED_OBJECT = re.compile(r'"controllerKind": ?"(\w+)".*?"name": ?"([^"]+)"')
 _LOGGED_KIND = re.compile(r'"([A-Z]\w+)": ?\{"name"')
-_CHECKS_OF_FAILURES = frozenset({"workloads", "services", "references", "jobs", "terminating", "conditions"})
+_FAILURE_CHECKS = frozenset({"workloads", "services", "references", "jobs", "terminating", "conditions"})
 _RECENT_ERROR_SECONDS = 120
 _SHOWN_ERRORS = 3
 
@@ -110,9 +110,7 @@ def find_last_logged_errors(snapshot: Snapshot, pod: Ref) -> Finding | None:
 def _index_failures(known: Collection[Finding]) -> dict[Ref, list[Finding]]:
     """Return the findings of each object that is known to fail, or whose log another finding quotes."""
     failures = defaultdict[Ref, list[Finding]](list)
-    for finding in (
-        finding for finding in known if finding.check in _CHECKS_OF_FAILURES and not finding.suspect
-    ):
+    for finding in (finding for finding in known if finding.check in _FAILURE_CHECKS and not finding.suspect):
         if list_log_evidence(finding):
             for ref in (*finding.needed_by, finding.object):
                 failures[ref].append(finding)
@@ -186,7 +184,7 @@ def _is_severe(text: str) -> bool:
 
 
 def _add_controller_error(reports: Sequence[Finding], controller: Ref, text: str) -> Iterator[Finding]:
-    """Repeat the findings that lack a controller's error with that error. The two are then merged."""
+    """Yield copies of the findings with the controller's error as evidence. `health.analysis` merges the copies."""
     kinds = _LOGGED_KIND.findall(text)
     for finding in reports:
         has_own_log = finding.check in {"workloads", "jobs"}
@@ -196,7 +194,7 @@ def _add_controller_error(reports: Sequence[Finding], controller: Ref, text: str
 
 
 def _is_relevant(snapshot: Snapshot, pod: Ref, text: str) -> bool:
-    """Whether an error is about neither a temporary or deleted object, nor a backend that the pod proxies."""
+    """Return False for errors about a temporary or deleted object, or about a backend that the pod proxies."""
     if SCRATCH_NAME_PATTERN.search(text):
         return False
     reconciled = _RECONCILED_OBJECT.search(text)

@@ -1,4 +1,4 @@
-"""Reads the chosen logs from a cluster or a file, and keeps the few lines that the rules need.
+"""Reads the selected logs from a cluster or a file, and keeps the few lines that the rules need.
 
 Logs are read for failing containers, healthy containers, and containers whose mounted configuration changed after they
 started.
@@ -62,14 +62,14 @@ def collect_excerpts(
     failing = selection.select_failing(snapshot.objects.values(), with_logs)
     working = selection.select_healthy(snapshot, with_logs)
     changed = selection.select_reconfigured(snapshot)
-    reader = _Reader(
+    reader = _ExcerptReader(
         snapshot,
         source,
         failing=[run for runs in failing[: selection.MAX_FAILING_CONTAINERS] for run in runs],
         working=working[: selection.MAX_HEALTHY_CONTAINERS],
         changed=dict([*changed.items()][: selection.MAX_FAILING_CONTAINERS]),
     )
-    excerpts = map_concurrently(reader.answer, reader.runs, most=MAX_CONCURRENT_REQUESTS)
+    excerpts = map_concurrently(reader.read_excerpt, reader.runs, most=MAX_CONCURRENT_REQUESTS)
     unread = {
         (run.pod, run.container): NotRead(
             Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
@@ -91,7 +91,7 @@ def collect_excerpts(
     ]
 
 
-class _Reader:
+class _ExcerptReader:
     """Reads each log according to the container's state.
 
     `failing` and `working` list the logs of failing and healthy containers. `changed` maps the logs of reconfigured
@@ -112,7 +112,7 @@ class _Reader:
         self._neighbors = selection.select_neighbors(snapshot, failing)[: selection.MAX_FAILING_CONTAINERS]
         self.runs = [*dict.fromkeys((*failing, *working, *changed, *self._neighbors))]
 
-    def answer(self, run: Run) -> tuple[Log, NotRead | None]:
+    def read_excerpt(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
         tail, evidence_lines, errors, ends_in_error, failure = "", [""], "", False, None
@@ -183,7 +183,7 @@ class _Reader:
 
 
 def _read_final_errors(read: Callable[..., str]) -> str:
-    """Return the errors at the end of a working container's log. It only adds detail, so it may be unreadable."""
+    """Return the errors at the end of a working container's log; "" if this optional log cannot be read."""
     try:
         return _list_final_errors(sanitize_text(read(**_UNTIMED_LOG_OPTIONS)).splitlines())
     except NotRead:

@@ -49,9 +49,9 @@ class FileLogs:
         since = parse_api_timestamp(options.get("sinceTime"))
         if "sinceSeconds" in options:
             since = now - timedelta(seconds=int(options["sinceSeconds"]))
-        chosen = (line for line in lines[-tail:] if since is None or line.at >= since)
+        selected = (line for line in lines[-tail:] if since is None or line.at >= since)
         stamped = "timestamps" in options
-        return "\n".join(f"{line.at.isoformat()} {line.text}" if stamped else line.text for line in chosen)
+        return "\n".join(f"{line.at.isoformat()} {line.text}" if stamped else line.text for line in selected)
 
     def unused(self) -> list[Run]:
         """Return the logs that have lines, and were not read."""
@@ -85,10 +85,12 @@ class FileLogs:
                 untimed_line_count += not text[0].isspace()
         if not lines or untimed_line_count > _ENTRY_LINES:
             return None
-        may_be_local_time = self._has_own_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
+        may_be_local_time = (
+            self._sets_time_zone(run) or self._snapshot.age(lines[-1].at) < -_COLLECTION_SECONDS
+        )
         return lines if has_zone or not may_be_local_time else None
 
-    def _has_own_zone(self, run: Run) -> bool:
+    def _sets_time_zone(self, run: Run) -> bool:
         """Whether the container sets TZ. Otherwise its clock is UTC."""
         specs = (
             spec for spec in get_containers(self._snapshot.get(run.pod)) if spec["name"] == run.container

@@ -1,4 +1,4 @@
-"""Errors in a log that the pod's own specification shows to be harmless."""
+"""Recognizes logged errors that the pod's spec shows to be harmless."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ def is_harmless(pod: JsonObject, container: str, times: Sequence[Line]) -> bool:
     return _recurs_with_probe(spec, times) or _is_default_telemetry(pod, spec, times[-1].text)
 
 
-def _recurs_with_probe(spec: JsonObject, times: Sequence[Line]) -> bool:
+def _recurs_with_probe(spec: JsonObject, errors: Sequence[Line]) -> bool:
     """Whether an error recurs with a probe. TCP probes drop connections; exec probes often fail logins."""
-    if len(times) <= 1:
+    if len(errors) <= 1:
         return False
-    text, gap_seconds = times[-1].text, (times[-1].at - times[-2].at).total_seconds()
+    text, gap_seconds = errors[-1].text, (errors[-1].at - errors[-2].at).total_seconds()
     for probe in (mapping_or_empty(spec, name) for name in _PROBES):
         probe_can_cause_error = (probe.get("tcpSocket") and origins.may_be_inbound(text)) or (
             probe.get("exec") and origins.may_be_local_login(text)

@@ -26,10 +26,10 @@ def find_latest_backup_pods(snapshot: Snapshot) -> set[Ref]:
 
     For each Schedule, only the newest Backup with succeeded pods counts. One-off Backups always count.
     """
-    return snapshot.derived(_last_pods)
+    return snapshot.derived(_collect_latest_pods)
 
 
-def _last_pods(snapshot: Snapshot) -> set[Ref]:
+def _collect_latest_pods(snapshot: Snapshot) -> set[Ref]:
     backup_by_pod = {
         ref: backup
         for ref, pod in snapshot.of("Pod").items()

@@ -70,7 +70,7 @@ _FAILED_ATTEMPT = re.compile(
 _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
 """A query string in an access log, which may contain credentials."""
 _NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
-_REPETITIONS = 5
+_MIN_OCCURRENCES = 5
 """Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
 _MIN_ONGOING_SECONDS = int(ERROR_LOGGED.grace)
 _SLOW_RETRY_SECONDS = 1800
@@ -191,7 +191,7 @@ def is_failed_request(text: str) -> bool:
     return bool(_FAILED_STATUS.search(text) and _METHOD.search(text)) and parse_level(text) != "error"
 
 
-class _Wording(NamedTuple):
+class _GroupKey(NamedTuple):
     """The key that groups repeated lines. Level and status are kept separately, as they can be numeric."""
 
     without_numbers: str
@@ -200,8 +200,8 @@ class _Wording(NamedTuple):
 
 
 @lru_cache(maxsize=_CACHE_SIZE)
-def _build_group_key(text: str) -> _Wording:
-    return _Wording(
+def _build_group_key(text: str) -> _GroupKey:
+    return _GroupKey(
         _NUMBERS.sub("", levels.without_zero_counts(text)), parse_level(text), is_failed_request(text)
     )
 
@@ -246,15 +246,15 @@ def list_own_errors(lines: Sequence[Line]) -> list[Line]:
     return [own_lines[index] for index in sorted(index for error in errors for index in error)]
 
 
-def _index_errors(lines: Sequence[Line], counts: Callable[[str], bool] = _reports_failure) -> list[list[int]]:
+def _index_errors(
+    lines: Sequence[Line], is_match: Callable[[str], bool] = _reports_failure
+) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
-    indexes_by_wording = defaultdict[_Wording, list[int]](list)
+    indexes_by_key = defaultdict[_GroupKey, list[int]](list)
     for index, line in enumerate(lines):
-        indexes_by_wording[_build_group_key(line.text[:_MAX_LINE_LENGTH])].append(index)
+        indexes_by_key[_build_group_key(line.text[:_MAX_LINE_LENGTH])].append(index)
     errors = (
-        indexes
-        for indexes in indexes_by_wording.values()
-        if counts(lines[indexes[-1]].text[:_MAX_LINE_LENGTH])
+        indexes for indexes in indexes_by_key.values() if is_match(lines[indexes[-1]].text[:_MAX_LINE_LENGTH])
     )
     return sorted(errors, key=lambda indexes: -indexes[-1])
 
@@ -263,23 +263,24 @@ def _gaps(occurrences: Sequence[Line]) -> list[float]:
     return [(later.at - earlier.at).total_seconds() for earlier, later in pairwise(occurrences)]
 
 
-def _last_outage(occurrences: list[Line]) -> list[Line]:
+def _select_last_outage(occurrences: list[Line]) -> list[Line]:
     """Return the occurrences after the last long gap, so that two short outages do not count as one."""
     gaps = _gaps(occurrences)
-    pause = max(_MIN_ONGOING_SECONDS, _REPETITIONS * statistics.median(gaps or [0]))
-    ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _backs_off(gaps[:number]))
+    pause = max(_MIN_ONGOING_SECONDS, _MIN_OCCURRENCES * statistics.median(gaps or [0]))
+    ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _is_backoff(gaps[:number]))
     return occurrences[max(ends, default=0) :]
 
 
-def _backs_off(gaps: Sequence[float]) -> bool:
+def _is_backoff(gaps: Sequence[float]) -> bool:
     """Whether the last gaps grow like a retry backoff."""
-    return len(gaps) >= _REPETITIONS - 1 and all(
-        earlier < later <= _BACKOFF_FACTOR * earlier for earlier, later in pairwise(gaps[1 - _REPETITIONS :])
+    return len(gaps) >= _MIN_OCCURRENCES - 1 and all(
+        earlier < later <= _BACKOFF_FACTOR * earlier
+        for earlier, later in pairwise(gaps[1 - _MIN_OCCURRENCES :])
     )
 
 
 def _is_slow_retry(gaps: Sequence[float]) -> bool:
-    """Whether an error has recurred for long at a fixed interval, which sporadic errors do not.
+    """Whether an error has recurred at a fixed interval for a long time, which sporadic errors do not.
 
     A controller retries an object as rarely as every 17 minutes, and logs other work in between.
     """
@@ -310,13 +311,13 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
     for indexes in errors:
         # Count a burst within one second as a single occurrence.
         by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
-        occurrences = _last_outage([*by_second.values()])
+        occurrences = _select_last_outage([*by_second.values()])
         gaps = _gaps(occurrences)
         is_slow_retry = operator and _is_slow_retry(gaps)
-        if not is_slow_retry and (len(occurrences) < _REPETITIONS or sum(gaps) < _MIN_ONGOING_SECONDS):
+        if not is_slow_retry and (len(occurrences) < _MIN_OCCURRENCES or sum(gaps) < _MIN_ONGOING_SECONDS):
             continue
         expected_gap = (
-            gaps[-1] ** 2 / gaps[-2] if _backs_off(gaps) and not operator else statistics.median(gaps)
+            gaps[-1] ** 2 / gaps[-2] if _is_backoff(gaps) and not operator else statistics.median(gaps)
         )
         is_still_recurring = (now - occurrences[-1].at).total_seconds() <= expected_gap + _OVERDUE_SECONDS
         recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
@@ -333,7 +334,7 @@ def excerpt_errors(lines: Sequence[Line], now: datetime, *, operator: bool = Fal
     ongoing = [*find_ongoing_errors(lines, now, operator=operator)][:_MAX_ONGOING_ERRORS]
     details: dict[Line, str] = {}
     for occurrences in ongoing:
-        # The same detail for all occurrences keeps them one error.
+        # Use the same detail for all occurrences, so that they still group as one error.
         details |= dict.fromkeys(occurrences, _find_detail(lines, occurrences[-1]))
     # Omit single failed requests: their responses are more informative than their log lines.
     own_lines = _filter_own_lines(lines)
@@ -350,8 +351,8 @@ def _find_detail(lines: Sequence[Line], error: Line) -> str:
     """Return a suffix with the rest of a multi-line error, unless that counts as an error by itself."""
     texts = [line.text for line in lines[lines.index(error) :] if (line.at - error.at).total_seconds() < 1]
     detail = _entries.find_detail(texts)[:_MAX_LINE_LENGTH]
-    is_own_line = any(text.startswith(detail[:40]) and is_error(text) for text in texts[1:])
-    return f" {detail}" if detail and not is_own_line else ""
+    is_separate_error = any(text.startswith(detail[:40]) and is_error(text) for text in texts[1:])
+    return f" {detail}" if detail and not is_separate_error else ""
 
 
 def ends_in_error(lines: Sequence[Line]) -> bool:

@@ -80,7 +80,7 @@ def is_own(text: str) -> bool:
 
 
 def may_be_inbound(text: str) -> bool:
-    """Whether a line is about a connection, and does not tell who has opened it."""
+    """Whether a line is about a connection and does not show that the program itself opened it."""
     return _CONNECTION.search(text) is not None and not is_own(text)
 
 

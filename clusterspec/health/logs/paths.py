@@ -25,7 +25,7 @@ _FIELD_END = re.compile(r"[/_\s]")
 """Separators that cannot occur in a Kubernetes name."""
 _FIELD = re.compile(r"[^/_\s]+")
 _WORD = re.compile(r"[A-Za-z0-9]+")
-_LONGEST_NAME = 253
+_MAX_NAME_LENGTH = 253
 _NAME_PLACEHOLDER = "\0"
 """The placeholder for a recognized name."""
 _LOG_WORD = re.compile(r"(?i)(?<![a-z])(?:pod|container)?logs?(?![a-z])")
@@ -74,7 +74,7 @@ class LogPathMatcher:
                 self._nodes.append(item)
 
     def match(self, path: str) -> Match | None:
-        """Return the run whose log has this path; None if there is none, or if two fit equally well."""
+        """Return the container log that a path belongs to; None if there is none, or if two fit equally well."""
         if talos_path := talos_paths.LOG_PATH_PATTERN.search(path):
             pods = (pod for same_name_pods in self._pods.values() for pod in same_name_pods)
             if talos_log := talos_paths.match_log(talos_path, pods, self._nodes):
@@ -84,7 +84,7 @@ class LogPathMatcher:
         return best[0] if len(best) == 1 else None
 
     def _matches(self, path: str) -> Iterator[Match]:
-        for start, name in self._pod_names(path):
+        for start, name in self._find_pod_names(path):
             for pod in self._pods[name]:
                 for container in ("", *(spec["name"] for spec in get_containers(pod))):
                     if (not container or container in path[start + len(name) :]) and (
@@ -92,10 +92,10 @@ class LogPathMatcher:
                     ):
                         yield match
 
-    def _pod_names(self, path: str) -> Iterator[tuple[int, str]]:
+    def _find_pod_names(self, path: str) -> Iterator[tuple[int, str]]:
         for field in _FIELD.finditer(path):
             words = [
-                *_WORD.finditer(path, field.start(), min(field.end(), field.start() + 2 * _LONGEST_NAME))
+                *_WORD.finditer(path, field.start(), min(field.end(), field.start() + 2 * _MAX_NAME_LENGTH))
             ]
             for number, first in enumerate(words):
                 names = (path[first.start() : last.end()] for last in words[number:])
@@ -116,7 +116,7 @@ class LogPathMatcher:
             or bool(prefix_name_counts)
             or ref.namespace in _FIELD.findall(before)
         )
-        if self._is_elsewhere(path, f"{before} {after}", ref.namespace, named=in_namespace):
+        if self._is_in_other_namespace(path, f"{before} {after}", ref.namespace, named=in_namespace):
             return None
         after = _TIME.sub("", after)
         previous = _is_previous(after, pod, container)
@@ -136,7 +136,7 @@ class LogPathMatcher:
         penalties = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
         return Match(penalties, Run(ref, container or specs[0]["name"], previous))
 
-    def _is_elsewhere(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
+    def _is_in_other_namespace(self, path: str, rest: str, namespace: str, *, named: bool) -> bool:
         """Whether a path belongs to a pod of the same name in another namespace, which the dump may omit.
 
         `rest` is the path without the pod's name. `named` says whether the path mentions `namespace`.

@@ -34,16 +34,16 @@ _CLIENT_LOGIN = re.compile(
 def find_last_attempts(log: str) -> tuple[str, ...]:
     """Return the last three occurrences of the retried error, oldest first; empty if there is none."""
     texts = [text for text in sanitize_text(log).splitlines() if text[:1].strip()]
-    wordings = [_NUMBER.sub("", text[:_MAX_LINE_LENGTH]) for text in texts]
-    indexes_by_wording = defaultdict[str, list[int]](list)
-    for index, wording in enumerate(wordings):
-        indexes_by_wording[wording].append(index)
+    normalized = [_NUMBER.sub("", text[:_MAX_LINE_LENGTH]) for text in texts]
+    indexes_by_text = defaultdict[str, list[int]](list)
+    for index, normalized_text in enumerate(normalized):
+        indexes_by_text[normalized_text].append(index)
     retried_errors = [
         indexes
-        for indexes in indexes_by_wording.values()
+        for indexes in indexes_by_text.values()
         if len(indexes) >= _MIN_ATTEMPTS
         and _is_own_failure(texts[indexes[-1]][:_MAX_LINE_LENGTH])
-        and not _has_recovered(wordings, indexes)
+        and not _has_recovered(normalized, indexes)
     ]
     # A built-in proxy cannot connect to its backend while that backend is stuck on another error.
     retried_errors.sort(
@@ -58,9 +58,9 @@ def _is_own_failure(text: str) -> bool:
     )
 
 
-def _has_recovered(wordings: Sequence[str], attempts: Sequence[int]) -> bool:
+def _has_recovered(normalized: Sequence[str], attempts: Sequence[int]) -> bool:
     """Whether the program moved on after the last attempt. A success that is part of the retry loop does not count."""
-    later_lines = wordings[attempts[-1] + 1 :]
+    later_lines = normalized[attempts[-1] + 1 :]
     loop_length = max(later - earlier for earlier, later in pairwise(attempts))
-    new_lines = set(later_lines).difference(wordings[attempts[0] : attempts[-1]])
+    new_lines = set(later_lines).difference(normalized[attempts[0] : attempts[-1]])
     return len(later_lines) > loop_length + _SHUTDOWN_LINES or any(map(_PROGRESS.search, new_lines))

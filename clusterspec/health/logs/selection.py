@@ -39,9 +39,9 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
         for item in items
         if item["kind"] == "Pod" and get_mapping(item, "status").get("phase") != "Succeeded"
     ]
-    chosen: dict[object, tuple[Ref, JsonObject]] = {}
+    selected: dict[object, tuple[Ref, JsonObject]] = {}
     for pod in sorted(pods, key=lambda pod: (ref_of(pod) in preferred, get_creation_time(pod)), reverse=True):
-        # The kubelet of a lost node does not answer.
+        # The kubelet of a lost node does not respond.
         if (
             "deletionTimestamp" in pod["metadata"]
             or get_condition(pod, "Ready").get("reason") == "NodeNotReady"
@@ -50,14 +50,15 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
         owner = next((owner.get("name") for owner in get_list(pod, "metadata", "ownerReferences")), None)
         for status in filter(_has_failed, list_container_statuses(pod)):
             ref = ref_of(pod)
-            chosen.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
+            selected.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
     return [
         [
             Run(ref, status["name"]),
             *([Run(ref, status["name"], previous=True)] if status.get("restartCount") else ()),
         ]
         for ref, status in sorted(
-            chosen.values(), key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0])
+            selected.values(),
+            key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0]),
         )
     ]
 
@@ -86,17 +87,17 @@ def select_healthy(snapshot: Snapshot, preferred: Collection[Ref] = ()) -> list[
     The logs of the latest K8up backups follow. Pods in `preferred` are chosen over other replicas and are listed
     first, but a CronJob always uses its last Job.
     """
-    chosen: dict[Ref, Ref] = {}
+    selected: dict[Ref, Ref] = {}
     for ref, pod in sorted(
         snapshot.of("Pod").items(), key=lambda pair: get_creation_time(pair[1]), reverse=True
     ):
         workload = snapshot.derived(PodIndex).top(ref)
         has_succeeded = workload.kind == "CronJob" and get_mapping(pod, "status").get("phase") == "Succeeded"
         if has_succeeded or is_ready(pod):
-            newer = chosen.setdefault(workload, ref)
+            newer = selected.setdefault(workload, ref)
             if ref in preferred and newer not in preferred and workload.kind != "CronJob":
-                chosen[workload] = ref
-    pods = (*chosen.values(), *sorted(k8up.find_latest_backup_pods(snapshot)))
+                selected[workload] = ref
+    pods = (*selected.values(), *sorted(k8up.find_latest_backup_pods(snapshot)))
     return [
         Run(ref, spec["name"])
         for ref in sorted(pods, key=lambda ref: ref not in preferred)
@@ -109,10 +110,12 @@ def select_reconfigured(snapshot: Snapshot) -> dict[Run, str]:
 
     Each log is mapped to the time of the last change, the most recent first.
     """
-    chosen: dict[object, tuple[str, Run]] = {}
+    selected: dict[object, tuple[str, Run]] = {}
     for ref, pod in snapshot.of("Pod").items():
         owner = next((owner.get("uid") for owner in get_list(pod, "metadata", "ownerReferences")), ref)
         for spec in get_list(pod, "spec", "containers") if is_ready(pod) else ():
             if change_times := reloads.find_changed_mounts(snapshot.get, pod, spec["name"]):
-                chosen.setdefault((owner, spec["name"]), (max(change_times.values()), Run(ref, spec["name"])))
-    return {run: at for at, run in sorted(chosen.values(), reverse=True)}
+                selected.setdefault(
+                    (owner, spec["name"]), (max(change_times.values()), Run(ref, spec["name"]))
+                )
+    return {run: at for at, run in sorted(selected.values(), reverse=True)}

@@ -55,7 +55,7 @@ def _build_datetime(fields: dict[str, str | None], near: datetime) -> tuple[date
     month, zone = fields["month"] or "", fields.get("zone")
     month_number = _MONTHS.index(month) + 1 if month in _MONTHS else int(month)
     day, hour, minute, second = (int(fields[name] or 0) for name in ("day", "hour", "minute", "second"))
-    year = int(fields.get("year") or _last_year_with(month_number, day, until=near + _MAX_FUTURE_OFFSET))
+    year = int(fields.get("year") or _infer_year(month_number, day, until=near + _MAX_FUTURE_OFFSET))
     at = datetime(year, month_number, day, hour, minute, second, tzinfo=UTC)
     at += timedelta(seconds=float(f"0.{fields['fraction'] or 0}"))
     if zone and zone[0] in "+-":
@@ -63,7 +63,7 @@ def _build_datetime(fields: dict[str, str | None], near: datetime) -> tuple[date
     return at, zone is not None
 
 
-def _last_year_with(month: int, day: int, *, until: datetime) -> int:
+def _infer_year(month: int, day: int, *, until: datetime) -> int:
     year = until.year - ((month, day) > (until.month, until.day))
     while (month, day) == (2, 29) and not isleap(year):
         year -= 1

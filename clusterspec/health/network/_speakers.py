@@ -17,7 +17,7 @@ from clusterspec.kube.fields import labels_of
 from clusterspec.kube.routes import list_status_addresses
 from clusterspec.text import join_with_and
 
-_EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers"
+_EXCLUDE_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"
 _IMAGE = re.compile(r"metallb.*speaker")
 # The label is honoured since 0.14 (metallb/metallb, pull requests 2073 and 2280).
 _EARLY_VERSION = re.compile(r":v?0\.(?:\d|1[0-3])\.")
@@ -27,7 +27,7 @@ _NAMES_SHOWN = 4
 
 
 def check_speakers(snapshot: Snapshot, rule: Rule, service: Ref, nodes: Collection[str]) -> Iterator[Finding]:
-    """Report a Service if none of the `nodes` that may announce its address has a speaker that does so."""
+    """Report a Service if none of the eligible `nodes` has a speaker that announces the Service's address."""
     speakers = snapshot.derived(_index_speakers)
     if len(speakers) != 1 or not nodes:
         return
@@ -39,7 +39,7 @@ def check_speakers(snapshot: Snapshot, rule: Rule, service: Ref, nodes: Collecti
     usable = {name for name in nodes if not _is_excluded(snapshot.get(Ref("Node", "", name)), container)}
     if not usable:
         message = (
-            f"every node that could announce {address} ({names}) has the label {_EXCLUDED}, so none does"
+            f"every node that could announce {address} ({names}) has the label {_EXCLUDE_LABEL}, so none does"
         )
         advice = (
             "Start the speaker with --ignore-exclude-lb (the Helm value speaker.ignoreExcludeLB), or remove the label "
@@ -87,4 +87,4 @@ def _index_speakers(snapshot: Snapshot) -> dict[Ref, JsonObject]:
 def _is_excluded(node: JsonObject, speaker: JsonObject) -> bool:
     words = " ".join(map(str, (*(speaker.get("command") or ()), *(speaker.get("args") or ()))))
     ignores_label = _IGNORE_FLAG.search(words) or _EARLY_VERSION.search(str(speaker.get("image")))
-    return _EXCLUDED in labels_of(node) and not ignores_label
+    return _EXCLUDE_LABEL in labels_of(node) and not ignores_label

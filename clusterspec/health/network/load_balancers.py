@@ -218,7 +218,7 @@ def check_advertisement(snapshot: Snapshot, ref: Ref, pods: Mapping[Ref, JsonObj
             continue
         nodes = _select_nodes(snapshot, advertisements)
         if get_mapping(item, "spec").get("externalTrafficPolicy") == "Local":
-            nodes &= _list_nodes_of_pods(pods)
+            nodes &= _list_ready_pod_nodes(pods)
         yield from _speakers.check_speakers(snapshot, NOT_ADVERTISED, ref, nodes)
 
 
@@ -234,7 +234,7 @@ def _select_nodes(snapshot: Snapshot, advertisements: Mapping[Ref, JsonObject]) 
     }
 
 
-def _list_nodes_of_pods(pods: Mapping[Ref, JsonObject]) -> set[str]:
+def _list_ready_pod_nodes(pods: Mapping[Ref, JsonObject]) -> set[str]:
     return {get_mapping(pod, "spec").get("nodeName", "") for pod in pods.values() if is_ready(pod)}
 
 
@@ -247,7 +247,7 @@ def _explain_no_announcing_node(
     """Explain why no node selected by the advertisements can announce a Service; "" if one can."""
     if not snapshot.of("Node"):
         return ""
-    allowed, nodes_of_pods = _select_nodes(snapshot, advertisements), _list_nodes_of_pods(pods)
+    allowed, nodes_of_pods = _select_nodes(snapshot, advertisements), _list_ready_pod_nodes(pods)
     advertisement_names = join_with_and([*map(str, advertisements)])
     if not allowed:
         return f"the nodeSelectors of {advertisement_names} match no node"

@@ -94,9 +94,9 @@ def _matches_peer(snapshot: Snapshot, policy: Ref, peer: JsonObject, pod: JsonOb
         )
     namespace = pod["metadata"]["namespace"]
     if "namespaceSelector" in peer:
-        own_labels = labels_of(snapshot.get(Ref("Namespace", "", namespace)))
+        namespace_labels = labels_of(snapshot.get(Ref("Namespace", "", namespace)))
         in_namespace = selector_matches(
-            peer["namespaceSelector"] or {}, {"kubernetes.io/metadata.name": namespace, **own_labels}
+            peer["namespaceSelector"] or {}, {"kubernetes.io/metadata.name": namespace, **namespace_labels}
         )
     else:
         in_namespace = namespace == policy.namespace

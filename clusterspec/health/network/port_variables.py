@@ -35,7 +35,7 @@ def find_wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, 
 
     The port is either part of an address, or a separate setting such as DB_PORT next to DB_HOST.
     """
-    service_names = snapshot.derived(_service_names).get(namespace, ())
+    service_names = snapshot.derived(_index_service_names).get(namespace, ())
     by_name = {name.lower(): value for name, value in settings.items()}
     wrong: dict[str, Ref] = {}
     for name, value in ((name, value.strip()) for name, value in settings.items()):
@@ -54,7 +54,7 @@ def find_wrong_ports(snapshot: Snapshot, namespace: str, settings: Mapping[str, 
     return wrong
 
 
-def _service_names(snapshot: Snapshot) -> dict[str, set[str]]:
+def _index_service_names(snapshot: Snapshot) -> dict[str, set[str]]:
     """Return the short names by which the pods of each namespace reach Services."""
     qualified = {f"{service.name}.{service.namespace}" for service in snapshot.of("Service")}
     namespaces = {ref.namespace for ref in snapshot.objects}
