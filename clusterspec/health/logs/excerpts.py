@@ -69,7 +69,7 @@ def collect_excerpts(
         working=working[: selection.MAX_HEALTHY_CONTAINERS],
         changed=dict([*changed.items()][: selection.MAX_FAILING_CONTAINERS]),
     )
-    excerpts = map_concurrently(reader.read_excerpt, reader.runs, most=MAX_CONCURRENT_REQUESTS)
+    excerpts = map_concurrently(reader.answer, reader.runs, most=MAX_CONCURRENT_REQUESTS)
     unread = {
         (run.pod, run.container): NotRead(
             Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
@@ -112,7 +112,7 @@ class _ExcerptReader:
         self._neighbors = selection.select_neighbors(snapshot, failing)[: selection.MAX_FAILING_CONTAINERS]
         self.runs = [*dict.fromkeys((*failing, *working, *changed, *self._neighbors))]
 
-    def read_excerpt(self, run: Run) -> tuple[Log, NotRead | None]:
+    def answer(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
         tail, evidence_lines, errors, ends_in_error, failure = "", [""], "", False, None

@@ -30,7 +30,7 @@ class _Directive:
     words: list[str]
     block: list[_Directive] = field(default_factory=list["_Directive"])
 
-    def find_all(self, name: str) -> list[_Directive]:
+    def named(self, name: str) -> list[_Directive]:
         return [inner for inner in self.block if inner.words[:1] == [name]]
 
 
@@ -43,7 +43,7 @@ def find_refused_services(config_map: JsonObject, services: Iterable[Ref]) -> di
     domains = {
         zone
         for server in servers
-        for plugin in server.find_all("kubernetes")
+        for plugin in server.named("kubernetes")
         for zone in _parse_zones(plugin.words[1:] or server.words)
         if zone != "." and not zone.endswith(".arpa.")
     }
@@ -95,22 +95,22 @@ def _measure_zone_match(words: Iterable[str], name: str) -> int:
 def _find_response_code(servers: list[_Directive], name: str) -> str:
     """Return the response code that a template gives to an A query; "" if none is known to apply."""
     server = max(servers, key=lambda server: _measure_zone_match(server.words, name))
-    if server.find_all("view"):
+    if server.named("view"):
         return ""
-    for template in server.find_all("template"):
+    for template in server.named("template"):
         query, zones = template.words[1:3], template.words[3:]
         handles_query = len(query) == 2 and query[0] in {"IN", "ANY"} and query[1] in {"A", "ANY"}  # noqa: PLR2004
         if not handles_query or not _measure_zone_match(zones or server.words, name):
             continue
-        patterns = [word for match in template.find_all("match") for word in match.words[1:]]
+        patterns = [word for match in template.named("match") for word in match.words[1:]]
         matches = _matches(patterns or [""], name)
-        if matches is None or template.find_all("expr"):
+        if matches is None or template.named("expr"):
             return ""
         if matches:
-            return next((code.words[-1] for code in template.find_all("rcode")), "NOERROR")
+            return next((code.words[-1] for code in template.named("rcode")), "NOERROR")
         if not any(
             _measure_zone_match(fallthrough.words[1:] or ["."], name)
-            for fallthrough in template.find_all("fallthrough")
+            for fallthrough in template.named("fallthrough")
         ):
             return "SERVFAIL"
     return ""

@@ -68,7 +68,7 @@ def _get_target_port(port: JsonObject) -> Port:
 
 
 def _get_port_aliases(declared: JsonObject) -> set[Port]:
-    """Return a port of a container by its number and by its name."""
+    """Return a container port by its number and by its name."""
     return {
         (declared[key], declared.get("protocol", "TCP"))
         for key in ("containerPort", "name")
@@ -95,15 +95,15 @@ def _get_probed_ports(pod: JsonObject) -> set[Port]:
     return {(number, "TCP") for number in probe_ports if isinstance(number, int)}
 
 
-def _main_ports(pod: JsonObject) -> list[JsonObject]:
+def _list_main_ports(pod: JsonObject) -> list[JsonObject]:
     """Return the first container's ports, excluding metrics, health and debug ports."""
     declared = [port for container in get_containers(pod)[:1] for port in get_list(container, "ports")]
     return [port for port in declared if not _AUXILIARY.search(port.get("name", ""))]
 
 
-def _config_maps(snapshot: Snapshot, namespace: str, pod: JsonObject) -> set[Ref]:
-    needs = list_pod_references(snapshot, namespace, pod)
-    return {reference.target for reference in needs if reference.target.kind == "ConfigMap"}
+def _list_config_maps(snapshot: Snapshot, namespace: str, pod: JsonObject) -> set[Ref]:
+    references = list_pod_references(snapshot, namespace, pod)
+    return {reference.target for reference in references if reference.target.kind == "ConfigMap"}
 
 
 def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number: int) -> bool:
@@ -111,7 +111,7 @@ def _is_in_settings(snapshot: Snapshot, namespace: str, pod: JsonObject, number:
     for container in get_containers(pod):
         settings += (*(container.get("command") or ()), *(container.get("args") or ()))
         settings += (variable.get("value", "") for variable in get_list(container, "env"))
-    for config_map in _config_maps(snapshot, namespace, pod):
+    for config_map in _list_config_maps(snapshot, namespace, pod):
         settings += get_mapping(snapshot.get(config_map), "data").values()
     return any(
         str(number) == text.rpartition("=")[2] or number in extract_listen_ports(text) for text in settings
@@ -127,7 +127,11 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
             service.namespace, get_mapping(item, "spec", "selector")
         ):
             pod = snapshot.get(ref)
-            if ref.kind == "Pod" and (undeclared := targets - _get_declared_ports(pod)) and _main_ports(pod):
+            if (
+                ref.kind == "Pod"
+                and (undeclared := targets - _get_declared_ports(pod))
+                and _list_main_ports(pod)
+            ):
                 ports_by_pod[ref].update(
                     number for number, _ in undeclared - _get_probed_ports(pod) if isinstance(number, int)
                 )
@@ -135,7 +139,7 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
 
 
 def _is_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bool:
-    """Whether the pod, or the replica whose log was read, says that it listens on a port."""
+    """Whether the log of the pod, or of one of its replicas, says that it listens on the port."""
     pods = snapshot.derived(PodIndex)
     workload = pods.top(ref_of(pod))
     return any(
@@ -156,9 +160,9 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
         return True
     unread = any(
         config_map not in snapshot.objects and not snapshot.lacks(config_map)
-        for config_map in _config_maps(snapshot, namespace, pod)
+        for config_map in _list_config_maps(snapshot, namespace, pod)
     )
-    return False if _main_ports(pod) and not unread else None
+    return False if _list_main_ports(pod) and not unread else None
 
 
 class ServicePortChecker:
@@ -201,7 +205,7 @@ class ServicePortChecker:
             (workload, pod, has_port) for workload, pod, has_port in port_checks if workload not in with_port
         ]
         if not without_port or (with_port and isinstance(target[0], str)):
-            # Kubernetes leaves out the pods that lack a port's name.
+            # Kubernetes omits pods that lack a named targetPort from the endpoints.
             return
         workload, pod, has_port = min(without_port, key=lambda port_check: port_check[2] is None)
         if with_port:
@@ -244,12 +248,12 @@ class ServicePortChecker:
         is_optional_port = (
             serves_another_port and _AUXILIARY.search(port.get("name", ""))
         ) or self._spec.get("clusterIP") == "None"
-        # The pod of a Job is soon gone.
+        # A Job's pod is short-lived.
         reported = used or (
             is_ready(pod) and not is_optional_port and workload.kind not in {"Job", "CronJob"}
         )
         has_own_service = not serves_another_port and any(
-            self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
+            self._is_targeted(pod, _get_port_aliases(declared)) for declared in _list_main_ports(pod)
         )
         return Finding.of(
             SELECTOR_TOO_WIDE,
@@ -266,7 +270,7 @@ class ServicePortChecker:
         number, protocol = _get_target_port(port)
         other = "TCP" if protocol == "UDP" else "UDP"
         # A DNS server listens on both protocols but often declares only one. A named port must match exactly.
-        if isinstance(number, str) or not self._is_reached(pod, {(number, other)}):
+        if isinstance(number, str) or not self._is_targeted(pod, {(number, other)}):
             yield Finding.of(
                 PROTOCOL_MISMATCH,
                 self._ref,
@@ -287,7 +291,7 @@ class ServicePortChecker:
         is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
         reported = certain and not (is_optional_port and (len(self._ports) > 1 or not by_name))
         unreached = any(
-            not self._is_reached(pod, _get_port_aliases(declared)) for declared in _main_ports(pod)
+            not self._is_targeted(pod, _get_port_aliases(declared)) for declared in _list_main_ports(pod)
         )
         return Finding.of(
             TARGET_PORT_NOT_FOUND,
@@ -312,7 +316,7 @@ class ServicePortChecker:
         port_aliases = {(port.get(key), port.get("protocol", "TCP")) for key in ("port", "name")}
         return not port_aliases.isdisjoint(_get_declared_ports(pod))
 
-    def _is_reached(self, pod: JsonObject, aliases: set[Port]) -> bool:
+    def _is_targeted(self, pod: JsonObject, aliases: set[Port]) -> bool:
         """Whether this Service, or any Service that is not headless, targets the pod port with these aliases."""
         for ref, service in self._snapshot.of("Service", self._ref.namespace).items():
             spec = get_mapping(service, "spec")

@@ -82,7 +82,7 @@ _NO_SERVER = re.compile(r"(?i)\bno (?:\w+ )?(?:instance|server|upstream|provider
 # app, k8s-app, app.kubernetes.io/name, app.kubernetes.io/component
 _APPLICATION_LABEL = re.compile(r"(?:.*[/.-])?(?:app|name|component|service)")
 _MIN_SIMILARITY = 0.7
-_LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time"
+_LAST_CHANGE_KEY = "endpoints.kubernetes.io/last-change-trigger-time"
 _LEFTOVER_SECONDS = 3600
 
 
@@ -185,9 +185,9 @@ class Service:
         )
 
     def _check_manual_endpoints(self) -> Iterator[Finding]:
-        known = self.snapshot.knows("EndpointSlice", self.ref.namespace) and self.ref != _API_SERVER
+        can_check = self.snapshot.knows("EndpointSlice", self.ref.namespace) and self.ref != _API_SERVER
         if (
-            known
+            can_check
             and not self._has_ready_endpoint()
             and not idle.is_intentionally_idle(self.snapshot, self.ref)
         ):
@@ -210,7 +210,7 @@ class Service:
 
     def _report_unready_pods(self, pods: Mapping[Ref, JsonObject]) -> Iterator[Finding]:
         workloads = self.workloads()
-        unneeded = self._wants_no_pods(workloads) and not self._is_used()
+        unneeded = self._has_no_replicas(workloads) and not self._is_used()
         yield Finding.of(
             NO_READY_ENDPOINTS,
             self.ref,
@@ -220,7 +220,7 @@ class Service:
             because=workloads,
         )
 
-    def _wants_no_pods(self, workloads: Iterable[Ref]) -> bool:
+    def _has_no_replicas(self, workloads: Iterable[Ref]) -> bool:
         return all(
             workload.kind in {"Job", "CronJob"}
             or not get_desired_replicas(workload, self.snapshot.get(workload))
@@ -234,7 +234,7 @@ class Service:
             yield self._report_unmatched_selector()
         elif outdated:
             yield self._report_outdated_labels(outdated[0])
-        elif self._wants_no_pods(workloads):
+        elif self._has_no_replicas(workloads):
             yield from self._report_scaled_to_zero(workloads)
         else:
             message = f"{join_with_and([*map(str, workloads)])} has no pod"
@@ -265,7 +265,7 @@ class Service:
             related=workloads,
             because=(*autoscalers, *workloads),
             suspect=bool(connection_errors) and not needed,
-            since=self._empty_since(),
+            since=self._get_empty_since(),
         )
 
     def _find_connection_errors(self) -> tuple[list[Evidence], list[Evidence]]:
@@ -301,7 +301,7 @@ class Service:
             because=(workload,),
         )
 
-    def _nearest_pod(self) -> Ref | None:
+    def _find_closest_pod(self) -> Ref | None:
         """Return a pod of the workload named like the Service, or else the best partial match of the selector."""
         pods = self.snapshot.derived(PodIndex)
         matching_label_counts = Counter(
@@ -335,10 +335,10 @@ class Service:
             else not any(other and other.items() <= pod_labels.items() for other in selectors)
         )
 
-    def _empty_since(self) -> str:
+    def _get_empty_since(self) -> str:
         """Return when the Service lost its last endpoint or was created without one; "" if unknown."""
         changes = (
-            get_mapping(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE)
+            get_mapping(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE_KEY)
             or max(
                 (write.get("time", "") for write in get_list(endpoint_slice, "metadata", "managedFields")),
                 default="",
@@ -358,7 +358,7 @@ class Service:
             list[Ref](),
             False,
         )
-        if nearest := self._nearest_pod():
+        if nearest := self._find_closest_pod():
             pod_labels, workload = labels_of(snapshot.get(nearest)), snapshot.derived(PodIndex).top(nearest)
             differing = [key for key in selector if pod_labels.get(key) != selector[key]]
             relevant_labels = {key: pod_labels[key] for key in differing if key in pod_labels} or {
@@ -371,13 +371,13 @@ class Service:
             # An operator gives these labels to a primary or a standby, and there may be no standby.
             template_labels = labels_of(get_pod_template(snapshot.get(workload)))
             selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
-        owned = get_list(snapshot.get(self.ref), "metadata", "ownerReferences")
+        owners = get_list(snapshot.get(self.ref), "metadata", "ownerReferences")
         optional = (
             selects_by_role
-            or owned
+            or owners
             or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
         )
-        since = self._empty_since()
+        since = self._get_empty_since()
         client_errors = self._find_connection_errors()[0]
         is_leftover = snapshot.age(since) > _LEFTOVER_SECONDS and not (
             related or client_errors or self._is_used()

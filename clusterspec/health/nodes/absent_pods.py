@@ -27,7 +27,7 @@ def is_excused(snapshot: Snapshot, ref: Ref) -> bool:
     node = node_fit.node_of(pod)
     if node.name and not is_offline_optional_node(snapshot, node):
         return False
-    # Nothing moves a pod without a controller, such as a static one.
+    # A pod without a controller, such as a static pod, is never rescheduled.
     if node.name and workload.kind in {"DaemonSet", "Pod"}:
         return True
     # Only a nodeName in the template pins the pod. The pod's own nodeName may come from the scheduler.
@@ -74,7 +74,7 @@ def count_offline_pods(snapshot: Snapshot, workload: Ref) -> int:
         return max(0, len(nodes) - get_mapping(item, "status").get("numberMisscheduled", 0))
     if _is_template_pinned_to_offline_node(snapshot, workload):
         return get_desired_replicas(workload, item)
-    # A Deployment has already replaced a deleted pod; a StatefulSet waits for it to go.
+    # A Deployment has already replaced a Terminating pod; a StatefulSet waits until the pod is gone.
     return sum(
         workload.kind == "StatefulSet" or "deletionTimestamp" not in snapshot.get(ref)["metadata"]
         for ref in pods

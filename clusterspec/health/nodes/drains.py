@@ -97,7 +97,7 @@ def _check_pdb(snapshot: Snapshot, pdb: Ref, pods: list[Ref], cordoned: list[Ref
     status, find_workload = get_mapping(snapshot.get(pdb), "status"), snapshot.derived(PodIndex).top
     if not pods or status.get("disruptionsAllowed") != 0 or not status.get("expectedPods"):
         return
-    # A drain leaves the pods of DaemonSets where they are.
+    # A drain does not evict DaemonSet pods.
     blocked_pods = [
         pod
         for pod in pods

@@ -45,9 +45,11 @@ DATA_IN_ONE_DOMAIN = Rule(
     permanent=True,
 )
 
-_SMALLEST_QUORUM = 3
+_MIN_QUORUM_SIZE = 3
 _KINDS_NOT_RESCHEDULED = frozenset({"DaemonSet", "Job", "CronJob", "Pod"})
-_MAY_BE_SHARED = "it is a hostPath on its pod's node, and would survive only if that path is a network share"
+_HOST_PATH_CAVEAT = (
+    "it is a hostPath on its pod's node, and would survive only if that path is a network share"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +57,6 @@ class GoneData:
     """A PVC or database that is stored only in the lost failure domain.
 
     Attributes:
-        ref: the PVC or database.
         backup: the time of the last successful backup that is not known to be in the lost domain; "" if there is
             none.
         has_peers: whether the PVC's StatefulSet has PVCs in other domains, which may hold replicas of the data.
@@ -133,7 +134,7 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
             stopped[workload] = obstacles[0]
         elif (
             workload.kind == "StatefulSet"
-            and len(ready) >= _SMALLEST_QUORUM
+            and len(ready) >= _MIN_QUORUM_SIZE
             and surviving_count <= len(ready) // 2
         ):
             stopped[workload] = f"{surviving_count} of its {len(ready)} pods remain, which is not a majority"
@@ -149,24 +150,29 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     )
 
 
-def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], lost_refs: set[Ref]) -> Iterator[GoneData]:
+def _find_lost_data(snapshot: Snapshot, nodes: set[Ref], lost_pvcs: set[Ref]) -> Iterator[GoneData]:
     host_path_pvcs = {
         pvc for pvc in snapshot.of("PersistentVolumeClaim") if _is_host_path_on(snapshot, pvc, nodes)
     }
-    local_pvcs = lost_refs | host_path_pvcs
+    local_pvcs = lost_pvcs | host_path_pvcs
     for dataset in data.list_data(snapshot):
         if dataset.claims and local_pvcs.issuperset(dataset.claims) and not dataset.destination_of:
             lost_data = _assess_lost_data(snapshot, dataset, local_pvcs | nodes)
-            needs_no_caveat = lost_data.backup or lost_data.doubt or lost_refs.issuperset(dataset.claims)
-            yield lost_data if needs_no_caveat else replace(lost_data, doubt=_MAY_BE_SHARED)
+            needs_no_caveat = lost_data.backup or lost_data.doubt or lost_pvcs.issuperset(dataset.claims)
+            yield lost_data if needs_no_caveat else replace(lost_data, doubt=_HOST_PATH_CAVEAT)
 
 
 def _is_host_path_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
     """Whether a PVC is a hostPath without node affinity whose pods all run on these nodes."""
     spec = get_mapping(snapshot.get(get_bound_pv(snapshot, pvc)), "spec")
     pods = snapshot.derived(PvcUsers).pods.get(pvc, ())
-    used = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
-    return "hostPath" in spec and not spec.get("nodeAffinity") and bool(used) and nodes.issuperset(used)
+    pod_nodes = {node for pod in pods if (node := node_of(snapshot.get(pod))).name}
+    return (
+        "hostPath" in spec
+        and not spec.get("nodeAffinity")
+        and bool(pod_nodes)
+        and nodes.issuperset(pod_nodes)
+    )
 
 
 def _is_only_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
@@ -181,15 +187,15 @@ def _is_only_on(snapshot: Snapshot, pvc: Ref, nodes: set[Ref]) -> bool:
     return bool(reachable) and nodes.issuperset(reachable)
 
 
-def _list_lost_pvcs(workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]) -> list[Ref]:
-    return [pvc for pvc in list_pvcs(workload.namespace, pod["spec"]) if pvc in lost_refs]
+def _list_lost_pvcs(workload: Ref, pod: JsonObject, lost_pvcs: Collection[Ref]) -> list[Ref]:
+    return [pvc for pvc in list_pvcs(workload.namespace, pod["spec"]) if pvc in lost_pvcs]
 
 
 def _schedule_replacement(
-    cluster: SimulatedCluster, workload: Ref, pod: JsonObject, lost_refs: Collection[Ref]
+    cluster: SimulatedCluster, workload: Ref, pod: JsonObject, lost_pvcs: Collection[Ref]
 ) -> str:
     """Try to schedule a pod's replacement. Return why it could not start, or "" on success."""
-    if pvcs := _list_lost_pvcs(workload, pod, lost_refs):
+    if pvcs := _list_lost_pvcs(workload, pod, lost_pvcs):
         return f"its volume {pvcs[0].name} is there"
     replacement_pod = {**pod, "spec": {key: value for key, value in pod["spec"].items() if key != "nodeName"}}
     names = [pvc.name for pvc in list_pvcs(workload.namespace, pod["spec"])]
@@ -217,7 +223,7 @@ def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) ->
         store = stores.locate_store(snapshot, backup, evidence)
         if _can_survive(store, lost_refs):
             surviving_backups.append((evidence.ended, _explain_unknown_location(store, backup.plan)))
-    last, doubt = max(
+    backup_time, doubt = max(
         surviving_backups,
         key=lambda pair: (not pair[1], pair[0]),
         default=("", _explain_possible_backup(snapshot, dataset, lost_refs)),
@@ -231,7 +237,7 @@ def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) ->
         for pvc in (users.claims(workload) if workload.kind == "StatefulSet" else ())
         if pvc.name.rstrip("0123456789") == stem
     )
-    return GoneData(dataset.ref, last, not lost_refs.issuperset(peers), doubt)
+    return GoneData(dataset.ref, backup_time, not lost_refs.issuperset(peers), doubt)
 
 
 def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:

@@ -21,8 +21,8 @@ from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube.fields import labels_of
 
 _LONGHORN = "longhorn.io"
-_RECONCILIATION = "cnpg.io/reconciliationLoop"
-_EVICTS_ALL, _EVICTS_THE_LAST = "block-for-eviction", "block-for-eviction-if-contains-last-replica"
+_RECONCILE_ANNOTATION = "cnpg.io/reconciliationLoop"
+_EVICTS_ALL, _EVICTS_LAST_REPLICA = "block-for-eviction", "block-for-eviction-if-contains-last-replica"
 _ALLOWS_ALL, _ALLOWS_STOPPED = "always-allow", "allow-if-replica-is-stopped"
 
 
@@ -73,9 +73,12 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
             yield Obstacle(
                 "the operator, which must allow the eviction, has no pod", "Start the operator.", ref
             )
-    if mapping_or_empty(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILIATION) == "disabled":
+    if (
+        mapping_or_empty(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILE_ANNOTATION)
+        == "disabled"
+    ):
         reason = f"reconciliation of {cluster} is disabled, so its primary cannot switch over"
-        yield Obstacle(reason, f"Remove its annotation {_RECONCILIATION}.", cluster)
+        yield Obstacle(reason, f"Remove its annotation {_RECONCILE_ANNOTATION}.", cluster)
     roles = {
         ref: labels_of(pod).get("cnpg.io/instanceRole")
         for ref, pod in pods.items()
@@ -179,7 +182,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
         # The replicas of an attached volume run again as soon as its pod has moved.
         if policy == _ALLOWS_STOPPED and status.get("state") == "detached":
             continue
-        if policy in (_EVICTS_ALL, _EVICTS_THE_LAST):
+        if policy in (_EVICTS_ALL, _EVICTS_LAST_REPLICA):
             if not can_move and (has_last_replica or (policy == _EVICTS_ALL and node in replica_nodes)):
                 reason = f"Longhorn must move a replica of {ref} from the node {node}, and no other node can take it"
                 yield Obstacle(
@@ -191,7 +194,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
 
 
 def _has_last_replica(replicas: list[JsonObject], node: str, other_nodes: set[str]) -> bool:
-    """Whether a node has data of a volume that no healthy replica on the other nodes has."""
+    """Whether a node has a volume's data and no other schedulable node has a healthy replica."""
     specs = [mapping_or_empty(replica, "spec") for replica in replicas]
     if any(
         spec.get("nodeID") in other_nodes and spec.get("healthyAt") and not spec.get("failedAt")
@@ -212,12 +215,12 @@ def _check_daemon_set_volumes(
     """
     for ref, pod in pods.items():
         if (get_owner(snapshot, ref) or ref).kind == "DaemonSet":
-            for claim in node_fit.list_pvcs(ref.namespace, mapping_or_empty(pod, "spec")):
+            for pvc in node_fit.list_pvcs(ref.namespace, mapping_or_empty(pod, "spec")):
                 is_shared = "ReadWriteMany" in (
-                    mapping_or_empty(snapshot.get(claim), "spec").get("accessModes") or ()
+                    mapping_or_empty(snapshot.get(pvc), "spec").get("accessModes") or ()
                 )
-                if node_fit.get_bound_pv(snapshot, claim).name in volumes and not is_shared:
-                    reason = f"{ref}, which a drain does not evict, keeps the volume of {claim} attached"
+                if node_fit.get_bound_pv(snapshot, pvc).name in volumes and not is_shared:
+                    reason = f"{ref}, which a drain does not evict, keeps the volume of {pvc} attached"
                     yield Obstacle(
                         reason, "Before the drain, stop the pod that keeps the volume attached.", ref
                     )

@@ -1,7 +1,6 @@
 """Attribute simultaneous container terminations to a node that ran out of memory.
 
 A victim is a container that appears to have been killed by the node's memory shortage rather than by its own fault.
-A sign is evidence of that shortage: a node condition, an Event or an OOM kill.
 """
 
 from __future__ import annotations
@@ -45,8 +44,8 @@ _NODE_EVENTS = ("SystemOOM", "EvictionThresholdMet")
 
 
 @dataclass(frozen=True, slots=True)
-class _Sign:
-    """Evidence that a node lacked memory from `oldest` to `newest` seconds ago."""
+class _PressureSign:
+    """A node condition, Event or OOM kill that shows a memory shortage from `oldest` to `newest` seconds ago."""
 
     quote: Evidence
     oldest: float
@@ -111,23 +110,27 @@ def _may_be_a_victim(container: Container) -> bool:
     return termination.get("exitCode") in restarts.SIGNAL_EXIT_CODES
 
 
-def _find_pressure_signs(snapshot: Snapshot, node: Ref, victims: Sequence[Container]) -> Iterator[_Sign]:
+def _find_pressure_signs(
+    snapshot: Snapshot, node: Ref, victims: Sequence[Container]
+) -> Iterator[_PressureSign]:
     pressure = get_condition(snapshot.get(node), "MemoryPressure")
     if pressure.get("status") == "True":
-        yield _Sign(quote_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0)
+        yield _PressureSign(
+            quote_condition(node, pressure), snapshot.age(pressure.get("lastTransitionTime")), 0
+        )
     elif _has_past_pressure(snapshot, node):
         age = snapshot.age(pressure["lastTransitionTime"])
         description = f"memory pressure ended at {pressure['lastTransitionTime']}"
-        yield _Sign(Evidence(f"condition MemoryPressure of {node}", description), age, age)
+        yield _PressureSign(Evidence(f"condition MemoryPressure of {node}", description), age, age)
     for event in snapshot.events(node, *_NODE_EVENTS):
         if event["reason"] == "SystemOOM" or "memory" in str(event.get("message")):
             age = snapshot.age(last_seen(event))
-            yield _Sign(quote_event(node, event), age, age)
+            yield _PressureSign(quote_event(node, event), age, age)
     for container in victims:
         if container.ended.get("reason") == "OOMKilled":
             age = snapshot.age(container.ended["finishedAt"])
             description = f"container {container.status['name']} was OOMKilled, and has no memory limit"
-            yield _Sign(Evidence(f"last state of {container.ref}", description), age, age)
+            yield _PressureSign(Evidence(f"last state of {container.ref}", description), age, age)
 
 
 def _has_past_pressure(snapshot: Snapshot, node: Ref) -> bool:
@@ -141,7 +144,7 @@ def _has_past_pressure(snapshot: Snapshot, node: Ref) -> bool:
     return restarts.seconds_between(max(filter(None, others), default=""), changed) > _CORRELATION_SECONDS
 
 
-def _build_finding(node: Ref, sign: _Sign, victims: Sequence[Container]) -> Finding:
+def _build_finding(node: Ref, sign: _PressureSign, victims: Sequence[Container]) -> Finding:
     times = sorted(str(container.ended["finishedAt"]) for container in victims)
     workloads = dict.fromkeys(container.workload for container in victims)
     without_request_count = sum(

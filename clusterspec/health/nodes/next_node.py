@@ -81,7 +81,7 @@ VERSION_SKEW = Rule(
     permanent=True,
 )
 
-_SMALLEST_QUORUM = 3
+_MIN_QUORUM_SIZE = 3
 _MAX_KUBELET_SKEW = 3
 """Minor versions by which a kubelet may lag the API server: kubernetes.io/releases/version-skew-policy."""
 # v1.34.3+k3s1; registry.k8s.io/kube-apiserver:v1.34.3@sha256:…
@@ -150,7 +150,7 @@ def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
         remaining = ready.total() - on_node_count
         has_quorum = (
             workload.kind == "StatefulSet"
-            and desired_count >= _SMALLEST_QUORUM
+            and desired_count >= _MIN_QUORUM_SIZE
             and ready.total() > desired_count // 2
         )
         if not remaining or (has_quorum and remaining <= desired_count // 2):
@@ -165,7 +165,7 @@ def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
 def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
     """Report running pods that could not restart: no eligible node, no capacity, or a missing object."""
 
-    def works(workload: Ref) -> bool:
+    def is_serving(workload: Ref) -> bool:
         is_long_running = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
             snapshot, workload
         )
@@ -174,7 +174,7 @@ def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
     for finding in list_confirmed_findings(snapshot):
         is_needed = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
         if (is_needed or finding.rule is NEXT_POD_UNSCHEDULABLE) and any(
-            map(works, (finding.object, *finding.related))
+            map(is_serving, (finding.object, *finding.related))
         ):
             yield finding
     yield from (
@@ -214,7 +214,7 @@ def find_version_skew(snapshot: Snapshot) -> Iterator[Finding]:
         node: minor for node, minor in kubelets.items() if is_control_plane(snapshot.get(node))
     }
     if not servers:
-        # A provider's control plane is at least as new as the newest kubelet.
+        # Assume that a managed control plane is at least as new as the newest kubelet.
         servers = {node: minor for node, minor in kubelets.items() if minor == max(kubelets.values())}
     oldest, newest = min(servers.values(), default=0), max(servers.values(), default=0)
     if newest - oldest > 1:
@@ -255,7 +255,4 @@ ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "running-backups": find_running_backups,
     "skew": find_version_skew,
 }
-"""The function behind each check of the ``next-node`` profile, which tests whether a drain is safe.
-
-The "comeback" check verifies that evicted pods could start again.
-"""
+"""The function behind each check (see `findings.rule.Check`) of the ``next-node`` profile."""

@@ -140,7 +140,7 @@ def find_failing_cni_plugins(snapshot: Snapshot, node: Ref) -> list[Ref]:
 
 
 def is_waiting_for_cni(node: JsonObject) -> bool:
-    """Whether a node's kubelet still reports, and says that the CNI plugin is not ready."""
+    """Whether a node's kubelet is responsive and reports that the CNI plugin is not ready."""
     ready = get_condition(node, "Ready")
     return ready.get("status") == "False" and bool(_NETWORK_NOT_READY.search(ready.get("message") or ""))
 

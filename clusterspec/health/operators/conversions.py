@@ -1,4 +1,4 @@
-"""Custom kinds that the API cannot list, because their conversion webhook fails."""
+"""Finds custom resource kinds that the API cannot list because their conversion webhook fails."""
 
 from __future__ import annotations
 

@@ -58,7 +58,7 @@ def _get_bound_pvc(snapshot: Snapshot, ref: Ref) -> Ref | None:
 
 
 def _list_blockers(snapshot: Snapshot, ref: Ref) -> list[Ref]:
-    """Return the Terminating objects that must go before a namespace or a PVC can."""
+    """Return the Terminating objects that block the deletion of a namespace or a PVC."""
     others = snapshot.derived(_index_terminating)
     if ref.kind == "Namespace":
         return [other for other in others if other.namespace == ref.name]
@@ -92,7 +92,7 @@ def _list_users(snapshot: Snapshot, ref: Ref) -> list[Ref]:
 
 
 def _quote_status_errors(snapshot: Snapshot, ref: Ref, since: str) -> list[Evidence]:
-    """Quote the error with which the status says why the deletion fails, if there is one."""
+    """Quote the status error that explains why the deletion fails, if there is one."""
     item = snapshot.get(ref)
     if message := get_mapping(item, "status", "detachError").get("message"):
         return [Evidence(f"status of {ref}", f"detachError: {to_single_line(message)}")]
@@ -114,7 +114,7 @@ def _advise_on_finalizer(snapshot: Snapshot, ref: Ref, finalizer: str) -> str:
 def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     item, since = snapshot.get(ref), snapshot.derived(_index_terminating)[ref]
     finalizers: list[str] = item["metadata"].get("finalizers") or []
-    # The conditions of a namespace say what remains in it, or why that cannot be found out.
+    # A namespace's conditions list its remaining content, or the reason that the content cannot be listed.
     blocking_conditions = [
         condition
         for condition in list_conditions(item)

@@ -27,7 +27,7 @@ _INVALID_CONDITION_TYPE = re.compile(r"^-?\d+$|[*?=\"']")
 # example.org, *.solo.io; but not the version v1, nor "core"
 _GROUP = re.compile(r"(?!(?:v\d+|core)$)[a-z0-9.*?\[\]!-]*")
 _KIND = re.compile(r"[A-Za-z0-9*?\[\]!-]+")
-_LONGEST_QUOTE = 60
+_MAX_QUOTE_LENGTH = 60
 _TEXT_KEYS = (
     "name",
     "source",
@@ -56,7 +56,6 @@ class Entry:
     """One ``[[operator]]`` table: which objects it matches, and how the health checks treat them.
 
     Attributes:
-        name: the operator's name.
         group: a glob pattern for the API group.
         source: the upstream reference on which the entry is based.
         kinds: glob patterns for the kinds.
@@ -95,7 +94,7 @@ class Entry:
     overridden_by: str = ""
 
     def is_about(self, group: str, kind: str) -> bool:
-        """Whether objects of a kind can match."""
+        """Whether this entry applies to an API group and kind."""
         return fnmatchcase(group, self.group) and any(fnmatchcase(kind, pattern) for pattern in self.kinds)
 
     def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
@@ -133,7 +132,7 @@ def as_text(value: object) -> str:
 
 
 def parse_field_path(path: str) -> list[tuple[str, str]]:
-    """Return the keys of a path, each with the type of condition that it selects or ""."""
+    """Split a field path into (key, condition type) pairs. The type is "" unless the key selects a condition."""
     return re.findall(_STEP, path)
 
 
@@ -181,7 +180,7 @@ def _read(path: Path) -> Iterator[Entry]:
         raise BadOperatorFile(f"{path}: expected tables [[operator]], found {error}") from None
     if set(document) != {"operator"} or not isinstance(document["operator"], list):
         others = "".join(
-            f"; it has {key[:_LONGEST_QUOTE]!r}" for key in [*document.keys() - {"operator"}][:1]
+            f"; it has {key[:_MAX_QUOTE_LENGTH]!r}" for key in [*document.keys() - {"operator"}][:1]
         )
         raise BadOperatorFile(f"{path}: expected one or more tables [[operator]], and nothing else{others}")
     for number, raw_entry in enumerate(_as_list(cast("object", document["operator"])), start=1):
@@ -211,11 +210,11 @@ def _parse_field(key: str, value: object) -> Any:
             raise ValueError(f"{key} must be a string, or a list of strings that is not empty")
         return tuple(_as_list(value))
     if key in _TABLE_KEYS:
-        wanted = {name: _as_list(patterns) for name, patterns in mapping_or_empty(value).items()}
-        plain = all(isinstance(pattern, str | int) for patterns in wanted.values() for pattern in patterns)
-        if not (wanted and all(wanted.values()) and plain):
+        table = {name: _as_list(patterns) for name, patterns in mapping_or_empty(value).items()}
+        is_plain = all(isinstance(pattern, str | int) for patterns in table.values() for pattern in patterns)
+        if not (table and all(table.values()) and is_plain):
             raise ValueError(f'{key} must be like {{ "a.b" = "value" }}, with a key that has dots in quotes')
-        return {name: tuple(map(as_text, patterns)) for name, patterns in wanted.items()}
+        return {name: tuple(map(as_text, patterns)) for name, patterns in table.items()}
     known = (*_TEXT_KEYS, *_LIST_KEYS, *_TABLE_KEYS)
     similar_keys = difflib.get_close_matches(key, known, 1)
     hint = f"did you mean {similar_keys[0]}?" if similar_keys else f"the keys are {', '.join(known)}"
@@ -251,7 +250,7 @@ def _validate(entry: Entry) -> None:
     for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
         raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
     selective = bool(entry.when or entry.labels or entry.annotations)
-    flaws = {
+    errors = {
         f"the entry has no effect; set one of {', '.join(_EFFECT_KEYS)}": not any(
             getattr(entry, key) for key in _EFFECT_KEYS
         ),
@@ -271,12 +270,12 @@ def _validate(entry: Entry) -> None:
         )
         not in {0, 2},
     }
-    for flaw, present in flaws.items():
+    for error, present in errors.items():
         if present:
-            raise ValueError(flaw)
+            raise ValueError(error)
 
 
-class _ByKind:
+class _EntryCache:
     """A per-kind cache of the entries that apply to a snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
@@ -293,12 +292,12 @@ class _ByKind:
 def find_matching_entries(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
     """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
-    candidates = snapshot.derived(_ByKind).about(group, str(item.get("kind"))) if item else []
+    candidates = snapshot.derived(_EntryCache).about(group, str(item.get("kind"))) if item else []
     return [entry for entry in candidates if entry.holds_for(snapshot, item)]
 
 
 def find_classification(snapshot: Snapshot, item: JsonObject) -> Entry | None:
-    """Return the first entry that says what the state of an object means."""
+    """Return the first matching entry that classifies the object's state (sets `means`)."""
     return next((entry for entry in find_matching_entries(snapshot, item) if entry.means), None)
 
 

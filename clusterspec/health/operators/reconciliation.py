@@ -79,7 +79,7 @@ def get_status_write_time(item: JsonObject) -> str:
     return _find_latest_time(_list_managed_fields(item, of_subresource=True))
 
 
-def _status_writer(item: JsonObject) -> str:
+def _get_status_writer(item: JsonObject) -> str:
     writes = [
         write for write in _list_managed_fields(item, of_subresource=True) if write["subresource"] == "status"
     ]
@@ -98,7 +98,7 @@ def controllers_of(snapshot: Snapshot, ref: Ref) -> list[Ref]:
         *dict.fromkeys(messages.find_controllers_by_permission(snapshot, group, f"{plural}/status", "update"))
     ]
     # All controllers of Flux share one role.
-    writer = _status_writer(item)
+    writer = _get_status_writer(item)
     return [workload for workload in authorized_workloads if workload.name == writer] or authorized_workloads
 
 
@@ -108,12 +108,12 @@ def describe_controller(snapshot: Snapshot, ref: Ref) -> str:
     if name := mapping_or_empty(item, "spec").get("controllerName"):
         return f"; it names the controller {name}"
     workloads = controllers_of(snapshot, ref)
-    name = str(workloads[0]) if len(workloads) == 1 else _status_writer(item)
+    name = str(workloads[0]) if len(workloads) == 1 else _get_status_writer(item)
     return f"; its controller is {name}" if name else ""
 
 
 def advise_on_controller(snapshot: Snapshot, ref: Ref) -> str:
-    """Return the next step for an object that waits for its controller."""
+    """Return the advice for an object that waits for its controller."""
     workloads = controllers_of(snapshot, ref)
     if len(workloads) == 1:
         return f"Read the log of its controller: `{workloads[0].kubectl('logs')}`"
@@ -144,7 +144,7 @@ def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding
             f"no controller has reconciled generation {generation}, written at {changed}",
             remediation=advise_on_controller(snapshot, ref),
             because=controllers_of(snapshot, ref),
-            # The pods of a workload go on serving.
+            # A workload's existing pods keep serving.
             latent=ref.kind in WORKLOAD_KINDS,
             young=snapshot.age(changed) < NOT_RECONCILED.grace,
             since=changed,
@@ -191,7 +191,7 @@ def _check_route_status(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a route that has no status entry for one of its parent Gateways."""
     item = snapshot.get(ref)
     is_route = str(item.get("apiVersion")).startswith(f"{_GATEWAY_API}/") and ref.kind.endswith("Route")
-    # A manifest has neither a time of creation nor a status.
+    # A manifest that was never applied has neither a creation time nor a status.
     if not (is_route and get_creation_time(item) and snapshot.derived(_has_statuses)):
         return
     reported_gateways = {

@@ -57,7 +57,7 @@ NODE_UNHEALTHY = Rule(
 )
 
 # "No network interface has been specified yet", "backup target URL is empty", "alerting is not configured"
-_NOT_SET_UP = re.compile(
+_NOT_CONFIGURED = re.compile(
     r"(?i)(?:^no (?:\w+ ){1,6}|\bnot (?:yet |been )*)(?:specified|configured|set up|enabled)\b|\bis (?:empty|not set)$"
 )
 _ONE_WORD = re.compile(r"[A-Za-z]\w*")
@@ -74,7 +74,7 @@ _MEMORY_REASONS = ("SystemOOM", "EvictionThresholdMet")
 
 
 @dataclass(frozen=True, slots=True)
-class _Failing:
+class _FailedCondition:
     """A failing condition, and the (possibly nested) part of the status that contains it."""
 
     condition: JsonObject
@@ -126,10 +126,10 @@ def _is_down(snapshot: Snapshot, ref: Ref, status: CurrentStatus) -> bool:
     summary = status.summary
     if summary is None or status.is_ready or "Backup" in ref.kind:
         return False
-    return snapshot.age(summary.get("lastTransitionTime")) >= _grace_seconds(snapshot, ref, summary)
+    return snapshot.age(summary.get("lastTransitionTime")) >= _get_grace_seconds(snapshot, ref, summary)
 
 
-def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_Failing]:
+def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_FailedCondition]:
     generation = mapping_or_empty(item, "metadata").get("generation")
     all_conditions = [
         (part, status_condition) for part in status.parts for status_condition in part.conditions()
@@ -141,7 +141,7 @@ def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_Failing]
     }
     ready_now = status.is_ready and _matches_generation(generation, status.summary or {})
     for part, status_condition in all_conditions:
-        if not polarity.is_failing(status_condition) or _is_of_a_former_parent(item, part):
+        if not polarity.is_failing(status_condition) or _is_from_removed_parent(item, part):
             continue
         superseded = (part.path, get_condition_type(status_condition)) in current or (
             ready_now and not polarity.is_of_a_backup(status_condition)
@@ -151,7 +151,7 @@ def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_Failing]
         summary = part.summary()
         ready = get_condition_status(summary) == "True" if summary else status.is_ready
         if not ready or polarity.matters_despite_ready(status_condition):
-            yield _Failing(status_condition, part)
+            yield _FailedCondition(status_condition, part)
 
 
 def _matches_generation(generation: object, status_condition: JsonObject) -> bool:
@@ -163,7 +163,7 @@ def _predates_generation(generation: object, status_condition: JsonObject) -> bo
     return isinstance(observed, int) and isinstance(generation, int) and 0 < observed < generation
 
 
-def _is_of_a_former_parent(item: JsonObject, part: Part) -> bool:
+def _is_from_removed_parent(item: JsonObject, part: Part) -> bool:
     """Whether a route status entry is left over from a parent that is no longer in the spec."""
     parents = [
         parent.get("name") for parent in filter_mappings(mapping_or_empty(item, "spec").get("parentRefs"))
@@ -186,29 +186,29 @@ def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
     return f"Not{name}" if negate else name, ": ".join(filter(None, words))
 
 
-def _recent_events(snapshot: Snapshot, ref: Ref, since: str) -> list[JsonObject]:
+def _list_recent_events(snapshot: Snapshot, ref: Ref, since: str) -> list[JsonObject]:
     max_age_seconds = max(_RECENT_EVENT_SECONDS, min(snapshot.age(since), _OLDEST_EVENT_SECONDS))
     return [event for event in snapshot.events(ref)[:1] if snapshot.age(last_seen(event)) < max_age_seconds]
 
 
-def _last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject]:
+def _list_last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonObject]:
     """Return the last Event of each reason, from shortly before a node failed, however long ago that was."""
     max_age_seconds = (snapshot.age(since) if since else 0) + _BEFORE_FAILURE_SECONDS
-    last: dict[object, JsonObject] = {}
+    last_by_reason: dict[object, JsonObject] = {}
     for event in snapshot.events(node):
         if snapshot.age(last_seen(event)) <= max_age_seconds:
-            last.setdefault(event.get("reason"), event)
-    return sorted(last.values(), key=lambda event: event.get("reason") not in _MEMORY_REASONS)[
+            last_by_reason.setdefault(event.get("reason"), event)
+    return sorted(last_by_reason.values(), key=lambda event: event.get("reason") not in _MEMORY_REASONS)[
         :_MAX_QUOTED_EVENTS
     ]
 
 
-def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> Finding:
+def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedCondition]) -> Finding:
     status_condition = failing[0].condition
     since = str(status_condition.get("lastTransitionTime") or "")
     reason, message = _derive_reason_from_type(status_condition)
     message = message or f"{status_condition.get('type')} is {status_condition.get('status')}"
-    events = _last_warnings(snapshot, ref, since)
+    events = _list_last_warnings(snapshot, ref, since)
     if events and get_condition_status(status_condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
@@ -231,14 +231,14 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_Failing]) -> F
 
 
 def _report_object(
-    snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_Failing]
+    snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_FailedCondition]
 ) -> Finding:
     item, first = snapshot.get(ref), failing[0]
     status_condition = first.condition
     since = str(status_condition.get("lastTransitionTime") or "")
     # A condition that comes from a CRD's default value has a placeholder timestamp.
     since = get_creation_time(item) if since.startswith(("1970", "0001")) else since
-    events = _recent_events(snapshot, ref, since)
+    events = _list_recent_events(snapshot, ref, since)
     event_message = to_single_line(events[0].get("message")) if events else ""
     reason, message = (
         str(status_condition.get("reason") or ""),
@@ -248,9 +248,9 @@ def _report_object(
         reason, message = _derive_reason_from_type(status_condition)
     if status_condition == status.summary and failure_text.is_uninformative(ref, status_condition):
         message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
-    retries = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
-    in_progress = polarity.is_under_way(status_condition) and not retries
-    if retries and polarity.is_under_way(status_condition):
+    is_retrying = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
+    in_progress = polarity.is_under_way(status_condition) and not is_retrying
+    if is_retrying and polarity.is_under_way(status_condition):
         reason, message = str(events[0].get("reason")), event_message
     elif event_message not in message and len(message) < _SHORT_MESSAGE_LENGTH:
         message = "; ".join(filter(None, (message, event_message)))
@@ -263,7 +263,7 @@ def _report_object(
             ),
         )
     )
-    within_grace = in_progress and snapshot.age(since) < _grace_seconds(snapshot, ref, status_condition)
+    within_grace = in_progress and snapshot.age(since) < _get_grace_seconds(snapshot, ref, status_condition)
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
     if in_progress and not within_grace and since:
         message += f"; unchanged since {since}"
@@ -309,12 +309,12 @@ def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) ->
     )
     return (
         "warning"
-        if unused_class or _NOT_SET_UP.search(to_single_line(status_condition.get("message")))
+        if unused_class or _NOT_CONFIGURED.search(to_single_line(status_condition.get("message")))
         else "problem"
     )
 
 
-def _grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> float:
+def _get_grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> float:
     """Return the grace period, which is longer for backups and for objects with a timeout or dependencies."""
     item = snapshot.get(ref)
     spec = mapping_or_empty(item, "spec")

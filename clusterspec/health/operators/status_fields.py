@@ -67,7 +67,7 @@ _STARTING_STATE = re.compile(
     r"(?i)pending|progressing|creating|provisioning|initiali[sz]ing|starting|attaching|connecting"
 )
 _STARTING_LIMIT_SECONDS = 86400
-_LONGEST_REASON_WORDS = 4
+_MAX_REASON_WORDS = 4
 _MAX_QUOTED_MESSAGES = 3
 
 
@@ -120,7 +120,7 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
         ref,
         ": ".join(filter(None, (f"its {field} is {state}", text))),
         Evidence(f"status of {ref}", text or state),
-        reason=camel_case(state) if len(split_words(state)) <= _LONGEST_REASON_WORDS else "",
+        reason=camel_case(state) if len(split_words(state)) <= _MAX_REASON_WORDS else "",
         remediation=_build_remediation(ref),
         level=level,
         since=part.read_transition_time(),
@@ -209,10 +209,7 @@ def _is_new(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def find_known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
-    """Return a finding if an `[[operator]]` entry classifies the object's state as a problem or warning.
-
-    These configuration entries describe what the status values of a custom resource mean.
-    """
+    """Return a finding if an `[[operator]]` entry classifies the object's state as a problem or warning."""
     item = snapshot.get(ref)
     entry = descriptions.find_classification(snapshot, item)
     if entry is None or entry.means not in {"problem", "warning"}:

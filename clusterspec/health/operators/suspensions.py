@@ -43,18 +43,18 @@ def _find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | Non
     managed_entries = [
         managed_entry
         for managed_entry in filter_mappings(item["metadata"].get("managedFields"))
-        if suspend_field in _spec_fields(managed_entry)
+        if suspend_field in _list_spec_fields(managed_entry)
     ]
-    # kubectl that applies a whole manifest owns other fields too.
+    # When kubectl applies a whole manifest, it owns other fields too.
     by_hand = all(
         _INTERACTIVE_MANAGER.fullmatch(str(managed_entry.get("manager")))
-        and _spec_fields(managed_entry) == [suspend_field]
+        and _list_spec_fields(managed_entry) == [suspend_field]
         for managed_entry in managed_entries
     )
     return managed_entries[0] if managed_entries and by_hand else None
 
 
-def _spec_fields(managed_entry: JsonObject) -> list[str]:
+def _list_spec_fields(managed_entry: JsonObject) -> list[str]:
     """Return the spec fields that a managedFields entry owns.
 
     Snapshots store these names as "spec.path"; the Kubernetes API returns them as "f:path".

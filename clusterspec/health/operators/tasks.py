@@ -22,7 +22,7 @@ from clusterspec.kube.flux import get_flux_owner
 _TASK_KIND = re.compile(
     r"(?:Run|Backup|Restore|Request|Order|Workflow|Snapshot|Job|Migration|Upload|Download)$"
 )
-_COPYING_KIND = re.compile(r"(?:Backup|Restore|Upload|Download)$")
+_BACKUP_KIND = re.compile(r"(?:Backup|Restore|Upload|Download)$")
 # daily-20260310010000, web-1-2817364521
 _NUMBERED_NAME = re.compile(r"(.*-)(?:\d{8,}|\d+-\d{6,})")
 # Labels: velero.io/schedule-name, cnpg.io/scheduled-backup, RecurringJob, workflows.argoproj.io/cron-workflow
@@ -39,7 +39,7 @@ def _plain_kind(ref: Ref) -> str:
 
 def is_backup_or_restore(ref: Ref) -> bool:
     """Whether an object is a backup or a restore, which may legitimately take hours."""
-    return bool(_COPYING_KIND.search(_plain_kind(ref)))
+    return bool(_BACKUP_KIND.search(_plain_kind(ref)))
 
 
 def _is_task(ref: Ref, item: JsonObject) -> bool:
@@ -74,14 +74,16 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
 
 def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
     item = snapshot.get(ref)
-    series = _series_of(snapshot, ref)
-    if series and snapshot.derived(_newest_of_series)[series] > _read_start_time(item):
+    series = _get_series_key(snapshot, ref)
+    if series and snapshot.derived(_index_latest_starts)[series] > _read_start_time(item):
         return True
-    scheduled = _schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or get_owner(snapshot, ref)
+    scheduled = _get_schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or get_owner(snapshot, ref)
     # A task that is declared in Git is still wanted.
     if scheduled or get_flux_owner(item) or not _read_end_time(item):
         return False
-    replaced = snapshot.derived(_newest_success).get((ref.kind, ref.namespace), "") > _read_start_time(item)
+    replaced = snapshot.derived(_index_latest_successes).get(
+        (ref.kind, ref.namespace), ""
+    ) > _read_start_time(item)
     return snapshot.age(_read_end_time(item)) > (_REPLACED_SECONDS if replaced else _EXPIRY_SECONDS)
 
 
@@ -115,18 +117,18 @@ def _has_succeeded(snapshot: Snapshot, item: JsonObject) -> bool:
     )
 
 
-def _schedule_label(item: JsonObject) -> str:
+def _get_schedule_label(item: JsonObject) -> str:
     return next((value for key, value in labels_of(item).items() if _SCHEDULE_LABEL.search(key)), "")
 
 
-def _series_of(snapshot: Snapshot, ref: Ref) -> Hashable:
+def _get_series_key(snapshot: Snapshot, ref: Ref) -> Hashable:
     """Return the key shared by all runs of a task (name prefix or schedule); None for a one-off task."""
     item = snapshot.get(ref)
     numbered = _NUMBERED_NAME.fullmatch(ref.name)
     if ref.kind.endswith("Request"):
         numbered = numbered or re.fullmatch(r"(.*-)\w+", ref.name)
     stem = item["metadata"].get("generateName") or (numbered[1] if numbered else "")
-    series_name = re.sub(r"\d+-$", "", stem) or _schedule_label(item) or get_owner(snapshot, ref)
+    series_name = re.sub(r"\d+-$", "", stem) or _get_schedule_label(item) or get_owner(snapshot, ref)
     # One schedule may back up several volumes. Each volume has its own series of runs.
     source = str(
         mapping_or_empty(item, "spec", "source").get("persistentVolumeClaimName")
@@ -139,15 +141,15 @@ def _collect_tasks(snapshot: Snapshot) -> dict[Ref, JsonObject]:
     return {ref: item for ref, item in snapshot.objects.items() if _is_task(ref, item)}
 
 
-def _newest_of_series(snapshot: Snapshot) -> dict[Hashable, str]:
+def _index_latest_starts(snapshot: Snapshot) -> dict[Hashable, str]:
     newest = defaultdict[Hashable, str](str)
     for ref, item in snapshot.derived(_collect_tasks).items():
-        series = _series_of(snapshot, ref)
+        series = _get_series_key(snapshot, ref)
         newest[series] = max(newest[series], _read_start_time(item))
     return newest
 
 
-def _newest_success(snapshot: Snapshot) -> dict[tuple[str, str], str]:
+def _index_latest_successes(snapshot: Snapshot) -> dict[tuple[str, str], str]:
     newest = defaultdict[tuple[str, str], str](str)
     for ref, item in snapshot.derived(_collect_tasks).items():
         if _has_succeeded(snapshot, item):

@@ -23,7 +23,7 @@ _LOOP_RESTARTS = 3
 _HOUR_SECONDS = 3600
 _SETTLING_SECONDS = 30
 """Minimum run time before a restarted container counts as stable, however short its earlier runs were."""
-_LONGEST_BACK_OFF_SECONDS = 300
+_MAX_BACK_OFF_SECONDS = 300
 
 
 @dataclass(frozen=True)
@@ -170,7 +170,7 @@ class ContainerStatus:
         if self._is_recovering_from_boot():
             return True
         if self.ended.get("reason") == "Unknown":
-            return self.snapshot.age(self.ended.get("finishedAt")) < _LONGEST_BACK_OFF_SECONDS
+            return self.snapshot.age(self.ended.get("finishedAt")) < _MAX_BACK_OFF_SECONDS
         may_have_recovered = (
             self.status.get("ready")
             and self._restarts < _LOOP_RESTARTS
@@ -186,7 +186,7 @@ class ContainerStatus:
         """
         ready_time = restarts.get_node_ready_time(self.snapshot, self.pod)
         predates_boot = restarts.seconds_between(get_creation_time(self.pod), ready_time) > 0
-        if not predates_boot or self.snapshot.age(ready_time) >= _LONGEST_BACK_OFF_SECONDS:
+        if not predates_boot or self.snapshot.age(ready_time) >= _MAX_BACK_OFF_SECONDS:
             return False
         return restarts.was_stopped_before_boot(self.snapshot, self.pod, self.ended) or (
             bool(self.status.get("ready"))

@@ -77,7 +77,7 @@ _REMEDIATIONS = (
     ),
 )
 _PROBE_REJECTED = re.compile(r"statuscode: 40[013]")
-_COMMAND_NOT_RUN = (126, 127)
+_CANNOT_RUN_CODES = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
 _RULE_BY_PROBE_KIND = {"startup": STARTUP_PROBE_FAILED, "liveness": LIVENESS_PROBE_FAILED}
 _HOUR_SECONDS = 3600
@@ -284,7 +284,7 @@ class Container(ContainerStatus):
             (text for pattern, text in _REMEDIATIONS if pattern.search(error_text)), None
         ):
             return known_remediation
-        if code in _COMMAND_NOT_RUN:
+        if code in _CANNOT_RUN_CODES:
             return "Correct the container's command, or use an image that contains the executable."
         if self.ended.get("reason") in restarts.START_ERROR_REASONS:
             return f"The program never started. Read the container runtime's error: `{self.ref.kubectl('describe')}`"

@@ -68,12 +68,10 @@ _FLAPPING_QUIET_SECONDS = 3600
 
 @dataclass(frozen=True, slots=True)
 class Probe:
-    """A startup, liveness or readiness probe.
+    """A startup, liveness or readiness probe of the spec `container`, and its failure Events, latest first.
 
-    Attributes:
-        container: The container's entry in the pod spec.
-        failures: The Events that report failures of this probe, latest first.
-
+    In the methods, `end` is the container's `terminated` state, and `termination_seconds` is the pod's termination
+    grace period.
     """
 
     kind: ProbeKind
@@ -97,7 +95,7 @@ class Probe:
 
     @property
     def threshold(self) -> int:
-        """The failures in a row after which the kubelet acts."""
+        """The number of consecutive failures after which the kubelet acts."""
         return self.spec.get("failureThreshold", 3)
 
     @property
@@ -172,17 +170,11 @@ class Probe:
         return text
 
     def could_kill(self, end: JsonObject) -> bool:
-        """Whether the container ran long enough for this probe to kill it.
-
-        `end` is the container's `terminated` state.
-        """
+        """Whether the container ran long enough for this probe to kill it."""
         return bool(self.spec) and get_run_seconds(end) >= max(1, self.allowed_seconds - self.period_seconds)
 
     def fits(self, end: JsonObject, termination_seconds: float) -> bool:
-        """Whether the container's run time matches a kill by this probe after it failed from the start.
-
-        `end` is the container's `terminated` state. `termination_seconds` is the pod's termination grace period.
-        """
+        """Whether the container's run time matches a kill by this probe after it failed from the start."""
         # An attempt that gets no response delays the next.
         attempt_seconds = max(self.period_seconds, self.spec.get("timeoutSeconds", 1))
         max_run_seconds = self.delay_seconds + attempt_seconds * (self.threshold + 1) + _KILL_SLACK_SECONDS
@@ -190,10 +182,7 @@ class Probe:
         return self.could_kill(end) and get_run_seconds(end) <= max_run_seconds
 
     def has_killed(self, end: JsonObject, termination_seconds: float) -> bool:
-        """Whether the kubelet killed the container because this probe failed.
-
-        `end` is the container's `terminated` state. `termination_seconds` is the pod's termination grace period.
-        """
+        """Whether the kubelet killed the container because this probe failed."""
         code = end.get("exitCode")
         # A program may exit with any code on SIGTERM, so the run time is the only indicator.
         timing_matches = self.fits(end, termination_seconds)

@@ -14,15 +14,10 @@ from clusterspec.health.references import messages
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """A way in which a pull fails.
+    """A type of image pull failure.
 
-    Attributes:
-        pattern: matches the container runtime's error.
-        text: the message template; "{}" is replaced with the matched text.
-        remediation: the advice for the user.
-        permanent: retrying will not help.
-        transient: the failure often clears within seconds.
-
+    `pattern` matches the container runtime's error, and the matched text replaces "{}" in the message template `text`.
+    Retrying does not fix a `permanent` failure, while a `transient` one often clears within seconds.
     """
 
     pattern: str
@@ -119,7 +114,7 @@ _NAME = re.compile(
 
 
 def classify(message: str) -> tuple[Failure, str]:
-    """Return how a pull has failed, and a short text for it; "" if the message does not tell."""
+    """Return the type of a pull failure and a short description, which is "" if the message gives no cause."""
     message = _RPC_ERROR.sub("", message)
     failure, text = _classify_single_source(_MIRRORS.sub("", message))
     # An air-gapped cluster depends on its mirrors.

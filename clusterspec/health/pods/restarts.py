@@ -21,7 +21,7 @@ START_ERROR_REASONS = frozenset({"StartError", "ContainerCannotRun"})
 """Termination reasons whose message comes from the container runtime rather than the program."""
 # runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)
 OOM_AT_START_PATTERN = re.compile(r"OOM-killed")
-_STOPPED_FROM_OUTSIDE = (0, *SIGNAL_EXIT_CODES, 255)
+_STOP_EXIT_CODES = (0, *SIGNAL_EXIT_CODES, 255)
 """Exit codes of a container that was stopped externally.
 
 A restarted container runtime assigns 255 to the containers that died while it was down.
@@ -120,7 +120,7 @@ def identify_replica_group(snapshot: Snapshot, pod: Ref) -> Ref:
 
 
 def _has_stop_exit_code(termination: JsonObject) -> bool:
-    return termination.get("exitCode") in _STOPPED_FROM_OUTSIDE and termination.get("reason") != "OOMKilled"
+    return termination.get("exitCode") in _STOP_EXIT_CODES and termination.get("reason") != "OOMKilled"
 
 
 def _was_stopped(termination: JsonObject) -> bool:
@@ -129,7 +129,7 @@ def _was_stopped(termination: JsonObject) -> bool:
 
 def list_node_pods(snapshot: Snapshot, node: Ref) -> list[Ref]:
     """Return the pods on a node that have neither terminated nor been deleted."""
-    return snapshot.derived(_pods_by_node).get(node, [])
+    return snapshot.derived(_index_pods_by_node).get(node, [])
 
 
 def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, JsonObject]]:
@@ -137,7 +137,7 @@ def _list_node_containers(snapshot: Snapshot, node: Ref) -> Iterator[tuple[Ref, 
         yield from ((pod, status) for status in get_list(snapshot.get(pod), "status", "containerStatuses"))
 
 
-def _pods_by_node(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
+def _index_pods_by_node(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
     pods_by_node = defaultdict[Ref, list[Ref]](list)
     for ref, pod in snapshot.of("Pod").items():
         if is_alive(pod):

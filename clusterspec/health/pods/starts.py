@@ -94,7 +94,7 @@ EVICTED = Rule(
     ),
 )
 
-_RULE_OF_EVENT = {
+_RULE_BY_EVENT = {
     reason: rule
     for rule in (FAILED_ATTACH_VOLUME, FAILED_MOUNT, FAILED_CREATE_POD_SAND_BOX)
     for reason in (rule.reason, *rule.own_reasons)
@@ -130,9 +130,9 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
     pending = status.get("phase", "Pending") == "Pending"
     # After a reboot, a pod keeps the phase Running while its volumes and network are set up again.
     is_being_set_up = pending or pod_network.lacks_sandbox(pod)
-    events = snapshot.events(ref, *_RULE_OF_EVENT) if is_being_set_up else ()
+    events = snapshot.events(ref, *_RULE_BY_EVENT) if is_being_set_up else ()
     if events:
-        # The kubelet's summary of a time-out tells less than the error before it.
+        # Prefer the original error to the kubelet's less specific timeout summary.
         event = min(events, key=lambda event: "timed out waiting" in event.get("message", ""))
         return _build_event_finding(snapshot, workload, ref, event)
     gates = [
@@ -183,7 +183,7 @@ def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
 def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
     pod, rule, message = (
         snapshot.get(ref),
-        _RULE_OF_EVENT[event["reason"]],
+        _RULE_BY_EVENT[event["reason"]],
         to_single_line(event.get("message")),
     )
     node, started, remediation = node_of(pod), get_mapping(pod, "status").get("startTime"), rule.remediation
@@ -259,7 +259,9 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         pods = snapshot.derived(_index_replicas)[identify_replica_group(snapshot, workload)]
     is_unreplaced = workload.kind == "Pod" and not any(is_alive(snapshot.get(ref)) for ref in pods)
     evictions = sorted(
-        (_last_change(snapshot.get(ref)), ref) for ref in pods if _is_terminated_by_node(snapshot.get(ref))
+        (_get_last_change_time(snapshot.get(ref)), ref)
+        for ref in pods
+        if _is_terminated_by_node(snapshot.get(ref))
     )
     recent_evictions = [
         (time, ref) for time, ref in evictions if is_unreplaced or snapshot.age(time) < _EVICTIONS_SECONDS
@@ -311,7 +313,7 @@ def _is_terminated_by_node(pod: JsonObject) -> bool:
     return status.get("phase") == "Failed" and bool(by_node) and is_long_running
 
 
-def _last_change(pod: JsonObject) -> str:
+def _get_last_change_time(pod: JsonObject) -> str:
     return max(
         (pod_condition.get("lastTransitionTime") or "" for pod_condition in list_conditions(pod)), default=""
     ) or get_creation_time(pod)
