@@ -18,7 +18,7 @@ from clusterspec.kube.objects import Objects, qualify_kind
 
 
 def last_seen(event: JsonObject) -> str:
-    """Return when an Event last occurred; "" if it does not say."""
+    """Return when an Event last occurred; "" if it has no timestamp."""
     repeated = get_mapping(event, "series").get("lastObservedTime")
     once = event.get("eventTime") or get_mapping(event, "metadata").get("creationTimestamp")
     return str(repeated or event.get("lastTimestamp") or once or "")
@@ -29,7 +29,6 @@ class Log:
     """The tail of a container's log.
 
     Attributes:
-        text: The last lines of the log.
         previous: Whether the log is from before the last restart, as with `kubectl logs --previous`.
         errors: An excerpt of the error lines, if the container is ready or has succeeded.
         ends_in_error: Whether nothing but access log lines follows the last error.

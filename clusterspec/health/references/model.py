@@ -34,11 +34,9 @@ class Reference:
     """A reference from one field of an object to another object.
 
     Attributes:
-        target: the object that is named; it may not exist.
+        target: the referenced object, which may not exist.
         where: a description of the field, for messages only. Logic must use the other attributes.
-        need: when the target is needed.
         key: the referenced Secret or ConfigMap key.
-        port: the referenced Service port.
         host: the hostname of the route rule or certificate.
         path: the path of the route rule.
         volume: the name of the pod's volume that is made from the target.

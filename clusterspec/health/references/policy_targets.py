@@ -1,4 +1,4 @@
-"""Policies that are attached to an object that does not exist, and so have no effect."""
+"""Find policies that have no effect because their target does not exist."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _SECTIONS = {"Gateway": "listeners", "HTTPRoute": "rules", "GRPCRoute": "rules",
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the objects whose ``targetRef`` or ``targetRefs`` name something absent."""
+    """Report the objects whose ``targetRef`` or ``targetRefs`` point to a missing target."""
     for ref, item in snapshot.objects.items():
         spec = mapping_or_empty(item, "spec")
         target_refs = filter_mappings([spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))])

@@ -42,7 +42,6 @@ class Coverage:
     """How much of a snapshot one scenario checked.
 
     Attributes:
-        extent: Whether all, some or none of the relevant objects were checked.
         why: The explanation for any extent other than "all".
         judged: The number of objects that were checked.
         gaps: The groups of objects or logs that were not checked, each with the reason.
@@ -84,7 +83,7 @@ def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
         return _explain_no_objects(snapshot, scenario)
     unread = tuple(_list_unread_gaps(snapshot, check, scenario, objects))
     starting = _find_starting_objects(snapshot, check)
-    logs = tuple(_unread_logs(snapshot)) if check == "workloads" else ()
+    logs = tuple(_list_unread_log_gaps(snapshot)) if check == "workloads" else ()
     gaps = (*unread, *_list_starting_gaps(check, starting), *logs)
     top_owner = snapshot.derived(PodIndex).top
     checked_count = sum(top_owner(ref) not in starting for ref in objects) if starting else len(objects)
@@ -135,7 +134,7 @@ def _shows_health(snapshot: Snapshot, check: Check, ref: Ref) -> bool:
 
 def unknown_kinds(snapshot: Snapshot) -> list[str]:
     """Return the referenced kinds for which the snapshot cannot tell whether the target exists."""
-    return sorted(snapshot.derived(_unknown_targets))
+    return sorted(snapshot.derived(_index_unknown_targets))
 
 
 def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
@@ -208,7 +207,7 @@ def _list_unread_gaps(
         if lacking := [ref for ref in objects if not _is_known(snapshot, kind, ref.namespace)]:
             yield _build_gap("object", _explain_unknown_kind(snapshot, kind), lacking)
     if check == "references":
-        for kind, targets in sorted(snapshot.derived(_unknown_targets).items()):
+        for kind, targets in sorted(snapshot.derived(_index_unknown_targets).items()):
             yield _build_gap("reference", _explain_unknown_kind(snapshot, kind), targets)
 
 
@@ -216,7 +215,7 @@ def _is_known(snapshot: Snapshot, kind: str, namespace: str) -> bool:
     return snapshot.knows(kind, namespace) if namespace else kind in snapshot.complete
 
 
-def _unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
+def _index_unknown_targets(snapshot: Snapshot) -> dict[str, list[Ref]]:
     """Return, by kind, the objects that are needed and neither in the snapshot nor known to be absent."""
     targets = defaultdict[str, list[Ref]](list)
     for target, uses in snapshot.derived(ReferenceIndex).to.items():
@@ -278,7 +277,7 @@ def _summarize_refs(refs: dict[Ref, None]) -> str:
     return f"{first} (and {len(refs) - 1} more)" if len(refs) > 1 else str(first)
 
 
-def _unread_logs(snapshot: Snapshot) -> Iterator[NotJudged]:
+def _list_unread_log_gaps(snapshot: Snapshot) -> Iterator[NotJudged]:
     containers = defaultdict[str, list[str]](list)
     for log in snapshot.unread_logs:
         if snapshot.namespace in {"", log.pod.namespace}:

@@ -18,8 +18,7 @@ class Scenario:
     """A health scenario and the objects that it checks.
 
     Attributes:
-        id: the scenario's id in its feature file.
-        title: the scenario's title in its feature file.
+        id: the scenario's id. Like `title`, it must match the feature file.
         noun: the word for one checked object in messages.
         kinds: the kinds to check; empty for all.
         optional: whether such objects may be absent even on the platform that clusterspec specifies.
@@ -46,8 +45,8 @@ class Scenario:
 
     def applies_to(self, snapshot: Snapshot, ref: Ref) -> bool:
         """Whether the scenario checks an object."""
-        of_its_kinds = not self.kinds or ref.kind in self.kinds
-        return of_its_kinds and (self.selects is None or self.selects(snapshot, ref))
+        kind_matches = not self.kinds or ref.kind in self.kinds
+        return kind_matches and (self.selects is None or self.selects(snapshot, ref))
 
     def unread_in(self, snapshot: Snapshot) -> list[str]:
         """Return the scenario's subject kinds and required kinds that could not be listed."""
@@ -55,11 +54,11 @@ class Scenario:
 
     def count(self, snapshot: Snapshot) -> int:
         """Return the number of objects in a snapshot that this scenario checks."""
-        within = (ref for ref in snapshot.objects if snapshot.namespace in {"", ref.namespace})
-        return sum(self.applies_to(snapshot, ref) for ref in within)
+        refs_in_scope = (ref for ref in snapshot.objects if snapshot.namespace in {"", ref.namespace})
+        return sum(self.applies_to(snapshot, ref) for ref in refs_in_scope)
 
 
-_CONTROLLERS_OF_FLUX = frozenset(
+_FLUX_CONTROLLERS = frozenset(
     {"source-controller", "kustomize-controller", "helm-controller", "notification-controller"}
 )
 _KINDS_WITH_POD_TEMPLATE = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
@@ -68,7 +67,7 @@ _KINDS_FOR_SCHEDULING = ("CSINode", "PersistentVolume", "PersistentVolumeClaim",
 
 def _is_flux_controller(snapshot: Snapshot, ref: Ref) -> bool:
     labels = get_mapping(snapshot.get(ref), "metadata", "labels")
-    return labels.get("app.kubernetes.io/part-of") == "flux" or ref.name in _CONTROLLERS_OF_FLUX
+    return labels.get("app.kubernetes.io/part-of") == "flux" or ref.name in _FLUX_CONTROLLERS
 
 
 def _is_aggregated_api(snapshot: Snapshot, ref: Ref) -> bool:

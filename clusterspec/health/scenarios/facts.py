@@ -1,7 +1,4 @@
-"""Converts snapshot objects and findings to facts.
-
-The `diagnosis` package matches these facts against the known issues.
-"""
+"""Converts snapshot objects and findings to the facts that `diagnosis` matches against known issues."""
 
 from __future__ import annotations
 

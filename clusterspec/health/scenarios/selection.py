@@ -96,7 +96,7 @@ def _match_missing_in_template(*kinds: str) -> Callable[[Snapshot, Finding], boo
     )
 
 
-def _several_certificates(snapshot: Snapshot) -> list[Finding]:
+def _find_certificate_conflicts(snapshot: Snapshot) -> list[Finding]:
     """Return the findings about Secrets that several Certificates write.
 
     Their reason becomes SeveralCertificates, the name that `[[accepted]]` entries in inventories use.
@@ -122,7 +122,7 @@ _SHARED_FINDING_FILTERS: Mapping[Check, Callable[[Snapshot, Finding], bool]] = {
 }
 _OPT_IN_ANALYZERS: Mapping[Check, Callable[[Snapshot], Iterable[Finding]]] = {
     "next-pods": next_pods.find_missing_services,
-    "renewal": _several_certificates,
+    "renewal": _find_certificate_conflicts,
     "spreading": lambda snapshot: (
         *rescheduling.check_node_loss(snapshot),
         *failure_domains.check_failure_domains(snapshot),

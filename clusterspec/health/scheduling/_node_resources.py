@@ -1,4 +1,4 @@
-"""Explains a pod that needs a host port or a device, which smaller requests or more nodes would not provide."""
+"""Explains why a pod cannot be scheduled when it needs a host port or a device, rather than CPU or memory."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _SERVICE_LB_LABEL = "svccontroller.k3s.cattle.io/svcname"
 
 @dataclass(frozen=True, slots=True)
 class Shortage:
-    """A fact for the finding's message, the next step, and the workloads that may be the cause."""
+    """A description of the shortage, its remediation, and the workloads that may be the cause."""
 
     fact: str
     remediation: str
@@ -30,13 +30,13 @@ class Shortage:
 
 def explain_taken_port(snapshot: Snapshot, workload: Ref, pod: Ref, nodes: Sequence[Ref]) -> Shortage | None:
     """Name the workloads that use one of a pod's host ports on these nodes; None if there are none."""
-    wanted = list_host_ports(get_mapping(snapshot.get(pod), "spec"))
+    host_ports = list_host_ports(get_mapping(snapshot.get(pod), "spec"))
     holders = {
         snapshot.derived(PodIndex).top(ref): min(taken)
         for ref, other in snapshot.of("Pod").items()
         if occupies_node(other)
         and node_fit.node_of(other) in nodes
-        and (taken := wanted & list_host_ports(other["spec"]))
+        and (taken := host_ports & list_host_ports(other["spec"]))
     }
     if not holders:
         return None
@@ -56,8 +56,8 @@ def explain_taken_port(snapshot: Snapshot, workload: Ref, pod: Ref, nodes: Seque
 
 def explain_missing_device(snapshot: Snapshot, pod: Ref, scheduler_message: str) -> Shortage | None:
     """Name the extended resources that the scheduler lacks and no node offers; None if there are none."""
-    offers = [get_mapping(node, "status", "allocatable") for node in snapshot.of("Node").values()]
-    if not (offers and all(offers) and snapshot.knows("Node")):
+    node_allocatables = [get_mapping(node, "status", "allocatable") for node in snapshot.of("Node").values()]
+    if not (node_allocatables and all(node_allocatables) and snapshot.knows("Node")):
         return None
     missing = sorted(
         {
@@ -66,7 +66,7 @@ def explain_missing_device(snapshot: Snapshot, pod: Ref, scheduler_message: str)
             for resource in get_mapping(container, "resources", "requests")
             if "/" in resource
             and f"Insufficient {resource}" in scheduler_message
-            and all(str(offer.get(resource, 0)) == "0" for offer in offers)
+            and all(str(allocatable.get(resource, 0)) == "0" for allocatable in node_allocatables)
         }
     )
     if not missing:

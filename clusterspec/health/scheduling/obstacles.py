@@ -96,7 +96,6 @@ class Verdict:
     """The explanation of an unschedulable pod.
 
     Attributes:
-        obstacle: The main category of the scheduling failure.
         facts: Fragments for the finding's message, most informative first.
         closed: The cordoned, unready or otherwise unschedulable nodes that cause the failure.
 
@@ -300,10 +299,10 @@ class _Nodes:
             return VOLUME_AFFINITY, ["none of the nodes that the pod selects can access its volumes"]
         if taints := self.describe_blocking_taints():
             return _TAINT, taints
-        if small := [ref for ref in self.eligible if ref in self.usable]:
+        if usable_nodes := [ref for ref in self.eligible if ref in self.usable]:
             return INSUFFICIENT_RESOURCES, [
-                self.describe_shortfall(small),
-                *self._describe_untolerated_taints(small),
+                self.describe_shortfall(usable_nodes),
+                *self._describe_untolerated_taints(usable_nodes),
             ]
         return self._explain_all_unschedulable()
 

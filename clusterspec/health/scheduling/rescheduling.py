@@ -220,7 +220,7 @@ def _report_stranded_workloads(
 
 
 def find_infeasible_resizes(snapshot: Snapshot) -> Iterator[Finding]:
-    """Yield the workloads with a pod that its node can never resize as asked."""
+    """Report the workloads with a pod whose in-place resize the kubelet rejected as infeasible."""
     for ref, pod in snapshot.of("Pod").items():
         if occupies_node(pod) and (refusal := scheduler.infeasible_resize(pod)):
             detail = f": {to_single_line(refusal['message'])}" if refusal.get("message") else ""

@@ -18,7 +18,7 @@ F = TypeVar("F", bound=Finding)
 
 
 class Acceptance(Protocol):
-    """A table ``[[accepted]]`` of an inventory."""
+    """An ``[[accepted]]`` entry in the inventory."""
 
     @property
     def object(self) -> str:
@@ -87,13 +87,8 @@ def find_matching_entries(
 ) -> list[Acceptance]:
     """Return the entries that match a finding, the latest expiry date first.
 
-    Args:
-        subject: The object of the finding, such as "Deployment shop/wiki".
-        reason: The finding's reason, such as "CrashLoopBackOff".
-        acceptances: The entries to search.
-        rule: The finding's rule, whose names also match. By default it is looked up from `reason`.
-        slug: The id of the known issue that the finding corresponds to, if any. This id also matches.
-
+    `subject` is the finding's object, such as "Deployment shop/wiki". An entry may name the `reason`, any name of
+    the `rule` (by default looked up from `reason`), or `slug`, the id of the corresponding known issue.
     """
     entries = [entry for entry in acceptances if _matches_pattern(subject, entry.object)]
     if not entries:

@@ -29,12 +29,7 @@ _MIN_SIMILARITY = 0.75
 class _Unmatched:
     """A setting that has no effect.
 
-    Attributes:
-        what: The type of the setting, such as "idle workload".
-        name: The value as the user wrote it.
-        why: The explanation of why the setting has no effect.
-        state: The phrase that follows the value in the message.
-
+    `what` is the type of setting, such as "idle workload", and `name` is its value as the user wrote it.
     """
 
     what: str

@@ -52,7 +52,6 @@ class Files:
         documents: The content of the files that may contain Kubernetes objects.
         texts: The tails of the other text files, which may be logs.
         cut: The names of the documents that are truncated.
-        omissions: The files that were skipped or are damaged.
 
     """
 
@@ -226,15 +225,15 @@ class _Reader:
 
     def _add_text(self, name: str, stream: Stream) -> None:
         stream.seek(max(stream.size - _LOG_BYTES - 1, 0))
-        end = b""
+        buffer = b""
         while chunk := stream.read(streams.CHUNK_BYTES):
-            end = end[-_LOG_BYTES:] + chunk
+            buffer = buffer[-_LOG_BYTES:] + chunk
             too_much = self._unpacked_bytes > self._limit * _MAX_EXPANSION_FACTOR
             if not stream.size and (stream.tell() > self._limit or too_much):
                 self._omissions.add(Omitted.BEYOND_LIMIT, name)
                 return
         # Drop a truncated last line, which may end in the middle of a secret.
-        tail = tail_log(end[: end.rfind(b"\n") + 1] if stream.cut else end)
+        tail = tail_log(buffer[: buffer.rfind(b"\n") + 1] if stream.cut else buffer)
         self._text_bytes += len(tail)
         self.files.texts[name] = tail
 

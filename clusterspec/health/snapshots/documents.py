@@ -54,7 +54,7 @@ for _tag in ("timestamp", "value"):
 
 
 class Partial(dict[str, Any]):
-    """A truncated list. The remaining items are intact."""
+    """A truncated Kubernetes list that holds only the intact items."""
 
 
 @dataclass
@@ -62,7 +62,6 @@ class Parsed:
     """The result of parsing a file.
 
     Attributes:
-        documents: The JSON or YAML documents that could be read.
         damage: A phrase that says why objects may be missing, such as "ends early"; "" if none are.
         line: The number of the first line with a syntax error; 0 if there is none.
         foreign_lines: The number of lines outside any document.
@@ -106,8 +105,8 @@ def parse_json_documents(text: str) -> Iterator[Any]:
 
 def _parse_json(text: str, parsed: Parsed) -> None:
     decoder, end, errors = json.JSONDecoder(object_hook=PodFieldDeduplicator()), 0, 0
-    while (visible := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
-        start = visible.start()
+    while (next_char := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
+        start = next_char.start()
         if not _JSON_START.match(text, start):
             end = _end_of_line(text, start)
             if not parsed.line and _JSON_FRAGMENT.match(text, start, end):

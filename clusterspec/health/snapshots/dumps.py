@@ -50,7 +50,7 @@ _CLUSTER_STATE = re.compile(
 _END_OF_LIST = re.compile(rb'(?m)^(?: {4}"kind": "List",|kind: List)\s+"?metadata')
 _NEVER_NULL = re.compile(r"""(?:continue|creationTimestamp|resourceVersion)"?: ?["']null""")
 _EMPTY = re.compile(r"""[:-] ?(?:""|'')""")
-_OF_SUPPORT_BUNDLE_KIT = re.compile(r"(?:^|/)yamls/(?:cluster|namespaced)/")
+_SUPPORT_BUNDLE_KIT_PATH = re.compile(r"(?:^|/)yamls/(?:cluster|namespaced)/")
 
 
 @dataclass
@@ -62,7 +62,6 @@ class Contents:
         unread: for each unreadable kind in a support bundle, the reason.
         logs: the logs embedded by `kubectl cluster-info dump`.
         errors: for each file that is not valid JSON or YAML, the reason.
-        parsed: the parse result of each file, by name.
         dumps: the names of the files with embedded logs.
         essential: the files with cluster state, whose damage means that objects are missing.
 
@@ -127,9 +126,9 @@ def _decode_text(content: bytes) -> str:
     with suppress(userfiles.Unreadable):
         return userfiles.decode_text(content)
     if b"\0" in content[:4]:
-        for cut in range(1, 4):
+        for dropped_bytes in range(1, 4):
             with suppress(userfiles.Unreadable):
-                return userfiles.decode_text(content[:-cut])
+                return userfiles.decode_text(content[:-dropped_bytes])
     return content.decode("utf-8-sig", "replace").replace("\r\n", "\n")
 
 
@@ -141,11 +140,11 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
     starts = [*_DUMPED_LOG.finditer(text)] if _LOG_START in text else []
     rest: list[str] = []
     logs_by_run: dict[Run, str] = {}
-    position, cut = 0, False
+    position, is_truncated = 0, False
     for number, start in enumerate(starts, 1):
         limit = starts[number].start() if number < len(starts) else len(text)
         end = _LOG_END.search(text, start.end(), limit)
-        cut |= not end
+        is_truncated |= not end
         # Drop a truncated last line, which may end in the middle of a secret.
         log = text[start.end() : end.start() if end else text.rfind("\n", 0, limit) + 1]
         if not log.startswith(_NO_LOG) and (end or log):
@@ -156,14 +155,14 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
     last_line = text[max(text.rfind("\n") + 1, position) :]
     if last_line and _LOG_START.startswith(last_line[: len(_LOG_START)]):
         return "".join((*rest, text[position : -len(last_line)])), logs_by_run, True
-    return "".join((*rest, text[position:])), logs_by_run, cut
+    return "".join((*rest, text[position:])), logs_by_run, is_truncated
 
 
 def _repair_nulls(name: str, text: str, parsed_documents: list[Any]) -> list[Any]:
     """Restore the empty strings and nulls that the Harvester and Longhorn collector writes as "null"."""
     has_null = '"null"' in text or "'null'" in text
     if has_null and (
-        _OF_SUPPORT_BUNDLE_KIT.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
+        _SUPPORT_BUNDLE_KIT_PATH.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
     ):
         _replace_null_strings(parsed_documents)
     return parsed_documents
@@ -188,7 +187,7 @@ def split_objects_and_logs(
 ) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
     """Return the objects and the logs of a dump, and record everything else in `files.omissions`."""
     omissions, listings = files.omissions, stored_objects.extract_listings(contents.documents)
-    paths = (
+    matcher = (
         LogPathMatcher(item for listing in listings for item in listing.items)
         if files.texts or len(files.documents) > 1
         else LogPathMatcher(())
@@ -200,13 +199,13 @@ def split_objects_and_logs(
         if not name.endswith(archives.DOCUMENT_SUFFIXES)
         and name not in contents.dumps
         and is_log_path(name)
-        and paths.match(name)
+        and matcher.match(name)
     }
     listings = [listing for listing in listings if listing.file not in logs_with_objects]
     for listing in listings:
         for reason, name in listing.left_out:
             omissions.add(reason, name)
-    used = contents.dumps | {
+    used_files = contents.dumps | {
         listing.file for listing in listings if listing.items or listing.whole or listing.left_out
     }
     for name, parsed in contents.parsed.items():
@@ -214,11 +213,11 @@ def split_objects_and_logs(
             continue
         if parsed.damage and name in contents.essential:
             omissions.record_damage(name, parsed.damage)
-        if name in used:
+        if name in used_files:
             omissions.add(Omitted.FOREIGN_LINE, *[name] * parsed.foreign_lines)
-        if name not in used or (name in contents.errors and name not in contents.essential):
+        if name not in used_files or (name in contents.errors and name not in contents.essential):
             omissions.add(Omitted.DAMAGED if name in contents.errors else Omitted.NO_OBJECTS, name)
-    return listings, _match_log_files(files.texts | logs_with_objects, paths, omissions) | contents.logs
+    return listings, _match_log_files(files.texts | logs_with_objects, matcher, omissions) | contents.logs
 
 
 def _match_log_files(

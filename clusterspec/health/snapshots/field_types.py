@@ -56,7 +56,6 @@ class _Schema:
 
     Attributes:
         name: The type's name in `TYPES_FILE`, such as "integer" or "V1ObjectMeta".
-        python_type: The Python type that a value must have.
         fields: The types of the nested fields, if the value is an API model.
         element: The type of the elements, if the value is a list or a map.
 

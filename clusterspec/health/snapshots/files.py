@@ -54,13 +54,9 @@ def snapshot_from_objects(
 ) -> Snapshot:
     """Return the redacted snapshot of raw Kubernetes API objects.
 
-    Args:
-        items: The objects as the API server returns them.
-        logs: The container logs to include.
-        taken: The time of the snapshot. Defaults to the latest timestamp in the objects.
-        complete: For each kind, the namespaces in which all of its objects are included. By default, a kind
-            is complete in every namespace that has an object of that kind.
-
+    `taken` defaults to the latest timestamp in the objects. `complete` maps each kind to the namespaces in which
+    all of its objects are included. By default, a kind is complete in every namespace that has an object of that
+    kind.
     """
     scrubber = Scrubber()
     snapshot = _scrub_objects(scrubber, copy.deepcopy(list(items)), taken, complete)
@@ -72,10 +68,10 @@ def snapshot_from_raw_logs(
     items: Iterable[JsonObject], logs: Mapping[Run, str], taken: datetime | None = None
 ) -> Snapshot:
     """Like `snapshot_from_objects`, but takes full logs and excerpts them as for a live cluster."""
-    return _with_logs(copy.deepcopy(list(items)), logs, taken, None)[0]
+    return _build_snapshot_with_logs(copy.deepcopy(list(items)), logs, taken, None)[0]
 
 
-def _with_logs(
+def _build_snapshot_with_logs(
     items: list[JsonObject],
     logs: Mapping[Run, str],
     taken: datetime | None,
@@ -165,7 +161,7 @@ def from_json(document: JsonObject) -> Snapshot:
     """Return the snapshot in a document from `to_json`. Raises ValueError, KeyError or TypeError."""
     document = FORMAT.current(document)
     snapshot = Snapshot(
-        [_without_redacted_data(item) for item in document["items"]],
+        [_restore_data_keys(item) for item in document["items"]],
         datetime.fromisoformat(document["taken"]).astimezone(UTC),
         document["complete"],
         namespace=document["namespace"],
@@ -196,7 +192,7 @@ def from_json(document: JsonObject) -> Snapshot:
     return snapshot
 
 
-def _without_redacted_data(item: JsonObject) -> JsonObject:
+def _restore_data_keys(item: JsonObject) -> JsonObject:
     """Restore the keys of `data` from the lists that `_add_key_lists` saved.
 
     When a snapshot is stored as evidence of a test run, each `data` mapping is replaced by a redaction marker.
@@ -204,7 +200,7 @@ def _without_redacted_data(item: JsonObject) -> JsonObject:
     if item.get("kind") == "Pod":
         return item
     restored = {
-        key: _without_redacted_data(mapping_or_empty(value)) if mapping_or_empty(value) else value
+        key: _restore_data_keys(mapping_or_empty(value)) if mapping_or_empty(value) else value
         for key, value in item.items()
         if key != "data" or not (isinstance(value, str) and value.startswith("[redacted: "))
     }
@@ -265,15 +261,18 @@ def _load_files(files: archives.Files) -> Snapshot:
         raise Unreadable(dumps.explain_empty(files, contents))
     field_types.normalize_identities(items)
     if stored_objects.are_manifests(items):
-        lost = f", and {omissions.incomplete}" if omissions.incomplete else ""
+        incomplete_note = f", and {omissions.incomplete}" if omissions.incomplete else ""
         raise Unreadable(
-            f"it has manifests, not the state of a cluster: no object has a status{lost}{archives.SAVE_OBJECTS_HINT}"
+            f"it has manifests, not the state of a cluster: no object has a status{incomplete_note}"
+            f"{archives.SAVE_OBJECTS_HINT}"
         )
     stored_objects.drop_manifests(listings, omissions)
     field_types.normalize_objects(item for listing in listings for item in listing.items)
     complete = stored_objects.find_complete_kinds(listings, incomplete=bool(omissions.incomplete))
     known = {kind: namespaces for kind, namespaces in complete.items() if kind not in contents.unread}
-    snapshot, unused = _with_logs(stored_objects.deduplicate_objects(listings), logs, None, known)
+    snapshot, unused = _build_snapshot_with_logs(
+        stored_objects.deduplicate_objects(listings), logs, None, known
+    )
     omissions.add(Omitted.OTHER_LOG, *(f"{run.pod}, container {run.container}" for run in unused))
     snapshot.unread = contents.unread
     snapshot.left_out, snapshot.incomplete = omissions.left_out, omissions.incomplete

@@ -61,6 +61,10 @@ def is_token(word: str) -> bool:
     return any(tokens.find_leaked_tokens(word, [word], ()))
 
 
-def _strip_credentials(login: re.Match[str]) -> str:
+def _strip_credentials(user_info: re.Match[str]) -> str:
     """Drop a URL's user info if it has a password or token. Keep plain names such as `git@`."""
-    return "" if login["password"] or redact_long_tokens(login["user"]) != login["user"] else login[0]
+    return (
+        ""
+        if user_info["password"] or redact_long_tokens(user_info["user"]) != user_info["user"]
+        else user_info[0]
+    )

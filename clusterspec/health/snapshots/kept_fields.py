@@ -13,19 +13,15 @@ from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empt
 from clusterspec.kube import argocd, flux
 
 _WORD = re.compile(r"[a-z-]{1,60}")
-_LOGIN = re.compile(r"(?<=://)[^/]*@")
+_URL_USER_INFO = re.compile(r"(?<=://)[^/]*@")
 
 
 @dataclass(frozen=True, slots=True)
-class _Kept:
-    """An allowlist entry.
+class _KeptFields:
+    """An allowlist entry: the fields to keep in objects of some kinds in one API group.
 
-    Attributes:
-        group: The API group of the objects.
-        paths: The dotted paths of the fields to keep. Paths traverse lists, and `**` means any depth.
-        name: If set, the entry applies only to the object with this name.
-        only: If set, a value is kept only if it matches this pattern.
-
+    `paths` are dotted field paths. They traverse lists, and `**` means any depth. If `name` is set, the entry
+    applies only to the object with that name. If `only` is set, a value is kept only if it matches that pattern.
     """
 
     group: str
@@ -36,11 +32,13 @@ class _Kept:
 
 
 _ALLOWLIST = (
-    _Kept(argocd.GROUP, ("Application", "ApplicationSet"), ("**.repoURL", "**.targetRevision")),
-    _Kept(argocd.GROUP, ("Application",), ("**.valueFiles", "**.components", "**.include", "**.exclude")),
-    _Kept(argocd.GROUP, ("Application",), ("status.**.revisions",)),
-    _Kept(argocd.GROUP, ("ApplicationSet",), ("**.git.revision", "spec.syncPolicy.applicationsSync")),
-    _Kept(
+    _KeptFields(argocd.GROUP, ("Application", "ApplicationSet"), ("**.repoURL", "**.targetRevision")),
+    _KeptFields(
+        argocd.GROUP, ("Application",), ("**.valueFiles", "**.components", "**.include", "**.exclude")
+    ),
+    _KeptFields(argocd.GROUP, ("Application",), ("status.**.revisions",)),
+    _KeptFields(argocd.GROUP, ("ApplicationSet",), ("**.git.revision", "spec.syncPolicy.applicationsSync")),
+    _KeptFields(
         f"source.{flux.FLUX_GROUP}",
         ("GitRepository",),
         (
@@ -51,14 +49,14 @@ _ALLOWLIST = (
             "spec.sparseCheckout",
         ),
     ),
-    _Kept(f"source.{flux.FLUX_GROUP}", ("HelmChart",), ("spec.reconcileStrategy", "spec.valuesFiles")),
-    _Kept(f"kustomize.{flux.FLUX_GROUP}", ("Kustomization",), ("spec.components",)),
-    _Kept(
+    _KeptFields(f"source.{flux.FLUX_GROUP}", ("HelmChart",), ("spec.reconcileStrategy", "spec.valuesFiles")),
+    _KeptFields(f"kustomize.{flux.FLUX_GROUP}", ("Kustomization",), ("spec.components",)),
+    _KeptFields(
         f"helm.{flux.FLUX_GROUP}",
         ("HelmRelease",),
         ("spec.valuesFrom.valuesKey", "spec.chart.spec.reconcileStrategy", "spec.chart.spec.valuesFiles"),
     ),
-    _Kept(
+    _KeptFields(
         "source.extensions.fluxcd.io",
         ("ArtifactGenerator",),
         (
@@ -67,9 +65,11 @@ _ALLOWLIST = (
             *(f"spec.artifacts.{key}" for key in ("revision", "originRevision", "copy.to", "copy.exclude")),
         ),
     ),
-    _Kept("longhorn.io", ("Setting",), ("value",), name="node-drain-policy", only=_WORD),
-    _Kept("longhorn.io", ("Volume",), ("spec.dataLocality", "spec.replicaSoftAntiAffinity"), only=_WORD),
-    _Kept(
+    _KeptFields("longhorn.io", ("Setting",), ("value",), name="node-drain-policy", only=_WORD),
+    _KeptFields(
+        "longhorn.io", ("Volume",), ("spec.dataLocality", "spec.replicaSoftAntiAffinity"), only=_WORD
+    ),
+    _KeptFields(
         "postgresql.cnpg.io",
         ("Cluster",),
         tuple(
@@ -98,13 +98,13 @@ def _locate_fields(item: JsonObject) -> list[tuple[JsonObject, str]]:
     group = str(item.get("apiVersion")).rpartition("/")[0]
     return [
         (parent, key)
-        for field_spec in _ALLOWLIST
-        if field_spec.group == group
-        and item["kind"] in field_spec.kinds
-        and field_spec.name in {"", item["metadata"]["name"]}
-        for path in field_spec.paths
+        for entry in _ALLOWLIST
+        if entry.group == group
+        and item["kind"] in entry.kinds
+        and entry.name in {"", item["metadata"]["name"]}
+        for path in entry.paths
         for parent, key in _resolve_path(item, _split_path(path))
-        if _is_allowed(parent[key], field_spec.only)
+        if _is_allowed(parent[key], entry.only)
     ]
 
 
@@ -117,7 +117,7 @@ def _split_path(path: str) -> list[str]:
 def strip_url_credentials(address: str) -> str:
     """Remove the credentials and the fragment from a URL, and redact any token in its path."""
     return (
-        free_text.redact_long_tokens(_LOGIN.sub("", address).partition("#")[0])
+        free_text.redact_long_tokens(_URL_USER_INFO.sub("", address).partition("#")[0])
         if "://" in address
         else address
     )

@@ -79,14 +79,14 @@ def capture_snapshot(
     recorded as a required permission. `before_scrubbing` receives the unredacted objects and must not keep values.
 
     Raises:
-        CannotObserve: the API does not answer, or does not list the pods.
+        CannotObserve: the API server does not respond, or the pods cannot be listed.
 
     """
     with api.burst:
-        return _take(api, namespace, secrets, before_scrubbing, logs=logs)
+        return _read_snapshot(api, namespace, secrets, before_scrubbing, logs=logs)
 
 
-def _take(
+def _read_snapshot(
     api: Api,
     namespace: str,
     secrets: SecretDetail,
@@ -96,12 +96,14 @@ def _take(
 ) -> Snapshot:
     unrecorded_api = api.unrecorded()
     served, now = discover_listable_kinds(api)
-    wanted = [kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")]
-    responses = _list_kinds(api, wanted, namespace, keys=secrets == "keys")
+    relevant_kinds = [
+        kind for kind in served if _is_relevant(kind) and (kind.kind != "Secret" or secrets != "none")
+    ]
+    responses = _list_kinds(api, relevant_kinds, namespace, keys=secrets == "keys")
     items: list[JsonObject] = []
     complete: dict[str, set[str]] = {}
     unread: dict[str, str] = {}
-    for kind in wanted:
+    for kind in relevant_kinds:
         response = responses[kind]
         if isinstance(response, CannotObserve):
             unread[kind.name] = response.because
@@ -111,7 +113,7 @@ def _take(
             response = [_fetch_unserved_crd(unrecorded_api, kind, item, served) for item in response]
         items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in response)
     # Another group may have a kind of the same name.
-    complete = {kind: where for kind, where in complete.items() if kind not in unread}
+    complete = {kind: namespaces for kind, namespaces in complete.items() if kind not in unread}
     if before_scrubbing:
         before_scrubbing(items)
     if not logs:
@@ -142,7 +144,9 @@ def _list_kinds(
         path, selectors = kind.collection(namespace), _SELECTORS.get(kind.name, {})
         try:
             if kind.name == "Secret":
-                return _list_secrets(api.unrecorded(), path) if keys else _names_of_secrets(api, namespaces())
+                return (
+                    _list_secrets(api.unrecorded(), path) if keys else _list_secret_names(api, namespaces())
+                )
             # Call the base class, because a subclass may filter the results of `list` for scenarios.
             return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _CRD_KIND, **selectors)
         except CannotObserve as error:
@@ -197,24 +201,27 @@ def _list_secrets(api: Api, path: str) -> list[JsonObject]:
     return [{"data": {}, **secret} for secret in secrets]
 
 
-def _names_of_secrets(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
+def _list_secret_names(api: Api, namespaces: Sequence[str]) -> list[JsonObject]:
     """List Secret names in the API's Table format, because annotations can contain Secret values.
 
     Table rows omit the namespace, so each namespace is queried separately.
     """
     secrets_by_namespace = map_concurrently(
-        partial(_table_of_secrets, api.unrecorded()), namespaces, most=objects.MAX_CONCURRENT_REQUESTS
+        partial(_fetch_secret_table, api.unrecorded()), namespaces, most=objects.MAX_CONCURRENT_REQUESTS
     )
     return [secret for secrets in secrets_by_namespace.values() for secret in secrets]
 
 
-def _table_of_secrets(api: Api, namespace: str) -> list[JsonObject]:
+def _fetch_secret_table(api: Api, namespace: str) -> list[JsonObject]:
     query = urlencode({"includeObject": "None", **_SELECTORS["Secret"]})
     data, _ = get_with_media_type(
         api, "the names of the secrets", f"/api/v1/namespaces/{namespace}/secrets?{query}", _TABLE_MEDIA_TYPE
     )
     rows = (row["cells"] for row in get_list(parse_json_object(data) or {}, "rows"))
-    return [{"metadata": {"name": name, "namespace": namespace}, "type": kind} for name, kind, *_ in rows]
+    return [
+        {"metadata": {"name": name, "namespace": namespace}, "type": secret_type}
+        for name, secret_type, *_ in rows
+    ]
 
 
 def select_logs_to_read(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:

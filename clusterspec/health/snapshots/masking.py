@@ -15,7 +15,7 @@ from clusterspec.health.snapshots.free_text import REDACTED, SECRET_KEYWORDS, is
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH, Redactor
 
 _WORD = re.compile(r"\w(?:[\w.-]*\w)?")
-_MARK_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
+_MARKER_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
 _COMMON_LOG_WORD = re.compile(rf"(?i){SECRET_KEYWORDS}")
 _LONGEST_WORD = 15
 
@@ -50,8 +50,8 @@ class SecretMasker:
             for word in wordlike_secrets
             if len(word) >= MIN_DISTINCTIVE_LENGTH
         )
-        self._encoded = _any_of([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
-        self._secret = _any_of(
+        self._encoded = _compile_alternatives([rf"{re.escape(form.rstrip('='))}=*" for form in encoded])
+        self._secret = _compile_alternatives(
             [
                 re.escape(word) if len(word) >= MIN_DISTINCTIVE_LENGTH else rf"\b{re.escape(word)}\b"
                 for word in wordlike_secrets
@@ -60,7 +60,7 @@ class SecretMasker:
         public_words = (
             set(_WORD.findall("\n".join((joined_names, *kept)))) if wordlike_secrets else set[str]()
         )
-        self._public = _any_of(
+        self._public = _compile_alternatives(
             [rf"(?<![^\W_]){re.escape(word)}(?![^\W_])" for word in public_words if self._secret.search(word)]
         )
 
@@ -68,7 +68,7 @@ class SecretMasker:
         """Return the text with secrets redacted."""
         text = self._encoded.sub(REDACTED, self._redactor.text(text))
         if self._secret.search(text):
-            text = _MARK_OR_WORD.sub(self._redact_word, text)
+            text = _MARKER_OR_WORD.sub(self._redact_word, text)
         return redact_assignments(text)
 
     def _redact_word(self, match: re.Match[str]) -> str:
@@ -78,5 +78,5 @@ class SecretMasker:
         return REDACTED if self._secret.search(self._public.sub(" ", word)) else word
 
 
-def _any_of(patterns: Collection[str]) -> re.Pattern[str]:
+def _compile_alternatives(patterns: Collection[str]) -> re.Pattern[str]:
     return re.compile("|".join(sorted(patterns, key=len, reverse=True)) or "(?!)")

@@ -91,18 +91,18 @@ _WORD = re.compile(r"[a-z0-9]+")
 _SELF_LINK = re.compile(r"/apis?/(?P<version>(?:[^/]+/)??v\d\w*)/(?:namespaces/[^/]+/)?(?P<plural>\w+)/[^/]+")
 
 
-def _spellings(kind: Kind) -> Iterator[str]:
+def _list_spellings(kind: Kind) -> Iterator[str]:
     name = kind.name.lower()
     yield from (name, {"s": f"{name}es", "y": f"{name[:-1]}ies"}.get(name[-1], f"{name}s"))
     yield from kind.aliases.split()
 
 
-_BY_WORD = {word: kind for kind in reversed(_KINDS) for word in _spellings(kind)}
+_KINDS_BY_SPELLING = {word: kind for kind in reversed(_KINDS) for word in _list_spellings(kind)}
 
 
 def find_by_name(name: str) -> Kind | None:
     """Return the kind with this name, in any spelling: "pods", "pod-disruption-budgets", "pvcs"."""
-    return _BY_WORD.get("".join(_WORD.findall(name.lower())))
+    return _KINDS_BY_SPELLING.get("".join(_WORD.findall(name.lower())))
 
 
 def find_in_path(path: str) -> list[Kind]:
@@ -120,25 +120,25 @@ def find_in_path(path: str) -> list[Kind]:
 def infer_kind(item: JsonObject, path: str) -> Kind | None:
     """Infer an object's kind from its selfLink, its distinctive fields or its file path."""
     if link := _SELF_LINK.fullmatch(str(mapping_or_empty(item, "metadata").get("selfLink"))):
-        kind = _BY_WORD.get(link["plural"])
-        groups = {"extensions", _group(kind.version)} if kind else set[str]()
-        return kind if _group(link["version"]) in groups else None
-    writers = filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
-    groups = {_group(str(entry["apiVersion"])) for entry in writers if entry.get("apiVersion")}
+        kind = _KINDS_BY_SPELLING.get(link["plural"])
+        groups = {"extensions", _api_group(kind.version)} if kind else set[str]()
+        return kind if _api_group(link["version"]) in groups else None
+    managed_fields = filter_mappings(mapping_or_empty(item, "metadata").get("managedFields"))
+    groups = {_api_group(str(entry["apiVersion"])) for entry in managed_fields if entry.get("apiVersion")}
     if item.get("apiVersion"):
-        groups = {_group(str(item["apiVersion"]))}
+        groups = {_api_group(str(item["apiVersion"]))}
     candidates = (*(kind for kind in _KINDS if kind.telling), *_CUSTOM_KINDS, *find_in_path(path))
     return next(
         (
             kind
             for kind in candidates
-            if (not groups or _group(kind.version) in groups) and _has_fields(item, kind)
+            if (not groups or _api_group(kind.version) in groups) and _has_fields(item, kind)
         ),
         None,
     )
 
 
-def _group(version: str) -> str:
+def _api_group(version: str) -> str:
     return version.rpartition("/")[0]
 
 

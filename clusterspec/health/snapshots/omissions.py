@@ -8,7 +8,7 @@ from enum import Enum
 
 from clusterspec.text import first_line, sanitize_text
 
-_NAMES_KEPT = 20
+_MAX_NAMES_KEPT = 20
 
 
 class Omitted(Enum):
@@ -31,12 +31,7 @@ class Omitted(Enum):
 class LeftOut:
     """The parts of a dump that were skipped for the same reason.
 
-    Attributes:
-        noun: The type of the parts, such as "file" or "log".
-        why: The reason for skipping them.
-        count: The number of skipped parts.
-        names: The names of the first few parts.
-
+    `noun` is their type, such as "file" or "log". `names` holds only the first few of the `count` parts.
     """
 
     noun: str
@@ -74,7 +69,9 @@ class Omissions:
         """The skipped parts, most important first."""
         return tuple(
             LeftOut(
-                *reason.value, len(names), tuple(_sanitize_name(name) for name in names[:_NAMES_KEPT] if name)
+                *reason.value,
+                len(names),
+                tuple(_sanitize_name(name) for name in names[:_MAX_NAMES_KEPT] if name),
             )
             for reason in Omitted
             if (names := self._names.get(reason))

@@ -39,7 +39,7 @@ from clusterspec.probes.capacity import counts
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
 REDACTED = free_text.REDACTED
-_BUILT_IN = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
+_BUILT_IN_API_VERSION = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
 _SECRET_NAME = re.compile(rf"(?i){free_text.SECRET_KEYWORDS}|key$|auth|salt")
 _NON_SECRET_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
@@ -47,7 +47,7 @@ _NON_SECRET_NAME = re.compile(
 _PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
 _HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
 _OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
-_OBJECT = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
+_OBJECT_NAME = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
 _NAMES = re.compile(r"[a-z0-9, -]+")
 _PROGRAM = re.compile(r"[\w./+-]{1,80}")
 _KEPT_ANNOTATION = re.compile(
@@ -81,9 +81,9 @@ _DROPPED_FIELDS = frozenset(
     }
 )
 _HEADER_LISTS = frozenset({"headers", "queryParams", "set", "add"})
-"""The lists of a Gateway's route whose entries are the names and values of headers or parameters."""
+"""Gateway API route fields that list the names and values of headers or query parameters."""
 _PLAIN = re.compile(r"(?!.*://)[\w./:-]*")
-_KEY_OF_DATA = re.compile(r"[^\n=]{0,253}")
+_DATA_KEY = re.compile(r"[^\n=]{0,253}")
 _LISTS_SHARED_BY_PODS = frozenset({"args", "command", "containers", "env", "initContainers", "tolerations"})
 _MESSAGE_FIELDS = frozenset({"message", "note", "error", "lastError", "reason"})
 _SHORTEST_PASSWORD = 4
@@ -122,9 +122,9 @@ class Scrubber:
             datetime.now(UTC),
             {},
         )
-        siblings = PodFieldDeduplicator()
+        deduplicate = PodFieldDeduplicator()
         for item in items:
-            siblings(item)
+            deduplicate(item)
         for item in items:
             preserved_fields = kept_fields.extract_fields(item)
             self._scrub_object(item)
@@ -138,9 +138,9 @@ class Scrubber:
     def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
         """Redact the messages in the objects; return the redacted logs."""
         logs = tuple(logs)
-        logged = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
-        self._drop_unconfirmed_hosts(logged)
-        full_text = "\n".join({*(parent[key] for parent, key in self._message_fields), logged})
+        log_text = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
+        self._drop_unconfirmed_hosts(log_text)
+        full_text = "\n".join({*(parent[key] for parent, key in self._message_fields), log_text})
         for token in tokens.find_leaked_tokens(
             full_text, self._settings, (*self._names, *self._public_names)
         ):
@@ -151,13 +151,13 @@ class Scrubber:
             for value, name in self._secret_names_by_value.items()
             if value not in self._names and (value in full_text or _encode_base64_prefix(value) in full_text)
         }
-        mask = SecretMasker(secrets, {*self._names, *self._public_names}, self._kept_values.values())
+        masker = SecretMasker(secrets, {*self._names, *self._public_names}, self._kept_values.values())
         queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
         def redact_text(text: str) -> str:
             for query in queries:
                 text = re.sub(rf"(?<=[\w/]){re.escape(query)}(?![\w=&])", "", text)
-            return mask.text(text)
+            return masker.text(text)
 
         cache: dict[str, str] = {}
         for parent, key in self._message_fields:
@@ -165,9 +165,9 @@ class Scrubber:
             parent[key] = cache.get(text) or cache.setdefault(text, redact_text(text))
         return tuple(replace(log, text=redact_text(log.text), errors=redact_text(log.errors)) for log in logs)
 
-    def _drop_unconfirmed_hosts(self, logged: str) -> None:
+    def _drop_unconfirmed_hosts(self, log_text: str) -> None:
         """Drop ambiguous hosts such as `admin:1234`, a possible login, unless a log shows a failed lookup."""
-        lines = logged.splitlines() if self._ambiguous_hosts else ()
+        lines = log_text.splitlines() if self._ambiguous_hosts else ()
         unresolved = set(
             re.findall(r"[a-z0-9-]+", " ".join(filter(signatures.UNRESOLVED_HOST_PATTERN.search, lines)))
         )
@@ -188,7 +188,7 @@ class Scrubber:
         self._public_names.update(
             str(container.get("image")) for container in get_containers(get_pod_template(item))
         )
-        is_custom = not _BUILT_IN.fullmatch(version)
+        is_custom = not _BUILT_IN_API_VERSION.fullmatch(version)
         backup_values = backup_tools.extract_preserved_values(item)
         self._walk(metadata, user_defined=False, status_text=False)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
@@ -262,7 +262,9 @@ class Scrubber:
         parent[key] = reduced = self._scrub_setting(name, value)
         schemeless_addresses = () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
         if schemeless_addresses and reduced.startswith(REDACTED) and "//" not in reduced:
-            parent[key] = " ".join((reduced, *(_url(host, port) for host, port in schemeless_addresses)))
+            parent[key] = " ".join(
+                (reduced, *(_format_address(host, port) for host, port in schemeless_addresses))
+            )
             if is_address_variable(name) and all(port for _, port in schemeless_addresses):
                 self._public_names.update(host for host, _ in schemeless_addresses)
             else:
@@ -277,7 +279,7 @@ class Scrubber:
         if value not in self._scrubbed_settings:
             endpoints = extract_addresses(value, self._services)
             self._public_names.update(host for host, _ in endpoints)
-            hosts = (_url(host, port) for host, port in endpoints)
+            hosts = (_format_address(host, port) for host, port in endpoints)
             safe_value = " ".join((REDACTED, *hosts, *(f":{port}" for port in extract_listen_ports(value))))
             self._scrubbed_settings[value] = value if _HARMLESS.fullmatch(value) else safe_value
         return self._scrubbed_settings[value]
@@ -343,10 +345,10 @@ class Scrubber:
 
     def _scrub_string(self, node: JsonObject, key: str, *, user_defined: bool, status_text: bool) -> str:
         value: str = node[key]
-        # Beside a remoteRef, a secretKey is the name of a key.
+        # Next to a remoteRef, secretKey holds a key name, not a secret.
         if key == "secretKey" and "remoteRef" in node:
             return value
-        if user_defined and (not _KEPT_FIELD.fullmatch(key) or _is_a_secret(node, key)):
+        if user_defined and (not _KEPT_FIELD.fullmatch(key) or _holds_secret(node, key)):
             return self._scrub_setting(key, value)
         if status_text and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
@@ -363,12 +365,12 @@ class Scrubber:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
-                plain = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
+                is_allowlisted = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
                 names_volumes = name in backup_tools.VELERO_VOLUME_ANNOTATIONS and _NAMES.fullmatch(str(text))
                 if (
-                    plain
+                    is_allowlisted
                     or names_volumes
-                    or (SECRET_ANNOTATION_PATTERN.fullmatch(name) and _OBJECT.fullmatch(str(text)))
+                    or (SECRET_ANNOTATION_PATTERN.fullmatch(name) and _OBJECT_NAME.fullmatch(str(text)))
                 ):
                     value[name] = self._scrub_field(str(text))
                     self._message_fields.append((value, name))
@@ -408,16 +410,16 @@ class Scrubber:
         return values
 
 
-def _is_a_secret(node: JsonObject, field: str) -> bool:
+def _holds_secret(node: JsonObject, field: str) -> bool:
     """Whether a host field has credentials, or a `key` field holds key material, as in a Route's `tls`."""
     value = node[field]
     if field != "key":
         return "@" in value and "://" not in value and field.lower().endswith("host")
-    selects = any(other.lower().endswith(("name", "operator", "property")) for other in node)
-    return not _KEY_OF_DATA.fullmatch(value) or not (selects or free_text.redact_long_tokens(value) == value)
+    is_selector = any(other.lower().endswith(("name", "operator", "property")) for other in node)
+    return not _DATA_KEY.fullmatch(value) or not (is_selector or free_text.redact_long_tokens(value) == value)
 
 
-def _url(host: str, port: int) -> str:
+def _format_address(host: str, port: int) -> str:
     return f"//{host}:{port}" if port else f"//{host}"
 
 

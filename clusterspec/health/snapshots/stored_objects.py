@@ -22,7 +22,7 @@ from clusterspec.kube.objects import ALL_NAMESPACES, qualify_kind, ref_of
 
 BUNDLE_RESOURCES_DIR = "cluster-resources/"
 """The directory of a troubleshoot.sh support bundle that holds KIND.json or KIND/NAMESPACE.json files."""
-_FIELD = re.compile(r"[^/_=\s]+")
+_PATH_WORD = re.compile(r"[^/_=\s]+")
 
 
 @dataclass
@@ -30,7 +30,6 @@ class Listing:
     """The objects of one document.
 
     Attributes:
-        file: The name of the file that contains the document.
         is_list: Whether the document is a list rather than a single object.
         whole: Whether the document is a list from which no item was lost.
         kind: The kind of all items, if the list type or file path shows it.
@@ -63,19 +62,19 @@ def extract_listings(documents: Iterable[tuple[str, Any]]) -> list[Listing]:
 
 
 def _build_listing(name: str, document: Any) -> Listing:
-    top = mapping_or_empty(document)
+    root = mapping_or_empty(document)
     # A custom resource may have its own field called "items".
-    has_items = "items" in top and not (mapping_or_empty(top, "metadata").get("name") and "spec" in top)
-    entries: Any = top["items"] if has_items else document
+    has_items = "items" in root and not (mapping_or_empty(root, "metadata").get("name") and "spec" in root)
+    entries: Any = root["items"] if has_items else document
     is_list = has_items or type(document) is list
-    listing = Listing(name, is_list=is_list, whole=is_list and type(top) is not Partial)
+    listing = Listing(name, is_list=is_list, whole=is_list and type(root) is not Partial)
     version, kind = (parse_bundle_path(name)[0] or ("", ""))[:2]
-    if str(top.get("kind")).endswith("List") and top["kind"] != "List":
-        version, kind = top.get("apiVersion", ""), top["kind"].removesuffix("List")
+    if str(root.get("kind")).endswith("List") and root["kind"] != "List":
+        version, kind = root.get("apiVersion", ""), root["kind"].removesuffix("List")
     listing.kind = qualify_kind(kind, version) if has_items else ""
     # If the collector could not read a kind, the bundle has a list of error strings instead.
     listing.whole = listing.whole and (has_items or len(filter_mappings(entries)) == len(entries))
-    for item in filter_mappings(entries) if is_list else [top]:
+    for item in filter_mappings(entries) if is_list else [root]:
         if not mapping_or_empty(item, "metadata").get("name"):
             listing.whole = False
             if has_items and item:
@@ -172,12 +171,12 @@ def deduplicate_objects(all_listings: Iterable[Listing]) -> list[JsonObject]:
     for item in (item for listing in all_listings for item in listing.items):
         metadata = item["metadata"]
         key = (ref_of(item), item["apiVersion"], metadata["uid"]) if metadata.get("uid") else id(item)
-        if key not in newest or _version(newest[key]) <= _version(item):
+        if key not in newest or _resource_version_key(newest[key]) <= _resource_version_key(item):
             newest[key] = item
     return [*newest.values()]
 
 
-def _version(item: JsonObject) -> tuple[int, str]:
+def _resource_version_key(item: JsonObject) -> tuple[int, str]:
     number = str(item["metadata"].get("resourceVersion") or "")
     return len(number), number
 
@@ -193,7 +192,7 @@ def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, se
         elif not listing.items:
             path_kinds = object_kinds.find_in_path(listing.file.rpartition("/")[2])
             kind = listing.kind or next((kind.name for kind in path_kinds), "")
-            kind_namespaces = [field for field in _FIELD.findall(listing.file) if field in namespaces]
+            kind_namespaces = [field for field in _PATH_WORD.findall(listing.file) if field in namespaces]
             if kind and kind_namespaces:
                 complete[kind].add(kind_namespaces[-1])
     return complete

@@ -97,7 +97,7 @@ def is_tar(head: bytes) -> bool:
 
 
 def is_zip(head: bytes) -> bool:
-    """Whether a file begins as a zip, which may be empty."""
+    """Whether a file begins with the signature of a zip archive, which may be empty."""
     return head.startswith((_ZIP_ENTRY, b"PK\5\6"))
 
 
@@ -116,7 +116,7 @@ class _Member:
 
 
 def iter_tar(stream: Stream) -> Iterator[tuple[str, Stream]]:
-    """Yield the files of a tar. Afterwards `stream.cut` says whether it is incomplete."""
+    """Yield the files of a tar archive. Afterwards, `stream.cut` is true if the archive is truncated."""
     try:
         with tarfile.open(fileobj=cast("Any", stream), mode="r:", errors="replace") as archive:
             for entry in iter(archive.next, None):

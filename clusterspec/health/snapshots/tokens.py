@@ -33,13 +33,8 @@ _MAX_SCANNED_CHARACTERS = 200_000
 def find_leaked_tokens(text: str, settings: Iterable[str], public: Iterable[str]) -> Iterator[str]:
     """Yield the configuration values, or words in them, that look like tokens and occur in a text.
 
-    Words shorter than `MIN_DISTINCTIVE_LENGTH` characters are never treated as tokens.
-
-    Args:
-        text: The log or message to search.
-        settings: Configuration values, such as those of environment variables.
-        public: The names of objects and hosts. Their random parts are not secrets.
-
+    Words shorter than `MIN_DISTINCTIVE_LENGTH` characters are never treated as tokens. `public` holds the names of
+    objects and hosts, whose random parts are not secrets.
     """
     public_parts = {part for name in public for part in _PART.findall(name)}
     words = {word for word in set(_WORD.findall(text)) if _is_token(word, public_parts)}

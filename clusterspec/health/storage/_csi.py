@@ -27,11 +27,14 @@ _UNREGISTERED = re.compile(r"does not contain driver|not found in the list of re
 
 
 def add_volume_causes(snapshot: Snapshot, finding: Finding) -> Finding:
-    """Return a finding about a volume with its possible causes, and with more specific advice if there is any."""
+    """Add possible causes and, where available, a more specific remediation to a finding about a volume."""
     if finding.object.kind == "VolumeAttachment":
         spec = get_mapping(snapshot.get(finding.object), "spec")
         attachers = _find_driver_workloads(snapshot, str(spec.get("attacher")), _ATTACHER)
-        causes = [*_select_stopped(snapshot, attachers), *_select_lost_node(snapshot, finding.object)]
+        causes = [
+            *_select_without_ready_pods(snapshot, attachers),
+            *_find_unready_node(snapshot, finding.object),
+        ]
         advice = _advise_reading_driver_log(attachers)
         if not advice and get_mapping(snapshot.get(finding.object), "status").keys() & {
             "attachError",
@@ -45,17 +48,17 @@ def add_volume_causes(snapshot: Snapshot, finding: Finding) -> Finding:
         return _annotate(finding, causes, advice)
     if finding.rule is CLAIM_PENDING and not get_bound_pv(snapshot, finding.object).name:
         provisioners = _find_driver_workloads(snapshot, read_driver(snapshot, finding.object), _PROVISIONER)
-        return _annotate(finding, _select_stopped(snapshot, provisioners), "")
+        return _annotate(finding, _select_without_ready_pods(snapshot, provisioners), "")
     for pod, volume, pvc in list_failing_volumes(snapshot, finding):
         if "Multi-Attach" in finding.message:
-            finding = _explain_second_node(snapshot, finding, pod, volume, pvc)
+            finding = _explain_multi_attach(snapshot, finding, pod, volume, pvc)
         else:
-            finding = _explain_driver(snapshot, finding, pod, pvc)
+            finding = _explain_driver_failure(snapshot, finding, pod, pvc)
     return finding
 
 
 def list_failing_volumes(snapshot: Snapshot, finding: Finding) -> Iterator[tuple[Ref, str, Ref]]:
-    """Yield the pod, the volume's name and the PVC of each volume that a failed mount or attachment names."""
+    """Yield (pod, volume name, PVC) for each volume that a mount or attach error mentions."""
     if finding.rule in {FAILED_MOUNT, FAILED_ATTACH_VOLUME}:
         # The kubelet's list of unattached volumes includes those that work.
         names = set(re.findall(r"[\w.-]+", finding.message.partition("unattached volumes")[0]))
@@ -79,7 +82,7 @@ def _annotate(finding: Finding, causes: list[Ref], advice: str) -> Finding:
     return replace(finding, because=because, remediation=advice or finding.remediation)
 
 
-def _explain_second_node(snapshot: Snapshot, finding: Finding, pod: Ref, volume: str, pvc: Ref) -> Finding:
+def _explain_multi_attach(snapshot: Snapshot, finding: Finding, pod: Ref, volume: str, pvc: Ref) -> Finding:
     """Explain a volume that is still attached to another node."""
     node, attachments = node_of(snapshot.get(pod)), _list_attachments(snapshot, pvc)
     holders = [
@@ -88,7 +91,11 @@ def _explain_second_node(snapshot: Snapshot, finding: Finding, pod: Ref, volume:
         if node_of(snapshot.get(other)) != node
         and get_mapping(snapshot.get(other), "status").get("phase") == "Running"
     ]
-    lost_nodes = [lost for holder in (*attachments, *holders) for lost in _select_lost_node(snapshot, holder)]
+    unready_nodes = [
+        unready_node
+        for holder in (*attachments, *holders)
+        for unready_node in _find_unready_node(snapshot, holder)
+    ]
     terminating = [holder for holder in holders if "deletionTimestamp" in snapshot.get(holder)["metadata"]]
     advice = _sharing.advise_on_shared_volume(snapshot, pod, [volume])
     if not advice and holders and not terminating:
@@ -97,27 +104,27 @@ def _explain_second_node(snapshot: Snapshot, finding: Finding, pod: Ref, volume:
             "one node, or give each its own volume."
         )
     advice = advice or "Find the node to which the volume is still attached: `kubectl get volumeattachments`"
-    return _annotate(finding, [*attachments, *lost_nodes, *terminating], advice)
+    return _annotate(finding, [*attachments, *unready_nodes, *terminating], advice)
 
 
-def _explain_driver(snapshot: Snapshot, finding: Finding, pod: Ref, pvc: Ref) -> Finding:
+def _explain_driver_failure(snapshot: Snapshot, finding: Finding, pod: Ref, pvc: Ref) -> Finding:
     driver, node = read_driver(snapshot, pvc), node_of(snapshot.get(pod))
     attachments = [ref for ref in _list_attachments(snapshot, pvc) if not _is_attached(snapshot.get(ref))]
     is_unregistered = bool(_UNREGISTERED.search(finding.message))
     if finding.rule is FAILED_ATTACH_VOLUME and not is_unregistered:
         attachers = _find_driver_workloads(snapshot, driver, _ATTACHER)
-        causes = [*attachments, *_select_stopped(snapshot, attachers)]
+        causes = [*attachments, *_select_without_ready_pods(snapshot, attachers)]
         return _annotate(finding, causes, _advise_reading_driver_log(attachers))
     plugins = _find_driver_workloads(snapshot, driver, _NODE_PLUGIN)
-    local = {
+    plugin_pods_on_node = {
         ref: item
         for plugin in plugins
         for ref, item in snapshot.derived(PodIndex).alive(plugin)
         if node_of(item) == node
     }
     advice = ""
-    if local and (is_unregistered or finding.remediation == FAILED_MOUNT.remediation):
-        advice = _advise_reading_driver_log([*local])
+    if plugin_pods_on_node and (is_unregistered or finding.remediation == FAILED_MOUNT.remediation):
+        advice = _advise_reading_driver_log([*plugin_pods_on_node])
     elif is_unregistered and plugins and snapshot.knows("Pod", plugins[0].namespace):
         advice = (
             f"{plugins[0]} has no pod on {node}. Check its nodeSelector and tolerations: "
@@ -127,7 +134,9 @@ def _explain_driver(snapshot: Snapshot, finding: Finding, pod: Ref, pvc: Ref) ->
         command = Ref("CSINode", "", node.name).kubectl("describe")
         advice = f"Check that the CSI driver is installed on {node}: `{command}`"
     return _annotate(
-        finding, [*attachments, *([] if any(map(is_ready, local.values())) else plugins)], advice
+        finding,
+        [*attachments, *([] if any(map(is_ready, plugin_pods_on_node.values())) else plugins)],
+        advice,
     )
 
 
@@ -147,12 +156,12 @@ def _list_attachments(snapshot: Snapshot, pvc: Ref) -> list[Ref]:
     ]
 
 
-def _select_lost_node(snapshot: Snapshot, ref: Ref) -> list[Ref]:
+def _find_unready_node(snapshot: Snapshot, ref: Ref) -> list[Ref]:
     node = node_of(snapshot.get(ref))
     return [node] if get_condition(snapshot.get(node), "Ready").get("status") in {"False", "Unknown"} else []
 
 
-def _select_stopped(snapshot: Snapshot, workloads: list[Ref]) -> list[Ref]:
+def _select_without_ready_pods(snapshot: Snapshot, workloads: list[Ref]) -> list[Ref]:
     pods = snapshot.derived(PodIndex)
     return [ref for ref in workloads if not any(is_ready(pod) for _, pod in pods.alive(ref))]
 
@@ -166,10 +175,10 @@ def _advise_reading_driver_log(refs: list[Ref]) -> str:
 
 
 def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str]) -> list[Ref]:
-    """Return the workloads of a driver that have a role.
+    """Return a CSI driver's workloads that run a sidecar matching `role`.
 
     No object links a driver to its workloads. A node plugin usually mounts a folder with the driver's name;
-    otherwise, the workloads whose names and images share the most words with that name are chosen.
+    otherwise, choose the workloads whose names and images share the most words with the driver's name.
     """
     words = {*re.findall(r"[a-z0-9]+", driver)} - _COMMON_WORDS
     scores: dict[Ref, int] = {}

@@ -1,4 +1,4 @@
-"""Finds the pods with which a provisioner prepares a volume on a node. They are named after the PVC's UID."""
+"""Finds the helper pods that a provisioner runs to prepare a volume. Their names end with the PVC's UID."""
 
 from __future__ import annotations
 

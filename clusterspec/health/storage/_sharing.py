@@ -1,4 +1,4 @@
-"""Finds the running pod that holds a volume which a failing pod needs for itself."""
+"""Finds the running pod that holds a volume to which a failing pod needs exclusive access."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from clusterspec.jsonobjects import get_list, get_mapping
 
 
 def map_volumes_to_pvcs(snapshot: Snapshot, pod: Ref) -> dict[str, Ref]:
-    """Return a pod's PVCs by the names of its volumes."""
+    """Map the names of a pod's volumes to their PVCs."""
     return {
         volume["name"]: Ref("PersistentVolumeClaim", pod.namespace, name)
         for volume in get_list(snapshot.get(pod), "spec", "volumes")
@@ -20,7 +20,7 @@ def map_volumes_to_pvcs(snapshot: Snapshot, pod: Ref) -> dict[str, Ref]:
 
 
 def list_other_users(snapshot: Snapshot, pod: Ref, pvc: Ref) -> list[Ref]:
-    """Return the other pods that have a PVC among their volumes."""
+    """Return the other pods that use a PVC."""
     pods = snapshot.of("Pod", pod.namespace)
     return [other for other in pods if other != pod and pvc in map_volumes_to_pvcs(snapshot, other).values()]
 

@@ -25,7 +25,7 @@ _FILE_SYSTEM_CHECKS = ("MDS_", "FS_")
 
 
 def analyze_further(snapshot: Snapshot, known: Sequence[Finding]) -> Iterator[Finding]:
-    """Repeat each volume failure with its failing storage system as a cause. The two findings are then merged."""
+    """Yield a copy of each volume failure with its failing storage system as a cause. Copies are merged later."""
     problems = {
         finding.object: finding
         for finding in known
@@ -75,7 +75,7 @@ def _find_ceph_outage(snapshot: Snapshot, pvc: Ref, problems: dict[Ref, Finding]
         relevant_checks = [
             name for name in checks if driver["type"] != "rbd" or not name.startswith(_FILE_SYSTEM_CHECKS)
         ]
-        # HEALTH_ERR alone is no outage: a crashed manager module causes it too.
+        # HEALTH_ERR alone is not an outage: a crashed manager module causes it too.
         if problems[ref].rule is STATUS_FAILED:
             relevant_checks = [*filter(_BLOCKING_CHECK.fullmatch, relevant_checks)]
         if relevant_checks or not checks:

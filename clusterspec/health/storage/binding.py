@@ -16,23 +16,23 @@ from clusterspec.text import join_with_and
 
 def get_bound_pvc(volume: JsonObject) -> Ref:
     """Return the PVC that a volume is bound to or reserved for; its name is "" if there is none."""
-    claim = get_mapping(volume, "spec", "claimRef")
-    return Ref("PersistentVolumeClaim", claim.get("namespace", ""), claim.get("name", ""))
+    claim_ref = get_mapping(volume, "spec", "claimRef")
+    return Ref("PersistentVolumeClaim", claim_ref.get("namespace", ""), claim_ref.get("name", ""))
 
 
 def find_mismatched_volumes(snapshot: Snapshot, ref: Ref) -> dict[Ref, str]:
     """Return why each available candidate volume does not match a PVC, closest match first."""
     pvc_spec = get_mapping(snapshot.get(ref), "spec")
     mismatches: dict[Ref, list[str]] = {}
-    for name, volume in _list_candidates(snapshot, pvc_spec, "Available"):
+    for volume_ref, volume in _list_candidates(snapshot, pvc_spec, "Available"):
         reasons = [*_describe_mismatches(pvc_spec, volume)]
         if (holder := get_bound_pvc(volume)).name and holder != ref:
             reasons.append(f"is reserved for PVC {holder.namespace}/{holder.name}")
         if reasons:
-            mismatches[name] = reasons
+            mismatches[volume_ref] = reasons
     return {
-        name: join_with_and(mismatches[name])
-        for name in sorted(mismatches, key=lambda name: (len(mismatches[name]), name))
+        volume_ref: join_with_and(mismatches[volume_ref])
+        for volume_ref in sorted(mismatches, key=lambda volume_ref: (len(mismatches[volume_ref]), volume_ref))
     }
 
 
@@ -40,8 +40,8 @@ def find_bound_matches(snapshot: Snapshot, ref: Ref) -> dict[Ref, Ref]:
     """Return the volumes that would match a PVC but are already bound, each with the PVC that holds it."""
     pvc_spec = get_mapping(snapshot.get(ref), "spec")
     return {
-        name: get_bound_pvc(volume)
-        for name, volume in _list_candidates(snapshot, pvc_spec, "Bound")
+        volume_ref: get_bound_pvc(volume)
+        for volume_ref, volume in _list_candidates(snapshot, pvc_spec, "Bound")
         if get_bound_pvc(volume) != ref
         and (pvc_spec.get("volumeName") or not any(_describe_mismatches(pvc_spec, volume)))
     }

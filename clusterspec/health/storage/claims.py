@@ -189,28 +189,31 @@ def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[
     `static` means that no provisioner will create a volume for the PVC.
     """
     requested_volume = node_fit.get_bound_pv(snapshot, ref)
-    for name, volume in snapshot.of("PersistentVolume").items():
-        is_intended = name == requested_volume or binding.get_bound_pvc(volume) == ref
+    for volume_ref, volume in snapshot.of("PersistentVolume").items():
+        is_intended = volume_ref == requested_volume or binding.get_bound_pvc(volume) == ref
         if is_intended and get_mapping(volume, "status").get("phase") == "Released":
             yield _Explanation(
-                name,
-                f"{name} is Released, and still reserved for an earlier PVC",
-                f"To bind this PVC to the released volume, remove the volume's spec.claimRef: `{name.kubectl('edit')}`",
+                volume_ref,
+                f"{volume_ref} is Released, and still reserved for an earlier PVC",
+                "To bind this PVC to the released volume, remove the volume's spec.claimRef: "
+                f"`{volume_ref.kubectl('edit')}`",
             )
     if not static:
         return
     bound_volumes = binding.find_bound_matches(snapshot, ref)
     if len(bound_volumes) == 1:
-        ((name, bound_pvc),) = bound_volumes.items()
-        text = f"{name} would fit, but is already bound to {bound_pvc}"
-        yield _Explanation(name, text, "Create a separate PersistentVolume for this PVC.")
-    for name, mismatch in binding.find_mismatched_volumes(snapshot, ref).items():
+        ((volume_ref, bound_pvc),) = bound_volumes.items()
+        text = f"{volume_ref} would fit, but is already bound to {bound_pvc}"
+        yield _Explanation(volume_ref, text, "Create a separate PersistentVolume for this PVC.")
+    for volume_ref, mismatch in binding.find_mismatched_volumes(snapshot, ref).items():
         yield _Explanation(
-            name, f"{name} is free, but {mismatch}", "Change the PVC or this volume so that they match."
+            volume_ref,
+            f"{volume_ref} is free, but {mismatch}",
+            "Change the PVC or this volume so that they match.",
         )
-    for name, bound_pvc in bound_volumes.items():
-        text = f"the {len(bound_volumes)} volumes that would fit are already bound, such as {name} to {bound_pvc}"
-        yield _Explanation(name, text, "Create a separate PersistentVolume for this PVC.")
+    for volume_ref, bound_pvc in bound_volumes.items():
+        text = f"the {len(bound_volumes)} volumes that would fit are already bound, such as {volume_ref} to {bound_pvc}"
+        yield _Explanation(volume_ref, text, "Create a separate PersistentVolume for this PVC.")
 
 
 def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:
@@ -225,13 +228,13 @@ def find_unpinned_host_paths(snapshot: Snapshot) -> Iterator[Finding]:
         if provisioned or shared or not spec.get("hostPath") or spec.get("nodeAffinity"):
             continue
         for workload, _ in snapshot.derived(ReferenceIndex).to.get(pvc, ()):
-            pod = get_mapping(get_pod_template(snapshot.get(workload)), "spec")
-            selected = node_fit.find_selected_nodes(snapshot, pod)
-            nodes = [node.name for node in selected if node_fit.can_host_pod(snapshot.get(node), pod)]
+            pod_spec = get_mapping(get_pod_template(snapshot.get(workload)), "spec")
+            selected = node_fit.find_selected_nodes(snapshot, pod_spec)
+            nodes = [node.name for node in selected if node_fit.can_host_pod(snapshot.get(node), pod_spec)]
             if (
-                pod
+                pod_spec
                 and len(nodes) > 1
-                and not pod.get("nodeName")
+                and not pod_spec.get("nodeName")
                 and workload.kind not in {"Pod", "DaemonSet"}
             ):
                 yield Finding.of(

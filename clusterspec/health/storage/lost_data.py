@@ -52,8 +52,8 @@ def analyze_further(snapshot: Snapshot, _known: object) -> Iterator[Finding]:
     """Yield the PVCs whose data is gone."""
     for ref, volume in snapshot.of("PersistentVolume").items():
         pvc = get_bound_pvc(volume)
-        manifest = snapshot.get(pvc)
-        if mapping_or_empty(manifest, "status").get("phase") != "Bound" or is_scratch(snapshot, pvc):
+        pvc_item = snapshot.get(pvc)
+        if mapping_or_empty(pvc_item, "status").get("phase") != "Bound" or is_scratch(snapshot, pvc):
             continue
         if get_bound_pv(snapshot, pvc) == ref:
             yield from _check_driver_volume(snapshot, pvc, ref)
@@ -90,33 +90,33 @@ def _check_driver_volume(snapshot: Snapshot, pvc: Ref, ref: Ref) -> Iterator[Fin
 
 
 def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterator[Finding]:
-    manifest, old_volume, new_volume = (
+    pvc_item, old_volume, new_volume = (
         snapshot.get(pvc),
         snapshot.get(former_pv),
         snapshot.get(get_bound_pv(snapshot, pvc)),
     )
     is_retained = mapping_or_empty(old_volume, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
     former_uid = str(mapping_or_empty(old_volume, "spec", "claimRef").get("uid") or "")
-    is_different_pvc = not former_uid or former_uid != uid_of(manifest)
+    is_different_pvc = not former_uid or former_uid != uid_of(pvc_item)
     # A volume that is older than its PVC was deliberately chosen for its data.
     is_new = bool(new_volume) and get_creation_time(old_volume) < get_creation_time(
-        manifest
+        pvc_item
     ) <= get_creation_time(new_volume)
     if not (is_retained and is_different_pvc and is_new) or _is_temporary(snapshot, pvc):
         return
     evidence = emptiness.describe_data_loss(snapshot, pvc, old_volume)
-    was_populated = emptiness.has_a_source(manifest) and not emptiness.was_restored_empty(snapshot, pvc)
+    was_populated = emptiness.has_a_source(pvc_item) and not emptiness.was_restored_empty(snapshot, pvc)
     if emptiness.is_same_place(new_volume, old_volume) or (was_populated and not evidence):
         return
     state = evidence or "it is unknown whether its data was restored"
     yield Finding.of(
         CLAIM_MADE_ANEW,
         pvc,
-        f"it was recreated at {get_creation_time(manifest)}, and its former volume, {former_pv}, is Released; {state}",
+        f"it was recreated at {get_creation_time(pvc_item)}, and its former volume, {former_pv}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, pvc) else "warning",
         related=(former_pv,),
-        since=get_creation_time(manifest),
+        since=get_creation_time(pvc_item),
     )
 
 

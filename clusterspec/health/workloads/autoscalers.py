@@ -55,7 +55,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _read_utilization(autoscaler: JsonObject) -> dict[str, int]:
-    """Return the pods' use of each resource, in per cent of their requests."""
+    """Return the pods' utilization of each resource, as a percentage of their requests."""
     resources = (
         mapping_or_empty(metric, "resource") or mapping_or_empty(metric, "containerResource")
         for metric in filter_mappings(mapping_or_empty(autoscaler, "status").get("currentMetrics"))

@@ -132,10 +132,10 @@ def _check_workload(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     yield from findings
     for container in snapshot.derived(_index_containers_with_logs).get(ref, ()):
         yield from container.check_logged_refusals()
-    for name, pod in snapshot.derived(PodIndex).alive(ref):
-        if is_ready(pod) and snapshot.events(name, "Unhealthy"):
+    for pod_ref, pod in snapshot.derived(PodIndex).alive(ref):
+        if is_ready(pod) and snapshot.events(pod_ref, "Unhealthy"):
             for status in list_container_statuses(pod):
-                yield from Container(snapshot, ref, name, status, 0).check_flapping()
+                yield from Container(snapshot, ref, pod_ref, status, 0).check_flapping()
 
 
 def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
@@ -143,7 +143,8 @@ def _add_ready_counts(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding])
     item = snapshot.get(ref)
     failing_pods = {pod for finding in findings for pod in finding.related}
     serving = sum(
-        is_ready(pod) and name not in failing_pods for name, pod in snapshot.derived(PodIndex).alive(ref)
+        is_ready(pod) and pod_ref not in failing_pods
+        for pod_ref, pod in snapshot.derived(PodIndex).alive(ref)
     )
     desired_count = get_desired_replicas(ref, item)
     for finding in findings:
@@ -357,25 +358,27 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
 
 def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
     item, pods = snapshot.get(ref), snapshot.derived(PodIndex)
-    workload_pods = {name: snapshot.get(name) for name in pods.of.get(ref, ())}
-    deleted = {
-        name: pod["metadata"]["deletionTimestamp"]
-        for name, pod in workload_pods.items()
+    workload_pods = {pod_ref: snapshot.get(pod_ref) for pod_ref in pods.of.get(ref, ())}
+    deletion_times = {
+        pod_ref: pod["metadata"]["deletionTimestamp"]
+        for pod_ref, pod in workload_pods.items()
         if "deletionTimestamp" in pod["metadata"]
     }
-    changes = [
+    change_times = [
         get_condition(item, "Progressing").get("lastUpdateTime"),
         *(get_condition(pod, "Ready").get("lastTransitionTime") for pod in workload_pods.values()),
-        *deleted.values(),
+        *deletion_times.values(),
     ]
-    failing = [
+    false_conditions = [
         quote_condition(ref, workload_condition)
         for workload_condition in list_conditions(item)
         if workload_condition.get("status") == "False"
     ]
     remediation = f"Read its Events: `{ref.kubectl('describe')}`"
     if stranded := [
-        name for name in deleted if is_offline_optional_node(snapshot, node_of(workload_pods[name]))
+        pod_ref
+        for pod_ref in deletion_times
+        if is_offline_optional_node(snapshot, node_of(workload_pods[pod_ref]))
     ]:
         message = (
             f"it waits for pod {stranded[0].name} to terminate on {node_of(workload_pods[stranded[0]])}, "
@@ -385,13 +388,13 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
     elif get_mapping(item, "spec").get("paused"):
         message = "it is paused"
     else:
-        message = failing[0].text if failing else "Kubernetes gives no reason"
+        message = false_conditions[0].text if false_conditions else "Kubernetes gives no reason"
     return Finding.of(
         UNAVAILABLE,
         ref,
         message,
-        *failing,
+        *false_conditions,
         remediation=remediation,
-        because=(*deleted, *pods.labelled("kube-system", {"component": "kube-controller-manager"})),
-        young=min(map(snapshot.age, changes)) < UNAVAILABLE.grace,
+        because=(*deletion_times, *pods.labelled("kube-system", {"component": "kube-controller-manager"})),
+        young=min(map(snapshot.age, change_times)) < UNAVAILABLE.grace,
     )

@@ -1,4 +1,4 @@
-"""Jobs that failed or cannot start, and CronJobs that no longer start any."""
+"""Find Jobs that failed or cannot start, and CronJobs that have stopped starting Jobs."""
 
 from __future__ import annotations
 
@@ -79,9 +79,9 @@ BACKUP_INCOMPLETE = Rule(
 
 _HISTORY_SECONDS = 86400
 """The failure of a one-off Job is no longer reported after this time."""
-_HANGS_FACTOR = 10
+_HUNG_FACTOR = 10
 """A Job counts as hung after this multiple of the longest previous run time."""
-_USUAL_FACTOR = 2
+_RUN_TIME_TOLERANCE_FACTOR = 2
 """Missed starts are not reported until a Job has run for this multiple of the longest previous run."""
 _MISSED_STARTS = 2
 """Missed starts needed for a finding. A single start may coincide with a cluster restart."""
@@ -183,7 +183,7 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
     ):
         return False
     metadata_keys = {*labels_of(job), *get_mapping(job, "metadata", "annotations")}
-    # An operator may copy the labels of its own resource to the Jobs that it makes.
+    # An operator may copy the labels of its own resource to the Jobs that it creates.
     from_git = (
         metadata_keys & _GITOPS_METADATA_KEYS
         and not metadata_keys & _HOOK_METADATA_KEYS
@@ -214,17 +214,17 @@ def _check_last_run(
         get_mapping(cron_job, "status"),
         [job for job in jobs if _get_final_condition(snapshot.get(job))],
     )
-    success, start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
+    last_success, last_start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
     if (
         finished_jobs
-        and _get_final_condition(last := snapshot.get(finished_jobs[-1]))["type"] == "Failed"
-        and success <= get_creation_time(last)
+        and _get_final_condition(last_job := snapshot.get(finished_jobs[-1]))["type"] == "Failed"
+        and last_success <= get_creation_time(last_job)
     ):
         yield from _report_failed_job(snapshot, ref, finished_jobs[-1])
     elif (
-        success < start
+        last_success < last_start
         and not status.get("active")
-        and all(get_creation_time(snapshot.get(job)) < start for job in jobs)
+        and all(get_creation_time(snapshot.get(job)) < last_start for job in jobs)
     ):
         # The Job itself has been removed, or the snapshot has none.
         command = shlex.join(
@@ -241,10 +241,10 @@ def _check_last_run(
         yield Finding.of(
             JOB_FAILED,
             ref,
-            f"its Job scheduled at {start} did not succeed; the last success was {success or 'never'}",
+            f"its Job scheduled at {last_start} did not succeed; the last success was {last_success or 'never'}",
             remediation=f"Start a Job manually and read its log: `{command}`",
-            young=snapshot.age(start) < JOB_FAILED.grace,
-            since=start,
+            young=snapshot.age(last_start) < JOB_FAILED.grace,
+            since=last_start,
         )
 
 
@@ -290,17 +290,19 @@ def _report_failed_job(snapshot: Snapshot, ref: Ref, job: Ref) -> Iterator[Findi
 def _check_hung_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
     """Report several Jobs that run far longer than earlier ones. A single long Job is not suspicious."""
     statuses = {job: get_mapping(snapshot.get(job), "status") for job in jobs}
-    started = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
-    completed = [job for job in started if statuses[job].get("completionTime")]
+    start_times = {job: status["startTime"] for job, status in statuses.items() if status.get("startTime")}
+    completed = [job for job in start_times if statuses[job].get("completionTime")]
     active = [
-        job for job in started if statuses[job].get("active") and not _get_final_condition(snapshot.get(job))
+        job
+        for job in start_times
+        if statuses[job].get("active") and not _get_final_condition(snapshot.get(job))
     ]
     if not completed or len(active) <= 1:
         return
-    oldest = min(active, key=started.__getitem__)
-    since, usual_seconds = started[oldest], _longest_seconds(snapshot, jobs)
-    overdue = snapshot.age(since) > max(JOBS_DO_NOT_END.grace, _HANGS_FACTOR * usual_seconds)
-    if overdue and all(started[job] < since for job in completed):
+    oldest = min(active, key=start_times.__getitem__)
+    since, usual_seconds = start_times[oldest], _longest_run_seconds(snapshot, jobs)
+    overdue = snapshot.age(since) > max(JOBS_DO_NOT_END.grace, _HUNG_FACTOR * usual_seconds)
+    if overdue and all(start_times[job] < since for job in completed):
         yield Finding.of(
             JOBS_DO_NOT_END,
             ref,
@@ -318,7 +320,7 @@ def _advise_reading_log(job: Ref) -> str:
     return f"Find out what the Job is waiting for: `{job.kubectl('logs')}`"
 
 
-def _longest_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
+def _longest_run_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
     """Return the run time in seconds of the longest completed Job; 0 if none has completed."""
     statuses = (get_mapping(snapshot.get(job), "status") for job in jobs)
     return max(
@@ -354,15 +356,15 @@ def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
 def _check_schedule(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
-    status, usual_seconds = get_mapping(cron_job, "status"), _longest_seconds(snapshot, jobs)
+    status, usual_seconds = get_mapping(cron_job, "status"), _longest_run_seconds(snapshot, jobs)
     active = [Ref("Job", ref.namespace, job.get("name", "")) for job in get_list(status, "active")]
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
-    if active and running_seconds < _USUAL_FACTOR * usual_seconds:
+    if active and running_seconds < _RUN_TIME_TOLERANCE_FACTOR * usual_seconds:
         return
     # If successful Jobs were already deleted, their run time is unknown, so this Job may not be hung.
     comparable = usual_seconds or not status.get("lastSuccessfulTime")
     first_missed_start = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
-    if not first_missed_start and active and comparable and running_seconds > _HANGS_FACTOR * usual_seconds:
+    if not first_missed_start and active and comparable and running_seconds > _HUNG_FACTOR * usual_seconds:
         first_missed_start = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
     if not first_missed_start:
         return

@@ -79,7 +79,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
 
 
 def _find_unready_nodes(snapshot: Snapshot) -> dict[Ref, str]:
-    """Return since when each node has not been Ready."""
+    """Map each node that is not Ready to the time of that transition."""
     states = {ref: get_condition(node, "Ready") for ref, node in snapshot.of("Node").items()}
     return {
         ref: ready.get("lastTransitionTime") or ""

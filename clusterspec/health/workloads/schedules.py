@@ -64,17 +64,13 @@ def find_missed_start(
 ) -> datetime | None:
     """Return the first start after `last` if the schedule is overdue; None if it is not, or cannot be read.
 
-    Args:
-        snapshot: gives the present time.
-        schedule: "0 3 * * *", "0 0 3 * * *" (seconds first), "0 3 ? * MON", "@daily" or "@every 6h".
-        last: the time of the last run, as an RFC 3339 timestamp.
-        zone: the time zone, such as "Europe/Berlin". If it is empty, the controller uses its host's zone,
-            which is unknown, so the schedule must be overdue in every zone.
-        starts: the number of starts that must have been missed.
-        late_seconds: the minimum age of the last of those starts.
-        last_was_due: whether `last` is exactly a scheduled time, as ``lastScheduleTime`` is. Only the time
-            zones in which the schedule fires at that time are then considered.
+    `schedule` is "0 3 * * *", "0 0 3 * * *" (seconds first), "0 3 ? * MON", "@daily" or "@every 6h". `last` is the
+    RFC 3339 time of the last run. The schedule is overdue if, at the time of the snapshot, it has missed `starts`
+    starts, the last of them at least `late_seconds` ago.
 
+    If `zone` is empty, the controller uses its host's time zone, which is unknown, so the schedule must be overdue
+    in every zone. `last_was_due` means that `last` is exactly a scheduled time, as ``lastScheduleTime`` is. Only
+    the zones in which the schedule fires at that time are then considered.
     """
     since, expression = parse_timestamp(last), str(schedule or "").strip()
     if since is None:
@@ -137,11 +133,11 @@ def _list_missed_starts(
 def _list_starts_missed_in_all_zones(
     expression: str, since: datetime, starts: int, deadline: datetime, *, last_was_due: bool
 ) -> list[datetime]:
-    def fits(zone: tzinfo) -> bool:
+    def fires_at_last_start(zone: tzinfo) -> bool:
         return _starts_after(expression, since - timedelta(seconds=1), zone, 1) == [since]
 
     # No zone matches if the schedule has changed since the last start.
-    matching_zones = [*filter(fits, _ALL_ZONES)] if last_was_due else []
+    matching_zones = [*filter(fires_at_last_start, _ALL_ZONES)] if last_was_due else []
     due = _list_missed_starts(expression, since, matching_zones or _ALL_ZONES, starts, deadline)
     if not due:
         return []
@@ -151,7 +147,7 @@ def _list_starts_missed_in_all_zones(
         dst_zone
         for dst_zone in _load_dst_zones()
         if since.astimezone(dst_zone).utcoffset() != until.astimezone(dst_zone).utcoffset()
-        and (not matching_zones or fits(dst_zone))
+        and (not matching_zones or fires_at_last_start(dst_zone))
     ]
     return (
         due

@@ -16,11 +16,9 @@ _MAX_STACK_FRAMES = 8
 
 @dataclass(frozen=True, slots=True)
 class ServerKind:
-    """A type of server.
+    """A server product and its default port.
 
     Attributes:
-        name: The product name for messages.
-        port: The server's default port.
         programs: A regular expression for the server's image names.
         words: A regular expression for the client drivers and distinctive errors in a client's log.
 

@@ -48,7 +48,7 @@ _REMEDIATIONS = {
 _ADDRESS = re.compile(
     r"(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}(?![\w.])|(?<=server at \")[\w.-]+|(?<=//)[a-z][\w.-]+(?=:\d+: )"
 )
-_VARYING = re.compile(r"'[^']*'|\"[^\"]*\"|\d+")
+_VARIABLE_TEXT = re.compile(r"'[^']*'|\"[^\"]*\"|\d+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,6 @@ class _Client:
     """A workload whose log ends with a rejection by a server.
 
     Attributes:
-        log: The log of the failing container.
         refusal: The rule that classifies the rejection: wrong credentials or a connection limit.
         error: The log line with the rejection.
         kind: The type of server, such as PostgreSQL, if the log reveals it.
@@ -77,14 +76,14 @@ class _Client:
         return [host for host in named_hosts if host != pod_ip]
 
     def _hosts_in(self, text: str) -> list[str]:
-        local = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
-        return [host for host, _ in extract_addresses(text, local)]
+        service_names = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
+        return [host for host, _ in extract_addresses(text, service_names)]
 
     def _services(self, hosts: Iterable[str]) -> list[Ref]:
         services = (resolve_service(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
         return [service for service in services if service]
 
-    def _servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
+    def _find_servers(self, services: Iterable[Ref], kind: ServerKind | None) -> set[Ref]:
         snapshot = self.log.snapshot
         return {
             snapshot.derived(PodIndex).top(ref)
@@ -101,14 +100,16 @@ class _Client:
         errors name, that the client calls, or that logs the same rejection.
         """
         if hosts := self.hosts:
-            return _get_single(self._servers(self._services(hosts), None))
+            return _get_single(self._find_servers(self._services(hosts), None))
         if not self.kind:
             return None
-        in_errors = self._servers(self._services(self._hosts_in(self.log.last_errors())), self.kind)
-        called = self._servers(self.log.list_called_services(), self.kind)
-        if server := _get_single(in_errors) or _get_single(called):
+        servers_in_errors = self._find_servers(
+            self._services(self._hosts_in(self.log.last_errors())), self.kind
+        )
+        called_servers = self._find_servers(self.log.list_called_services(), self.kind)
+        if server := _get_single(servers_in_errors) or _get_single(called_servers):
             return server
-        candidates = called or self._servers(self.log.snapshot.of("Service"), self.kind)
+        candidates = called_servers or self._find_servers(self.log.snapshot.of("Service"), self.kind)
         return _get_single({server for server in candidates if self._is_logged_by(server)})
 
     def _is_logged_by(self, server: Ref) -> bool:
@@ -122,13 +123,17 @@ class _Client:
 
     def guess_server(self) -> Ref | None:
         """Guess the server: the only one of the right type in the namespace. The real one may be external."""
-        local = self.log.snapshot.of("Service", self.log.pod.namespace)
-        return _get_single(self._servers(local, self.kind)) if self.kind and not self.hosts else None
+        local_services = self.log.snapshot.of("Service", self.log.pod.namespace)
+        return (
+            _get_single(self._find_servers(local_services, self.kind))
+            if self.kind and not self.hosts
+            else None
+        )
 
     @property
     def grouping_key(self) -> tuple[object, ...]:
         """A grouping key that is equal for all clients of the same unidentified server."""
-        signature = self.kind or _VARYING.sub("", self.error)
+        signature = self.kind or _VARIABLE_TEXT.sub("", self.error)
         return self.log.pod.namespace, self.refusal, signature, *self.hosts[:1]
 
 
@@ -138,14 +143,14 @@ def _get_single(servers: set[Ref]) -> Ref | None:
 
 def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield a finding per shared server, then all findings, with rejected clients linked to their server."""
-    failing = {
+    failing_pods = {
         pod: finding.object
         for finding in findings
         if not finding.young and list_log_evidence(finding)
         for pod in finding.related
         if pod.kind == "Pod"
     }
-    clients = {client.log.workload: client for client in _find_rejected_clients(snapshot, failing)}
+    clients = {client.log.workload: client for client in _find_rejected_clients(snapshot, failing_pods)}
     by_server = defaultdict[tuple[Ref, Rule], list[_Client]](list)
     by_grouping_key = defaultdict[object, list[_Client]](list)
     for client in clients.values():
@@ -162,7 +167,7 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
     yield from causes
     cause_of = {workload: cause.object for cause in causes for workload in cause.related}
     for finding in findings:
-        cause = cause_of.get(finding.object) if any(pod in failing for pod in finding.related) else None
+        cause = cause_of.get(finding.object) if any(pod in failing_pods for pod in finding.related) else None
         yield replace(finding, because=(*finding.because, cause)) if cause else finding
 
 
