@@ -43,11 +43,11 @@ def _check_control_plane_size(cluster: Cluster, nodes: tuple[Node, ...], node: N
 
     This applies only to the platform that clusterspec specifies. Other clusters may not use or expose etcd.
     """
-    number = sum(node.role == CONTROLPLANE for node in nodes)
-    if nodes and has_conventions(cluster, node) and number % 2 == 0:
+    control_plane_count = sum(node.role == CONTROLPLANE for node in nodes)
+    if nodes and has_conventions(cluster, node) and control_plane_count % 2 == 0:
         yield Mistake(
             "nodes",
-            f'{number or "no"} nodes with the role "{CONTROLPLANE}"',
+            f'{control_plane_count or "no"} nodes with the role "{CONTROLPLANE}"',
             "an odd number of them, because etcd needs a majority",
         )
 
@@ -320,19 +320,19 @@ def _check_nightly(
 
 
 def _check_monitors(nightly: Nightly) -> Iterator[Mistake]:
-    """Reject a push URL in the inventory, which reports quote, and a monitor that two results would share."""
+    """Reject push URLs, which are secrets that reports would quote, and monitors that two results share."""
     monitors = {"heartbeat": nightly.heartbeat} if nightly.heartbeat else {}
     monitors |= {f"features.{name}": monitor for name, monitor in nightly.features.items()}
     if nightly.heartbeat and nightly.heartbeat.schedule:
         allowed = "nothing: only the monitors in [nightly.features] can belong to a schedule"
         yield Mistake("nightly.heartbeat.schedule", f'"{nightly.heartbeat.schedule}"', allowed)
-    keys: dict[tuple[str, str], str] = {}
+    keys_by_monitor: dict[tuple[str, str], str] = {}
     for key, monitor in monitors.items():
         if monitor.kind != "gatus" and re.search(r"/api/push|/[0-9a-f]{8}(-[0-9a-f]{4}){3}-", monitor.url):
             allowed = "the server's address; the push URL is a secret, and belongs in the credential"
             yield Mistake(f"nightly.{key}.url", "a push URL", allowed)
         identity = monitor.url.rstrip("/"), "" if monitor.kind == "gatus" else monitor.credential
-        if (first := keys.setdefault(identity, key)) != key:
+        if (first := keys_by_monitor.setdefault(identity, key)) != key:
             allowed = "a monitor of its own, because one success would hide the other's failure"
             yield Mistake(f"nightly.{key}", f"the same monitor as nightly.{first}", allowed)
 

@@ -85,9 +85,11 @@ def _check_sign_in(
         and provider
         and provider not in (urlsplit(f"//{host.rpartition('//')[2]}").hostname for host in user.hosts)
     ):
-        found = ", ".join(user.hosts)
+        listed_hosts = ", ".join(user.hosts)
         yield Mistake(
-            f"users.{sign_in.account}.hosts", found, f"a list with {provider}, the provider of [sign_in]"
+            f"users.{sign_in.account}.hosts",
+            listed_hosts,
+            f"a list with {provider}, the provider of [sign_in]",
         )
     if not provider:
         allowed = (

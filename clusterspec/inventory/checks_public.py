@@ -73,7 +73,6 @@ def _check_lab_sections(
     acme: Acme | None,
     vps: Vps | None,
 ) -> Iterator[Mistake]:
-    """The lab needs all of these sections."""
     if cluster.provider != "lab":
         return
     for name, section in zip(_SECTIONS_REQUIRED_BY_LAB, (dns, ingress, storage, acme, vps), strict=True):

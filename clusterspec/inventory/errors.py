@@ -22,12 +22,8 @@ _MAX_PRINTED_NUMBER = 10**18
 class InventoryError:
     """A validation error in an inventory file.
 
-    Attributes:
-        file: The path of the inventory file.
-        key: The invalid key; empty if the error concerns the whole file.
-        found: A description of the actual value.
-        allowed: A description of the allowed values.
-
+    `key` is empty if the error concerns the whole file. `found` and `allowed` describe the actual and allowed
+    values.
     """
 
     file: str

@@ -159,10 +159,8 @@ def _emit_duration(seconds: float) -> str:
 class Origin:
     """The validation context.
 
-    Attributes:
-        folder: The directory against which relative paths are resolved.
-        destroyed: Whether referenced files may be missing, as the kubeconfig is after a cluster teardown.
-
+    Relative paths are resolved against `folder`. If `destroyed` is true, referenced files may be missing, as the
+    kubeconfig is after a cluster teardown.
     """
 
     folder: Path
@@ -185,10 +183,10 @@ def _resolve_path(
 
 
 def _resolve_file(path: Path, info: ValidationInfo) -> Path:
-    def fits(path: Path) -> bool:
+    def is_acceptable(path: Path) -> bool:
         return cast("Origin", info.context).destroyed or (path.is_file() and os.access(path, os.R_OK))
 
-    return _resolve_path(path, info, fits, "readable file")
+    return _resolve_path(path, info, is_acceptable, "readable file")
 
 
 def _resolve_roadmap(raw: object, info: ValidationInfo) -> str | Path:
@@ -222,8 +220,8 @@ Port = Annotated[int, Field(strict=True, ge=1, le=65535, description="a port, fr
 _LABEL_HELP = "a lower-case name of letters, digits and hyphens"
 Label = Annotated[str, Field(strict=True, pattern=f"^{_LABEL}$", description=_LABEL_HELP)]
 _DOMAIN_HELP = 'a DNS name, for example "git.example.org"'
-_ANY_CASE = _LABEL.replace("a-z", "A-Za-z")
-_DOMAIN_PATTERN = rf"^{_ANY_CASE}(\.{_ANY_CASE})*\.?$"
+_MIXED_CASE_LABEL = _LABEL.replace("a-z", "A-Za-z")
+_DOMAIN_PATTERN = rf"^{_MIXED_CASE_LABEL}(\.{_MIXED_CASE_LABEL})*\.?$"
 Domain = Annotated[
     str,
     Field(strict=True, pattern=_DOMAIN_PATTERN, max_length=_MAX_DOMAIN_LENGTH + 1, description=_DOMAIN_HELP),

@@ -7,14 +7,7 @@ from typing import NamedTuple
 
 
 class Mistake(NamedTuple):
-    """A validation error, without the name of the inventory file.
-
-    Attributes:
-        key: The dotted path of the invalid key, such as "cluster.domain".
-        found: A description of the actual value.
-        allowed: A description of the allowed values.
-
-    """
+    """A validation error, like `InventoryError` without the file name. `key` is a path such as "cluster.domain"."""
 
     key: str
     found: str

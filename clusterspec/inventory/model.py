@@ -73,11 +73,9 @@ class LabAddresses:
     """The addresses of the lab machines that are not Kubernetes nodes.
 
     Attributes:
-        gateway: The default gateway of the node network.
         workstation: The machine that runs the tests.
         internet: The machine that acts as a client on the public internet.
         vps_public: The public address of the VPS in front of the cluster.
-        vps_tailnet: The tailnet address of the VPS.
         resolver: The nodes' first DNS resolver.
         parent: The name server of the parent DNS zone.
 

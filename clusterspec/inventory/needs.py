@@ -95,14 +95,14 @@ _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 InventoryPredicate = Callable[[Inventory], object]
-"""A function that raises ``LeftOut`` or ``_Lacks`` if the inventory does not meet a need."""
+"""A function that raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
 
 
 class UnknownNeed(ValueError):
     """A ``@needs:`` tag matches no inventory key or special need."""
 
 
-class _Lacks(Exception):
+class _UnmetNeed(Exception):
     """A need is unmet for a reason other than an omitted key."""
 
 
@@ -120,7 +120,7 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
     templates = (tag.removeprefix(TAG_PREFIX) for tag in expanded_tags if tag.startswith(TAG_PREFIX))
     needs = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), need) for need in templates}
     for need in sorted(needs):
-        _build_test(need)
+        _build_predicate(need)
     return tuple(sorted(needs, key=_get_sort_key))
 
 
@@ -133,7 +133,7 @@ def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
             *explicit_needs,
             *(implied for need in explicit_needs for implied in _IMPLIED_NEEDS.get(need, ())),
         )
-    except (LeftOut, _Lacks) as reason:
+    except (LeftOut, _UnmetNeed) as reason:
         return str(reason)
     return ""
 
@@ -182,7 +182,7 @@ def _get_sort_key(need: str) -> tuple[int, int, str]:
 
 
 @cache
-def _build_test(need: str) -> InventoryPredicate:
+def _build_predicate(need: str) -> InventoryPredicate:
     name, equals, value = need.partition("=")
     if name in PREREQUISITES_WITH_VALUE:
         kind = PREREQUISITES_WITH_VALUE[name]
@@ -244,7 +244,7 @@ def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
         else:
             value, type_hint = getattr(value, name), get_table_keys(unwrap_type(type_hint))[name].hint
         if value is False:
-            raise _Lacks(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
+            raise _UnmetNeed(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
         if _is_empty(value, type_hint) and not (is_named(type_hint) and key_path[depth:]):
             raise LeftOut(_format_key(key_path[:depth], type_hint))
 
@@ -267,7 +267,7 @@ def _format_key(key_path: tuple[str, ...], type_hint: Any) -> str:
 
 def _require_all(inventory: Inventory, *needs: str) -> None:
     for need in needs:
-        _build_test(need)(inventory)
+        _build_predicate(need)(inventory)
 
 
 def _require_backups(inventory: Inventory) -> None:
@@ -278,7 +278,7 @@ def _require_backups(inventory: Inventory) -> None:
 
 def _require_conventions(inventory: Inventory) -> None:
     if not inventory.conventions:
-        raise _Lacks(
+        raise _UnmetNeed(
             "it is a convention (a platform-specific check) that is not enabled (cluster.conventions)"
         )
 
@@ -320,7 +320,7 @@ def _require_route_switch(inventory: Inventory) -> None:
 
 def _require_talos_nodes(inventory: Inventory) -> None:
     if inventory.node.services != "talos":
-        raise _Lacks("the nodes do not run Talos (node.services)")
+        raise _UnmetNeed("the nodes do not run Talos (node.services)")
 
 
 def _require_worker_per_replica(inventory: Inventory) -> None:
@@ -369,7 +369,7 @@ def _require_application(
     name: str, inventory: Inventory, *, client: bool = False, admin_group: bool = False
 ) -> None:
     if reason := application_lacks(name, inventory, client=client, admin_group=admin_group):
-        raise _Lacks(reason)
+        raise _UnmetNeed(reason)
 
 
 def _require_accounts(name: str, inventory: Inventory) -> None:
@@ -387,10 +387,10 @@ def _require_product(name: str, inventory: Inventory) -> None:
 
 def _require_program(name: str, inventory: Inventory) -> None:
     """Require a program. Chromium also needs certutil to trust a private CA."""
-    used = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
+    required_programs = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
     for program in inventory.out_of_reach.programs:
-        if program in used:
-            raise _Lacks(f"the workstation cannot run {program} (out_of_reach.programs)")
+        if program in required_programs:
+            raise _UnmetNeed(f"the workstation cannot run {program} (out_of_reach.programs)")
 
 
 def _has_private_roots(inventory: Inventory) -> bool:
@@ -401,7 +401,7 @@ def _has_private_roots(inventory: Inventory) -> bool:
 def _require_reachable(name: str, inventory: Inventory) -> None:
     for endpoint in inventory.out_of_reach.places:
         if endpoint == name:
-            raise _Lacks(
+            raise _UnmetNeed(
                 f"the workstation does not reach {ENDPOINT_DESCRIPTIONS[endpoint]} (out_of_reach.places)"
             )
 
@@ -409,12 +409,14 @@ def _require_reachable(name: str, inventory: Inventory) -> None:
 def _require_udp(vantage_name: str, inventory: Inventory) -> None:
     """Reject an SSH vantage point, because SSH forwards only TCP."""
     if any(name == vantage_name and vantage.kind == "ssh" for name, vantage in inventory.vantages.items()):
-        raise _Lacks(f"{_VANTAGE_LABELS[vantage_name]} can send DNS queries over TCP only")
+        raise _UnmetNeed(f"{_VANTAGE_LABELS[vantage_name]} can send DNS queries over TCP only")
 
 
 def _require_absent(section: str, inventory: Inventory) -> None:
     if not explain_first_unmet(inventory, [section]):
-        raise _Lacks(f"the inventory has [{section}], and this scenario applies only without that section")
+        raise _UnmetNeed(
+            f"the inventory has [{section}], and this scenario applies only without that section"
+        )
 
 
 PREREQUISITES_WITH_VALUE: Mapping[str, WithValue] = {

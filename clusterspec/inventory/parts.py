@@ -21,9 +21,7 @@ V = TypeVar("V")
 class Paths:
     """The login rules of a website.
 
-    Attributes:
-        planned: Maps each configured URL path prefix to whether it requires a login. Always includes "/".
-
+    `planned` maps each configured URL path prefix to whether it requires a login. It always includes "/".
     """
 
     planned: Mapping[str, bool]

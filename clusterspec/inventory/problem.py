@@ -1,4 +1,4 @@
-"""An error that the user can correct."""
+"""Exceptions for errors that the user can correct."""
 
 from __future__ import annotations
 
@@ -11,10 +11,8 @@ from clusterspec.state.formats import Newer, Unreadable
 class UserError(Exception):
     """An error that the user can correct; it is printed without a traceback.
 
-    Attributes:
-        says: The error message, which states what is wrong. It never contains a secret.
-        change: Advice on how to correct the error, or "". It never contains a secret.
-
+    `says` is the error message, and `change` is advice on how to correct the error, or "". Neither contains a
+    secret.
     """
 
     def __init__(self, says: str, change: str) -> None:

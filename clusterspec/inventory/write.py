@@ -31,7 +31,7 @@ def write(inventory: Inventory) -> str:
 def flatten_inventory(inventory: Inventory) -> dict[str, str]:
     """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
     values = get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
-    # It describes another cluster, and may hold test passwords.
+    # `[throwaway]` describes another cluster, and may hold test passwords.
     values.pop("throwaway", None)
     values_by_key = dict(_flatten(values))
     # Redact the commands, because these values appear in reports.
@@ -66,13 +66,8 @@ def as_existing_cluster(
 
     With this inventory, scenarios can neither rebuild the lab nor stop its processes.
 
-    Args:
-        lab: The inventory from which the lab was built.
-        kubeconfig: The lab's kubeconfig file.
-        identity: The value for `cluster.identity`, which ties the inventory to this one cluster.
-        namespaces: The network namespace of each vantage point.
-        power: The commands that switch nodes off and on. As for any existing cluster, the user must confirm their use.
-
+    `identity` becomes `cluster.identity`, which ties the inventory to this one cluster. `namespaces` holds the
+    network namespace of each vantage point. As for any existing cluster, the user must confirm the use of `power`.
     """
     vantages = {
         name: dataclasses.replace(vantage, namespace=namespaces[name])

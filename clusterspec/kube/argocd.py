@@ -52,14 +52,9 @@ def store_settings_ids(item: JsonObject) -> None:
 class Source:
     """A source of an Application at one revision.
 
-    Attributes:
-        url: The repository URL, which may contain credentials.
-        target: The tracked branch, tag or version (`targetRevision`).
-        path: The directory in the repository.
-        chart: The name of the Helm chart; "" for a Git source.
-        revision: The resolved commit or chart version; "" if unknown.
-        fields: The source as it appears in the Application.
-
+    `url` may contain credentials. `target` is the tracked branch, tag or version (`targetRevision`), and `revision`
+    is the resolved commit or chart version; "" if unknown. `chart` is "" for a Git source. `fields` is the source
+    as it appears in the Application.
     """
 
     url: str
@@ -178,7 +173,7 @@ class Application:
         Hooks do not affect the sync status, so a failed hook stays relevant until the revision or the settings
         change.
         """
-        if self._is_syncing or not (self._is_synced or self._only_prunes):
+        if self._is_syncing or not (self._is_synced or self._only_needs_pruning):
             return False
         attempted_revisions = (
             _list_revisions(self.result) if self.result else _list_revisions(self._sync_request)
@@ -223,16 +218,16 @@ class Application:
             return "under way", "it has not been compared with its spec yet"
         if lags:
             return "behind", "it has not been compared with the revision yet"
-        return ("failed", f"it fails with {errors[0]}") if errors else self._stage_of_sync()
+        return ("failed", f"it fails with {errors[0]}") if errors else self._classify_sync()
 
-    def _stage_of_sync(self) -> tuple[SyncStage, str]:
+    def _classify_sync(self) -> tuple[SyncStage, str]:
         was_attempted = self._matches_comparison(self.result)
         if was_attempted and self._phase in {"Failed", "Error"} and not self.is_operation_overtaken:
             return "failed", "its sync has failed"
         # Argo CD syncs a revision once. Objects that differ after a full sync were changed by others or await pruning.
         if self._is_synced or self.has_synced_all:
             return "applied", ""
-        if self._only_prunes and not self._has_sync_option("prune"):
+        if self._only_needs_pruning and not self._has_sync_option("prune"):
             return "applied", ""
         if was_attempted and self._was_partial and not self.heals:
             return (
@@ -283,7 +278,7 @@ class Application:
         return [entry for entry in self.resources if entry.get("status") == "OutOfSync"]
 
     @property
-    def _only_prunes(self) -> bool:
+    def _only_needs_pruning(self) -> bool:
         return bool(self.left_over) and not self.differing
 
     @property

@@ -238,11 +238,8 @@ class Source(Resource):
 class Reconciliation:
     """An entry of a Kustomization's `status.history`.
 
-    Attributes:
-        revision: The source revision that was reconciled.
-        origin: The revision from which an OCI artifact was built, if recorded; otherwise equal to `revision`.
-        last: When this revision was last reconciled.
-
+    `origin` is the revision from which an OCI artifact was built, if recorded; otherwise it equals `revision`.
+    `last` is when this revision was last reconciled.
     """
 
     revision: str

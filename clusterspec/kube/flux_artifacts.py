@@ -134,7 +134,7 @@ class Generator(flux.Resource):
     def has_generated(self, artifact: flux.Source, objects: Mapping[Ref, JsonObject]) -> bool:
         """Whether an artifact was generated from the current revisions of its sources in `objects`."""
         inputs = {alias: flux.Source(objects.get(ref, {})) for alias, ref in self.sources.items()}
-        if self._has_read(inputs):
+        if self._has_observed_sources(inputs):
             return True
         # The controller writes the sources digest last, and not at all if another artifact fails.
         commit, commits = commit_of(artifact.origin), [commit_of(source.origin) for source in inputs.values()]
@@ -145,7 +145,7 @@ class Generator(flux.Resource):
             source.fetched and source.fetched < updated_at for source in inputs.values()
         )
 
-    def _has_read(self, sources: Mapping[str, flux.Source]) -> bool:
+    def _has_observed_sources(self, sources: Mapping[str, flux.Source]) -> bool:
         """Whether the status records the current digest of the sources, which are keyed by alias."""
         source_descriptions = sorted(
             f"{alias}=[digest={source.digest},revision={source.revision},url={source.artifact}]"

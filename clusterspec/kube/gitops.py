@@ -33,13 +33,9 @@ _COMMIT = re.compile(r"[0-9a-f]{40}")
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """The parts of a revision string. All parts are "" if the revision is a Helm chart version.
+    """The parts of a revision such as "main@sha1:0a1b…". All are "" if the revision is a Helm chart version.
 
-    Attributes:
-        reference: The branch, tag or other Git reference.
-        algorithm: The hash algorithm, such as "sha1".
-        digest: The commit hash or artifact digest.
-
+    `reference` is a branch, tag or other Git reference. `digest` is a commit hash or an artifact digest.
     """
 
     reference: str = ""
@@ -52,7 +48,7 @@ class Revision:
         text = str(written or "")
         if not (match := _REVISION_WITH_ALGORITHM.fullmatch(text) or _PLAIN_REVISION.fullmatch(text)):
             return cls()
-        # A source with spec.ref.name has the whole reference in its revisions.
+        # If a source sets spec.ref.name, its revisions contain the full reference, such as refs/heads/main.
         reference = (match["reference"] or "").removeprefix(BRANCH_REF_PREFIX)
         return cls(reference, match.groupdict().get("algorithm", "sha1"), match["digest"])
 

@@ -49,10 +49,7 @@ class IngressPath:
 class Tls:
     """A TLS entry of an Ingress or an IngressRoute.
 
-    Attributes:
-        hosts: The hostnames that the entry covers. If empty, it covers all of the route's hosts.
-        secret: The name of the certificate's Secret; "" for the controller's default certificate.
-
+    Empty `hosts` cover all of the route's hosts. An empty `secret` selects the controller's default certificate.
     """
 
     hosts: tuple[str, ...]
@@ -63,12 +60,8 @@ class Tls:
 class PathMatch:
     """One way in which a request matches a rule.
 
-    Attributes:
-        path: The URL path or pattern.
-        match: How the request's path is compared with `path`.
-        conditional: Whether the request must also have a certain header, method, query or client address.
-        host: The required hostname. It is set only for Traefik rules.
-
+    `conditional` means that the request must also have a certain header, method, query or client address. `host` is
+    set only for Traefik rules.
     """
 
     path: str = "/"
@@ -141,7 +134,7 @@ def is_default_class(item: JsonObject) -> bool:
 
 
 def get_issuer_name(item: JsonObject) -> str:
-    """Return the issuer of cert-manager that an Ingress names; "" for none."""
+    """Return the cert-manager issuer in the annotations of an Ingress; "" if there is none."""
     annotations = mapping_or_empty(item, "metadata", "annotations")
     return next((str(annotations[key]) for key in _ISSUER_ANNOTATIONS if key in annotations), "")
 

@@ -25,12 +25,7 @@ _Terms = tuple[tuple[str, str], ...]
 class Alternative:
     """One of the alternatives, joined by ||, by which a request can match a rule.
 
-    Attributes:
-        host: The required hostname.
-        path: The URL path or pattern.
-        how: How the request's path is compared with `path`.
-        conditional: Whether the request must also satisfy another matcher, such as a header.
-
+    `how` is the match type of `path`. `conditional` means that another matcher, such as a header, must match too.
     """
 
     host: str
