@@ -35,11 +35,8 @@ def main(
 ) -> int:
     """Run the nightly command and return its exit status.
 
-    Args:
-        arguments: The command-line arguments; by default, `sys.argv`.
-        root: The checkout that contains the scenarios to run.
-        provide: Creates the provider, the object that builds or connects to the inventory's cluster.
-
+    `root` is the checkout that contains the scenarios. `provide` creates the provider, which builds or connects to
+    the inventory's cluster.
     """
     args = _parse_arguments(root, arguments)
     command.prepare_process()

@@ -20,7 +20,7 @@ from clusterspec.suites import Suite
 
 NOT_TRIED = "not tried: Gatus and Uptime Kuma would record a test message as a real result"
 _MAX_PARALLEL_REQUESTS = 4
-"""An unreachable status page takes up to a minute for each feature."""
+"""Requests run in parallel, because each can take a minute if the status page is unreachable."""
 
 
 def select_monitors(inventory: Inventory, schedule: str) -> dict[str, Heartbeat]:
@@ -32,7 +32,7 @@ def select_monitors(inventory: Inventory, schedule: str) -> dict[str, Heartbeat]
 def report_features(
     config: NightlyConfig, nightly_run: NightlyRun, statuses: Sequence[ScenarioStatus]
 ) -> None:
-    """Send the result of each feature that this run decides. After trying all, raise ``NotDelivered`` if any failed."""
+    """Send each feature's result, if this run has one. After trying all, raise ``NotDelivered`` if any failed."""
     monitors = select_monitors(config.inventory, config.schedule)
     results = {selector: evaluate_feature(config, selector, nightly_run, statuses) for selector in monitors}
 
@@ -54,9 +54,9 @@ def report_features(
 def evaluate_feature(
     config: NightlyConfig, selector: str, nightly_run: NightlyRun, statuses: Sequence[ScenarioStatus]
 ) -> NightlyRun | None:
-    """Return the part of a run that concerns one feature, or None if the run does not decide its status.
+    """Return the part of a run that concerns one feature, or None if the run is inconclusive for that feature.
 
-    Scenarios that pass prove nothing about those that were left out, so a partial run can only report a failure.
+    Passing scenarios say nothing about those that did not run, so a partial run can only report a failure.
     """
     expected = list_scenarios(config.inventory, selector, _list_suites(config))
     files = {f"features/{name.feature}.feature" for name in expected}
@@ -92,7 +92,7 @@ def evaluate_feature(
 
 
 def list_scenarios(inventory: Inventory, selector: str, searched: Sequence[Suite]) -> list[Name]:
-    """Return the scenarios and example rows that a selector stands for, except the planned ones."""
+    """Return the scenarios and example rows that a selector matches, except the planned ones."""
     from clusterspec.runner import scenarios  # noqa: PLC0415 - it imports pytest-bdd, which is slow
 
     return [

@@ -1,4 +1,4 @@
-"""The Prometheus metrics of single scenarios and of frequent runs."""
+"""Writes the Prometheus metrics of individual scenarios and of schedules that run several times a day."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _DAY_MINUTES = 24 * 60
 def write(folder: Path, cluster: str, schedule: str, state: NightlyState, every: int | None) -> None:
     """Replace the metrics file of a schedule. Raises OSError.
 
-    It has no ``clusterspec_night`` series, because the newest of them counts as the latest nightly run.
+    The file omits the ``clusterspec_night`` series, because the newest such series counts as the latest nightly run.
     """
     registry = CollectorRegistry()
     add_metrics(registry, cluster, schedule, state, every or _DAY_MINUTES)

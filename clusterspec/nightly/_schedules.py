@@ -1,4 +1,4 @@
-"""Runs of selected scenarios (`--scenario`), which a timer can start every few minutes beside the nightly run.
+"""Configures schedules: frequent runs of selected scenarios (`--scenario`) in addition to the nightly run.
 
 Each schedule has a name, and a subfolder of the saved runs with its own history, lock and state file.
 """
@@ -22,12 +22,12 @@ from clusterspec.suites import Suite
 DEFAULT_NAME = "journeys"
 LOGIN_STATE = Path("samples", "logins")
 """The subfolder of the saved runs in which `fixtures.refusals` records logins."""
-_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?")
-"""With its prefix, such a name fits into the 52 characters of a CronJob's name."""
-_FULL_RUNS = 10
-"""How many of the latest frequent runs keep their evidence, and how many that show a regression."""
+_SCHEDULE_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?")
+"""The length limit keeps the prefixed name within the 52 characters that a CronJob name may have."""
+_RETAINED_RUNS = 10
+"""The number of recent frequent runs that keep their evidence, and the same limit for runs with a regression."""
 _MIN_DEADLINE_MINUTES = 15
-"""The time that a run gets at least, because failing steps wait for their timeouts."""
+"""The minimum deadline of a run. Failing steps wait for their timeouts, which can exceed the interval."""
 
 
 def configure(
@@ -45,8 +45,8 @@ def configure(
         raise UserError("--scenario cannot be combined with --shard", "leave out --shard")
     name = check_name(name or DEFAULT_NAME)
     inventory = restrict_inventory(config.inventory, name, every)
-    searched = list_suites(inventory, config.file, config.suite, config.root)
-    workers = min(inventory.nightly.workers, max(len(find_features(selectors, searched)), 1))
+    searched_suites = list_suites(inventory, config.file, config.suite, config.root)
+    workers = min(inventory.nightly.workers, max(len(find_features(selectors, searched_suites)), 1))
     return replace(
         config,
         inventory=replace(inventory, nightly=replace(inventory.nightly, workers=workers)),
@@ -57,10 +57,10 @@ def configure(
 
 
 def check_name(name: str) -> str:
-    """Return the name of a schedule. Raises ``UserError`` if it is not valid."""
+    """Validate and return the name of a schedule. Raises ``UserError``."""
     if name in PROFILES:
         raise UserError(f"{name} is the name of a profile", "choose another --name")
-    if not _NAME.fullmatch(name):
+    if not _SCHEDULE_NAME.fullmatch(name):
         raise UserError(
             f"{name!r} is not a valid name for a schedule",
             "use at most 30 lower-case letters, digits and hyphens in --name",
@@ -69,7 +69,7 @@ def check_name(name: str) -> str:
 
 
 def restrict_inventory(inventory: Inventory, name: str, every: int | None) -> Inventory:
-    """Return the inventory without the settings that describe the nightly run only."""
+    """Return the inventory without the settings that apply only to the full nightly run."""
     settings = inventory.nightly
     return replace(
         inventory,
@@ -88,15 +88,15 @@ def restrict_inventory(inventory: Inventory, name: str, every: int | None) -> In
 
 def prune_frequent_runs(out: Path) -> None:
     """Prune saved runs with a limit on regressions, because every run of a flapping scenario shows one."""
-    archive.prune_runs(out, evidence=_FULL_RUNS, regressions=_FULL_RUNS)
+    archive.prune_runs(out, evidence=_RETAINED_RUNS, regressions=_RETAINED_RUNS)
 
 
 def list_suites(inventory: Inventory, file: Path, suite: Path | None, root: Path = paths.ROOT) -> list[Suite]:
     """Return the suites whose scenarios a run of the inventory in `file` can select."""
-    own_root = suite or suites.find_inventory_suite(file)
+    custom_root = suite or suites.find_inventory_suite(file)
     return [
         *([] if inventory.cluster.provider == "none" else [Suite(root)]),
-        *([Suite(own_root, own=True)] if own_root else []),
+        *([Suite(custom_root, own=True)] if custom_root else []),
     ]
 
 

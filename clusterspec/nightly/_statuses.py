@@ -12,7 +12,7 @@ from clusterspec.reports import pins
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.scenario_result import ScenarioResult
 
-_FEATURE_MISTAKE = re.compile(r"(features/(.+?)\.feature):")
+_FEATURE_ERROR = re.compile(r"(features/(.+?)\.feature):")
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,11 +20,11 @@ class ScenarioStatus:
     """The result of one scenario.
 
     Attributes:
-        id: The scenario's id, with the example row if it has one; for a feature with a mistake, its file.
+        id: The scenario's id, with the example row if it has one; for an invalid feature, its file.
         feature: The path of its feature below ``features/``, without the extension.
         finished: The Unix time at which its run ended.
         watched: Whether any verdict other than a pass should raise an alert.
-        reason: One line that says why it did not pass.
+        reason: One line that explains a verdict other than a pass.
 
     """
 
@@ -57,7 +57,7 @@ def build_statuses(
                 verdict=Verdict.UNKNOWN if is_doubted else result.verdict,
                 seconds=scenario.seconds,
                 finished=finished,
-                watched=_is_watched(run, result, is_selection=is_selection),
+                watched=_should_alert(run, result, is_selection=is_selection),
                 reason=text.first_line(doubt if is_doubted else result.reason),
             )
         )
@@ -65,24 +65,24 @@ def build_statuses(
 
 
 def _list_broken_features(run: Run, finished: float) -> Iterator[ScenarioStatus]:
-    """Yield a status for each feature with a mistake. The run has continued without its scenarios."""
-    mistakes = {match.groups(): match.string for match in map(_FEATURE_MISTAKE.match, run.problems) if match}
-    for (file, feature), mistake in mistakes.items():
-        reason = text.first_line(mistake)
+    """Yield a status for each invalid feature file, whose scenarios the run skipped."""
+    errors = {match.groups(): match.string for match in map(_FEATURE_ERROR.match, run.problems) if match}
+    for (file, feature), error in errors.items():
+        reason = text.first_line(error)
         yield ScenarioStatus(file, feature, Verdict.NOT_RUN, finished=finished, watched=True, reason=reason)
 
 
 def mark_unknown(
     statuses: Iterable[ScenarioStatus], finished: float, reason: str
 ) -> tuple[ScenarioStatus, ...]:
-    """Return the statuses of an earlier run as they stand after a run that recorded no scenario."""
+    """Mark an earlier run's statuses as unknown, after a run that recorded no scenario."""
     return tuple(
         replace(status, verdict=Verdict.UNKNOWN, seconds=0.0, finished=finished, reason=reason)
         for status in statuses
     )
 
 
-def _is_watched(run: Run, result: ScenarioResult, *, is_selection: bool) -> bool:
+def _should_alert(run: Run, result: ScenarioResult, *, is_selection: bool) -> bool:
     scenario = result.scenario
     if result.verdict is Verdict.UNSUPPORTED:
         pin = run.pins.get(scenario.id)

@@ -1,7 +1,7 @@
 """Reports the start and outcome of a nightly run through every configured channel.
 
-The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor, the
-monitors of features and Prometheus metrics. If a channel fails, the remaining channels are still used, and the
+The channels are notifications (sent to Apprise URLs, called addresses), an issue tracker, a heartbeat monitor,
+per-feature monitors and Prometheus metrics. If a channel fails, the remaining channels are still used, and the
 heartbeat and metrics report the failure. The nightly state file (`memory.py`) records what each recipient was sent, so
 that only changes are announced.
 """
@@ -180,8 +180,8 @@ def report_start(config: NightlyConfig, started: float | None = None) -> Iterato
 def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[str]:
     """Report the outcome of a nightly run. Yield an error message for each channel that fails.
 
-    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. The monitors of
-    features always get the real result.
+    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. Per-feature
+    monitors always get the real result.
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
     previous_state = reporter.state

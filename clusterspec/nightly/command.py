@@ -51,10 +51,10 @@ def select_inventory(
     With N shards, each file in `files` takes N + 1 consecutive indexes. With several files, each gets its own
     subfolder of `out`, the folder of saved runs. Raises ValueError for an invalid combination.
     """
-    file_index, own_shard = 0, index
+    file_index, shard = 0, index
     if index:
         file_index, number = divmod(index.number, index.of + 1)
-        own_shard = replace(index, number=number)
+        shard = replace(index, number=number)
         if file_index >= len(files):
             raise ValueError(
                 f"--shard: the last index is {len(files) * (index.of + 1) - 1}, not {index.number}"
@@ -63,7 +63,7 @@ def select_inventory(
         raise ValueError("--inventory: several need --shard, whose index chooses one")
     if len({file.stem for file in files}) < len(files):
         raise ValueError("--inventory: two files have the same name, and would share their saved runs")
-    return files[file_index], own_shard, out / files[file_index].stem if len(files) > 1 else out
+    return files[file_index], shard, out / files[file_index].stem if len(files) > 1 else out
 
 
 def prepare_process() -> None:
@@ -136,11 +136,9 @@ def _report_error(label: str, reason: object, status: int) -> CommandResult:
     return CommandResult(status, {"error": str(reason)})
 
 
-def _run_shard(config: NightlyConfig, own_shard: Shard) -> CommandResult:
-    evaluation = shards.run(config, own_shard)
-    print(
-        f"{own_shard} is {evaluation.outcome.word}", *map(text.sanitize_text, evaluation.reasons), sep="\n- "
-    )
+def _run_shard(config: NightlyConfig, shard: Shard) -> CommandResult:
+    evaluation = shards.run(config, shard)
+    print(f"{shard} is {evaluation.outcome.word}", *map(text.sanitize_text, evaluation.reasons), sep="\n- ")
     return CommandResult(
         evaluation.outcome, {"outcome": evaluation.outcome.word, "reasons": evaluation.reasons}
     )

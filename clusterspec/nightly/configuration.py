@@ -62,10 +62,8 @@ class NightlyConfig:
         file: The file from which the inventory was loaded.
         tier: The name of the profile that selects the scenarios, such as "conformance".
         out: The folder of saved runs.
-        root: The project's root folder.
         provider: The object that builds the lab or connects to the existing cluster.
         confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
-        shard: This process's shard, if the run is sharded.
         suite: The folder of the user's own scenarios, if it is not next to the inventory.
         own_pins: The automatically created file of expected results (pins file), if the user provides none.
         implicit_context: Whether the kubeconfig context was not chosen by the user. If so, only read-only
@@ -171,8 +169,10 @@ class NightlyConfig:
             try:
                 require_consent(target, self.confirmed)
             except UserError as problem:
-                harmless = "to disrupt nothing, use `--profile conformance` without nightly.plant_faults"
-                raise Refused(f"{problem.says}: {harmless}; or {problem.change}") from problem
+                read_only_hint = (
+                    "to disrupt nothing, use `--profile conformance` without nightly.plant_faults"
+                )
+                raise Refused(f"{problem.says}: {read_only_hint}; or {problem.change}") from problem
         return ()
 
     def _find_missing_prerequisites(self) -> Iterator[str]:

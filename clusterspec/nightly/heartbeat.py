@@ -155,9 +155,9 @@ def _ping_healthchecks(
     query: Mapping[str, str] | None = None,
 ) -> None:
     # After a query such as ?create=1, the event would be ignored, and a failure would count as a success.
-    check, _, own_query = _strip_address(heartbeat, key).partition("#")[0].partition("?")
+    check, _, url_query = _strip_address(heartbeat, key).partition("#")[0].partition("?")
     url = "/".join(filter(None, [heartbeat.url.rstrip("/"), check.strip("/"), event]))
-    query = {**dict(parse_qsl(own_query)), **(query or {})}
+    query = {**dict(parse_qsl(url_query)), **(query or {})}
     not_found_message = f"Healthchecks does not know the check in {key.name}: it was not found"
 
     def attempt() -> None:

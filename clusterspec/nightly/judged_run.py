@@ -102,8 +102,8 @@ def run_specification(
     selection.
     """
     tracker = NewRunTracker.now(config.out)
-    own_selection = (*PROFILES[config.tier], *(f"--scenario={selector}" for selector in config.selectors))
-    selection_options = own_selection if selection is None else selection
+    default_selection = (*PROFILES[config.tier], *(f"--scenario={selector}" for selector in config.selectors))
+    selection_options = default_selection if selection is None else selection
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []
     arguments = ["-q", "--no-header", *config.arguments(config.out), *workers, *selection_options, *how]

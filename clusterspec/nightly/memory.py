@@ -24,11 +24,9 @@ MAINTENANCE = "maintenance"
 
 @dataclass(frozen=True, slots=True)
 class NightlyState:
-    """The state of the nightly runs for one cluster and profile. Times are Unix timestamps; 0 means never.
+    """The state after the last nightly run of one cluster and profile. Times are Unix timestamps; 0 means never.
 
     Attributes:
-        started: When the last run started.
-        finished: When the last run finished.
         ended: For each outcome, such as "green", when the last run with that outcome finished.
         delivered: For each channel, when it last accepted all pending messages.
         announced: The last outcome that was sent to every address.

@@ -38,16 +38,9 @@ def write(
 ) -> None:
     """Replace the metrics file of this cluster and profile. Raises OSError.
 
-    Args:
-        folder: The directory of the textfile collector.
-        cluster: The name of the cluster.
-        tier: The name of the profile.
-        memory: The state saved between nightly runs, which supplies the timestamps.
-        budgets: The expected duration of each phase.
-        night: The finished run, or None while a run is in progress.
-        due: The Unix time by which the run in progress must finish; 0 if there is none.
-        every: The interval between runs in minutes, if there are several a day.
-
+    `tier` is the profile's name, and `memory` is the saved state that supplies the timestamps. `night` is the
+    finished run. While a run is in progress, `night` is None and `due` is the run's deadline as a Unix time.
+    `every` is the interval between runs in minutes, if there are several a day.
     """
     registry = CollectorRegistry()
 

@@ -35,21 +35,17 @@ class NightlyRun:
     """A finished nightly run. Times are Unix timestamps, and durations are seconds.
 
     Attributes:
-        cluster: The name of the cluster.
         tier: The name of the profile that selected the scenarios, such as "conformance".
         reasons: Sentences that say what is wrong, most important first.
         run_id: The id of the saved run, or "" if nothing was saved.
-        counts: The number of scenarios by verdict.
         phases: The duration of each phase, such as "preflight".
         fault: The name of the fault that was injected to test the scenarios, or "".
         maintenance: A description of the maintenance window that the run overlapped, or "".
         remarks: Warnings, and notes on what was not checked.
-        findings: The problems that the run detected.
         verdicts: The verdict of each scenario, by id.
         scope: A phrase that says how much was checked. It completes the title "CLUSTER is green in …".
         to_pin: A reminder to update the expected results (the pins file), or "".
         schedule: The name of the schedule, if the run had only selected scenarios.
-        scenarios: The status of each recorded scenario.
 
     """
 

@@ -30,11 +30,8 @@ _IGNORED_VARIABLES = ("PYTEST_ADDOPTS", "PYTEST_PLUGINS")
 class ProcessResult:
     """How pytest exited.
 
-    Attributes:
-        code: The exit status, or the negated number of the signal that killed the process.
-        late: Whether pytest was stopped because it exceeded its time limit.
-        within: The time limit in seconds. It is set only if `late` is true.
-
+    `code` is the exit status, or the negated number of the signal that killed the process. `late` means that pytest
+    was stopped for exceeding its time limit; only then is `within` set to that limit in seconds.
     """
 
     code: int

@@ -49,7 +49,6 @@ class ShardResult:
     Attributes:
         run: The id of the shard's saved run; "" if nothing was saved.
         blind: The reasons, if any, why that run is unreliable.
-        schema: The version of the file format.
 
     """
 

@@ -40,7 +40,6 @@ class Check:
     """One prerequisite of a run, and how to test it.
 
     Attributes:
-        name: The name of the prerequisite in the output.
         attempt: A function that tests the prerequisite. It raises UserError, Denied, CannotObserve or OSError on
             failure.
         change: Advice on what to do if the check fails.
@@ -83,11 +82,8 @@ class Denied(Exception):
 class PreflightResult:
     """The result of one check.
 
-    Attributes:
-        wrong: The error message, or "" if the check passed.
-        change: Advice on how to fix the error.
-        is_unknown: Whether the check got no result, so that the prerequisite may well be met.
-
+    `wrong` is the error message, or "" if the check passed, and `change` is advice on how to fix the error.
+    `is_unknown` means that the check was inconclusive, so the prerequisite may still be met.
     """
 
     check: Check

@@ -10,15 +10,13 @@ from clusterspec.inventory import Inventory, VantageName
 
 @dataclass(frozen=True, slots=True)
 class RequiredProgram:
-    """A program that must be installed on one of the machines from which scenarios test the cluster.
+    """A program that a machine from which scenarios test the cluster needs, if `when` is true for the inventory.
 
     Attributes:
-        name: The name of the executable.
         place: The machine's name under `[vantages]` in the inventory. The "workstation" runs clusterspec itself.
         package: The package to recommend if the program is missing.
         uses: The fixture names and `@needs:` tags (such as `program=tcpdump`) through which scenarios depend on the
             program, as exported by `fixtures/needs.py`.
-        when: A function that returns whether a given inventory requires the program.
 
     """
 

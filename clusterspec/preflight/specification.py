@@ -30,7 +30,6 @@ class Needs:
         needs: The values of its `@needs:` tags, which the inventory must satisfy.
         requires: The capabilities that the inventory must grant, such as switching nodes off.
         uses: The names of the pytest fixtures that it uses.
-        tags: Its Gherkin tags.
 
     """
 

@@ -1,4 +1,4 @@
-"""Names the Kubernetes objects that each schedule has for itself."""
+"""Derives the names of a schedule's Kubernetes objects."""
 
 from __future__ import annotations
 
@@ -6,5 +6,5 @@ from clusterspec.nightly.install.plan import InstallPlan
 
 
 def get_object_name(plan: InstallPlan, nightly_name: str) -> str:
-    """Return the name of the object that the nightly run calls `nightly_name`."""
+    """Append the schedule's name, if any, to the name that the object has for the nightly run."""
     return f"{nightly_name}-{plan.schedule}" if plan.schedule else nightly_name

@@ -23,12 +23,12 @@ NAMESPACE = "clusterspec"
 CREDENTIALS_SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
 MAX_SHARDS = 20
 Manifest = dict[str, Any]
-_OWN_VOLUMES = {
+_PER_SCHEDULE_VOLUMES = {
     "runs": ("persistentVolumeClaim", "claimName"),
     "inventory": ("configMap", "name"),
     "credentials": ("secret", "secretName"),
 }
-"""The volumes that schedules do not share, and where each names its object."""
+"""The volumes that schedules do not share, each with the field path of the object's name."""
 
 
 @dataclass(frozen=True)
@@ -36,8 +36,6 @@ class CronJob:
     """Builds the manifests for nightly runs inside the cluster under test.
 
     Attributes:
-        plan: The inventory, schedule and options of the nightly runs.
-        image: The container image that contains clusterspec.
         shards: The number of pods that share the scenarios, besides one that merges results; 0 for a single pod.
         wide: Whether to grant RBAC roles that are equivalent to root access (`--wide-rights`).
 
@@ -67,14 +65,14 @@ class CronJob:
             )
         if plan.schedule and self.shards:
             raise UserError("--scenario cannot be combined with --shards", "leave out --shards")
-        if plan.profile == "conformance" and not (self.wide or self._has_only_own_scenarios):
+        if plan.profile == "conformance" and not (self.wide or self._has_only_custom_scenarios):
             raise UserError(
                 "the profile conformance needs roles that read every Secret, and can become root on a node",
                 "add --wide-rights, or --profile=readonly",
             )
 
     @property
-    def _has_only_own_scenarios(self) -> bool:
+    def _has_only_custom_scenarios(self) -> bool:
         plan = self.plan
         built_in = [
             suite for suite in _schedules.list_suites(plan.inventory, plan.file, None) if not suite.own
@@ -88,13 +86,13 @@ class CronJob:
 
     def build_prerequisites(self) -> list[Manifest]:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
-        (volume,) = _load_template("base/volume.yaml")
-        volume["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
-        volume["metadata"]["name"] = _names.get_object_name(self.plan, volume["metadata"]["name"])
+        (pvc,) = _load_template("base/volume.yaml")
+        pvc["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
+        pvc["metadata"]["name"] = _names.get_object_name(self.plan, pvc["metadata"]["name"])
         if self.plan.schedule:
-            volume["spec"]["resources"]["requests"]["storage"] = "1Gi"
-        only_reads = self.plan.profile == "readonly" or (self._has_only_own_scenarios and not self.wide)
-        roles = self._build_roles("readonly" if only_reads else "conformance")
+            pvc["spec"]["resources"]["requests"]["storage"] = "1Gi"
+        is_read_only = self.plan.profile == "readonly" or (self._has_only_custom_scenarios and not self.wide)
+        roles = self._build_roles("readonly" if is_read_only else "conformance")
         if self.plan.inventory.cluster.provider == "none":
             roles = [manifest for manifest in roles if manifest["kind"] in {"Namespace", "ServiceAccount"}]
         base = paths.DEPLOY / "kubernetes/base"
@@ -103,14 +101,14 @@ class CronJob:
         return [
             *roles,
             *(load_privileged_rbac() if self.wide else []),
-            _set_namespace(volume),
+            _set_namespace(pvc),
             _build_config_map("clusterspec-client", client_files),
             _build_config_map(_names.get_object_name(self.plan, "clusterspec-inventory"), files),
         ]
 
     def list_obsolete_bindings(self) -> list[Manifest]:
         """Return the unneeded role bindings that an installation with other options may have left behind."""
-        if self.plan.schedule:  # the nightly run has the same ServiceAccount, and may need them
+        if self.plan.schedule:  # the nightly run has the same ServiceAccount, and may need the bindings
             return []
         required = self.build_prerequisites()
         candidates = (*self._build_roles("conformance"), *load_privileged_rbac())
@@ -149,7 +147,7 @@ class CronJob:
         options = [option.replace("$", "$$") for option in plan.options]
         container |= {"image": self.image, "args": [*_strip_shard_argument(container), *options, *shard]}
         for volume in job["template"]["spec"]["volumes"]:
-            if reference := _OWN_VOLUMES.get(volume["name"]):
+            if reference := _PER_SCHEDULE_VOLUMES.get(volume["name"]):
                 source, key = volume[reference[0]], reference[1]
                 source[key] = _names.get_object_name(plan, source[key])
             if volume["name"] == "inventory":

@@ -47,7 +47,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     Raises:
         UserError: nothing was changed.
         NoHeartbeat: the CronJob is unchanged.
-        CannotObserve: the API server does not answer.
+        CannotObserve: the API server does not respond.
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()

@@ -35,7 +35,6 @@ class InstallPlan:
     """The schedule and options of an inventory's nightly runs.
 
     Attributes:
-        file: The file from which the inventory was loaded.
         name: The instance name of the nightly run's systemd units, and the name of its folders.
         profile: The name of the set of scenarios to run.
         confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
@@ -90,13 +89,13 @@ class InstallPlan:
     @property
     def longest(self) -> int:
         """The number of seconds after which the scheduler kills a run that has overrun its own deadline."""
-        # A stuck run blocks the next ones of its schedule.
+        # Kill a schedule's run sooner, because a stuck run blocks the following ones.
         delay = 2 * session.GRACE_SECONDS if self.schedule else _KILL_DELAY_SECONDS
         return round(self._settings.deadline + delay)
 
     @property
     def advice(self) -> str:
-        """The recommended settings for the heartbeat monitor and the monitors of features."""
+        """The recommended settings for the heartbeat monitor and the per-feature monitors."""
         settings = self._settings
         lines = [*self._advise_on_features()]
         if settings.heartbeat:
@@ -128,7 +127,7 @@ class InstallPlan:
     def proof(self) -> str:
         """The output line with which the trial run confirms that reporting works."""
         channel = self._settings.channels[0]
-        # Most monitors of features cannot be tested without reporting a result.
+        # Most per-feature monitors cannot be tested without reporting a result.
         return f"{'saved runs' if channel == 'features' else channel}: works"
 
     def variables(self, *, needed: bool) -> list[str]:

@@ -38,11 +38,7 @@ _SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STAT
 class Service:
     """Renders the systemd service and timer for one inventory.
 
-    Attributes:
-        plan: The inventory, schedule and options of the nightly runs.
-        python: The interpreter to run. It must have clusterspec installed, or find the package in `folder`.
-        folder: The working directory of the service.
-
+    The interpreter `python` must have clusterspec installed, or find the package in the working directory `folder`.
     """
 
     plan: InstallPlan
@@ -110,9 +106,9 @@ class Service:
         """List the manual steps that remain after ``--write-to``."""
         account = f"the system user {USER}, " if self.user == USER else ""
         files = ", ".join(self.plan.variables(needed=True))
-        needs = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
+        required = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
         return [
-            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {needs}."
+            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {required}."
         ]
 
     def trial(self, service: str, output: Path) -> str:
