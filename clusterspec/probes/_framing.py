@@ -1,4 +1,4 @@
-"""Prove that the exit status and both streams of a remote command arrived completely.
+"""Verify that the exit status and both output streams of a remote command arrived completely.
 
 `kubectl exec` exits with 0 if its connection closes before the command's status arrives, and does not report missing
 output. A shell on the remote side therefore prints a marker to each stream before and after the command. A stream is
@@ -75,7 +75,7 @@ class Frame:
         """Return the command line that runs `argv` between the markers. See `ExecVantage` for `prefix` and `joined`."""
         # The empty quotes keep the markers out of the shell's command line, which `ps` may print.
         start, end = f'echo --started-""{self.token}--', f'echo --ended-""{self.token}-$code--'
-        # The shell outlives the input, for the reason given in `detach_stdin`.
+        # Keep the shell running until its input is closed, for the reason given in `detach_stdin`.
         drain = "cat >/dev/null 2>&1; " if has_input else ""
         script = f'{start}; {start} >&2; ("$@"); code=$?; {drain}{end}; {end} >&2; exit $code'
         command = (shell_path, "-c", script, "sh", *argv)
@@ -92,7 +92,9 @@ class Frame:
         """
         stdout, stderr = self._split(process.stdout), self._split(process.stderr)
         if stdout is None or stderr is None or stdout[1] != stderr[1]:
-            raise CannotObserve(relay.format_command(process.argv), vantage, self._explain_gap(process))
+            raise CannotObserve(
+                relay.format_command(process.argv), vantage, self._explain_missing_output(process)
+            )
         output, status, late_output = stdout
         # Only a background process of the command writes to standard output after the marker.
         return replace(process, returncode=status, stdout=output + late_output, stderr=stderr[0])
@@ -104,8 +106,8 @@ class Frame:
         status = re.match(r"(\d+)--\n", rest) if marker else None
         return (output, int(status[1]), rest[status.end() :]) if status else None
 
-    def _explain_gap(self, process: _Process) -> str:
-        """Standard output is not quoted, because it may contain a key."""
+    def _explain_missing_output(self, process: _Process) -> str:
+        """Explain a missing marker. Standard output is not quoted, because it may contain a key."""
         messages = re.sub(rf"--\w+-{self.token}[-\d]*\n?", "", _COMMAND_QUERY.sub("", process.stderr)).strip()
         if self.token in process.stdout or f"-{self.token}-" in _COMMAND_QUERY.sub("", process.stderr):
             last_line = messages.rpartition("\n")[2]

@@ -1,6 +1,6 @@
-"""Keeps frequent runs from locking an account, by withholding a refused credential for longer and longer.
+"""Exponential backoff for rejected credentials, so that frequent runs do not lock an account.
 
-Nothing that is derived from a secret is stored: even a salted hash would let a reader test guesses. A credential is
+No value derived from a secret is stored: even a salted hash would let a reader test guesses. A credential is
 identified by its name in the inventory, and a change is recognized by the modification time of its file.
 """
 
@@ -19,19 +19,19 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.state import atomic
 
 _DELAYS_SECONDS = (20 * 60, 2 * 3600, 24 * 3600)
-"""The delay after the first, the second and each further refusal in a row.
+"""The delays after the first, the second and each further consecutive rejection.
 
-The first is short, because a restarting server may refuse a correct password, but exceeds the 15 minutes for which
-Vault counts failed logins.
+The first delay is short, because a restarting server may reject a correct password, but exceeds the 15 minutes for
+which Vault counts failed logins.
 """
 _MAX_EARLY_RETRIES = 2
-"""How often a modified file ends a delay. A secret agent may rewrite the same password before every run."""
+"""How often a modified file may end a delay early. A secret agent may rewrite the same password before every run."""
 _PREFIX = "backoff-"
 
 
 @dataclass(frozen=True, slots=True)
 class _Record:
-    """The refusals in a row of one credential. `modified` is its file's modification time at the last one."""
+    """The consecutive rejections of one credential. `at` and the file's mtime `modified` refer to the last one."""
 
     count: int = 0
     at: float = 0.0
@@ -48,13 +48,12 @@ class _Record:
 
 @dataclass(frozen=True, slots=True)
 class LoginBackoff:
-    """The delays of an inventory's credentials. Other secrets, such as a test's wrong password, are not delayed.
+    """The backoff state of an inventory's credentials. Other secrets, such as a test's wrong password, are not delayed.
 
     Attributes:
         folder: Holds one file for each credential and server that has refused it.
         modified: For each credential name, the modification time of its file before the run, or 0.
-        names: The name of each credential that this process has loaded, by its value or an encoded form of it.
-        now: Returns the current Unix time.
+        names: Maps the value of each loaded credential, plain or encoded, to the credential's name.
 
     """
 
@@ -91,7 +90,7 @@ class LoginBackoff:
             last = _read_record(file)
             early_retries = last.early_retries + bool(last.get_remaining_seconds(now))
             record = _Record(last.count + 1, now, self.modified[name], early_retries)
-            # No run starts if its own folder, which is on the same volume, cannot be written.
+            # Ignoring the error is safe: no run starts unless its folder on the same volume is writable.
             with suppress(OSError):
                 atomic.write(file, json.dumps(asdict(record)).encode())
 

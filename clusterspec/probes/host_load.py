@@ -1,6 +1,6 @@
 """Measures how much time this host's tasks lose while they wait for a CPU.
 
-The measure is the length of the run queue. Pressure stall information cannot serve: it is near 100 % whenever a lab
+The measure is the length of the run queue. Pressure stall information is unsuitable: it is near 100 % whenever a lab
 uses every CPU, however long the queue is. The load average lags by a minute, and counts tasks that wait for a disk.
 
 `probes.deadlines` extends timeouts by the lost time.
@@ -37,13 +37,7 @@ def read_tasks_per_cpu(loadavg: Path = Path("/proc/loadavg")) -> float:
 
 
 class _Sample(NamedTuple):
-    """One measurement of the host's load.
-
-    Attributes:
-        lost_seconds: The total time lost up to this sample.
-        loss_rate: The fraction of each second that is lost from this sample until the next.
-
-    """
+    """A load sample: the total `lost_seconds` so far, and the fraction of time that is lost until the next sample."""
 
     time: float
     lost_seconds: float
@@ -81,19 +75,19 @@ class LoadMonitor:
         slowdown = max(self._read_load() / NORMAL_TASKS_PER_CPU, 1.0)
         with self._lock:
             now = self.now()
-            self._samples.append(_Sample(now, self._sum_losses(now), 1 - 1 / slowdown))
+            self._samples.append(_Sample(now, self._total_lost_seconds(now), 1 - 1 / slowdown))
 
     def count_lost_seconds(self, start: float, end: float) -> float:
         """Return the seconds lost between two readings of `now`."""
         with self._lock:
-            return self._sum_losses(end) - self._sum_losses(start)
+            return self._total_lost_seconds(end) - self._total_lost_seconds(start)
 
     def measure_slowdown(self, seconds: float) -> float:
         """Return the factor by which starvation slowed the last `seconds`; 1 on a host that keeps up."""
         now = self.now()
         return seconds / (seconds - self.count_lost_seconds(now - seconds, now))
 
-    def _sum_losses(self, until: float) -> float:
+    def _total_lost_seconds(self, until: float) -> float:
         if not self._samples:
             return 0.0
         index = bisect.bisect_right(self._samples, until, key=lambda sample: sample.time)

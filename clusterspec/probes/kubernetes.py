@@ -1,7 +1,7 @@
-"""Readers of Kubernetes objects, which return small values.
+"""Re-exports the functions that read Kubernetes objects as small dataclasses.
 
-Every reader raises CannotObserve when the API is unreachable or answers with an error: an empty tuple means that there
-are no objects. `api_health` and `can_write` observe the API itself, and return its failures as values.
+Every function raises CannotObserve if the API is unreachable or returns an error, so an empty tuple means that
+there are no objects. `api_health` and `can_write` observe the API itself, and return its failures as values.
 """
 
 from __future__ import annotations

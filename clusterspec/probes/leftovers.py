@@ -45,7 +45,6 @@ class Leftovers:
         processes: The lab's processes, sorted by PID.
         namespaces: The names of network namespaces under /run/netns.
         mounts: Mount points in the caller's mount namespace.
-        cgroups: The cgroup directories.
         links: Network interfaces in the caller's network namespace.
         rules: Lines of the nftables rule set in that namespace, including iptables-nft rules.
         files: The lab's state directory and at most 99 files in it.
@@ -105,13 +104,9 @@ def find_leftovers(
 ) -> Leftovers:
     """Return everything that belongs to a lab.
 
-    Args:
-        lab: the lab's name. Another lab whose name starts with this one and a hyphen would be included.
-        state: the lab's state directory, which excludes the persistent data that survives a rebuild.
-        proc: the mount point of the proc file system.
-        netns: the folder with the names of network namespaces.
-        vantage: where to list network interfaces and firewall rules; by default this machine.
-
+    Another lab whose name starts with this `lab` and a hyphen would be included. `state` is the lab's state
+    directory, which excludes the persistent data that survives a rebuild. Network interfaces and firewall rules are
+    listed at `vantage`, by default this machine.
     """
     scanner = _LeftoverScanner(lab, state, proc, netns, vantage or LocalVantage("this machine"))
     files, more = scanner.files()

@@ -1,6 +1,6 @@
-"""Files in memory, for programs that read a secret from a path. The kernel frees them with this process.
+"""In-memory files, for programs that read a secret from a path. The kernel frees them when this process exits.
 
-Linux has such files. Elsewhere (macOS) the path is a named pipe, which a thread fills for each reader.
+On Linux, they are memfd files. Elsewhere (macOS) the path is a named pipe, which a thread fills for each reader.
 """
 
 from __future__ import annotations
@@ -112,7 +112,7 @@ def use_private_pipes(argv: Sequence[str]) -> Generator[list[str]]:
 
 
 class _Pipe:
-    """A named pipe that gives its content to one reader after the other."""
+    """A named pipe that serves its whole content to each reader in turn."""
 
     def __init__(self, content: bytes, *, register: bool = True) -> None:
         self.content = content

@@ -55,14 +55,14 @@ def read_tree(page: Page) -> str:
 
 
 def format_tree(page: Page) -> str:
-    """Return the tree for a report, which also lacks the displayed tokens that no step has saved as secrets."""
+    """Return the tree for a report. Token-like words are hidden too, even if no step saved them as secrets."""
     tree = read_tree(page)
     return _POSSIBLE_TOKEN.sub("(not shown)", _excerpts.hide_known_secrets(tree, len(tree)))
 
 
 def _read_frame_tree(frame: Frame) -> str:
     tree = frame.locator(":root").aria_snapshot(timeout=deadlines.scale_timeout(_TIMEOUT_MS))
-    # A field's value is also a part of the names of its row and its cell.
+    # A field's value also appears in the accessible names of its table row and cell.
     values: list[str] = frame.evaluate(_READ_SECRETS_SCRIPT, SECRET_FIELDS)
     for value in sorted(filter(None, values), key=len, reverse=True):
         escaped = json.dumps(value, ensure_ascii=False)[1:-1]
@@ -72,7 +72,10 @@ def _read_frame_tree(frame: Frame) -> str:
 
 
 def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
-    """Name the controls of a kind, the most similar first. Return "" if the page has none and no namesake."""
+    """List the controls of a kind, most similar name first, and any element of another role with that name.
+
+    Return "" if there is nothing to suggest.
+    """
     nodes = [(role, _parse_name(name, quote)) for quote, role, name in _NODE.findall(read_tree(page))]
     names = [name for role, name in nodes if role in _ROLES[kind]]
     unnamed_count = names.count("")
@@ -87,9 +90,11 @@ def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
         repr(_excerpts.redact_and_truncate(name, _MAX_NAME_LENGTH)) for name in ranked[:_MAX_SUGGESTIONS]
     ]
     other_roles = {role for roles in _ROLES.values() for role in roles} - set(_ROLES[kind])
-    namesakes = [role for role, name in nodes if role in other_roles and name.casefold() == wanted.casefold()]
+    same_name_roles = [
+        role for role, name in nodes if role in other_roles and name.casefold() == wanted.casefold()
+    ]
     hints = (
-        f"that name belongs to an element with the role {namesakes[0]}" if namesakes else "",
+        f"that name belongs to an element with the role {same_name_roles[0]}" if same_name_roles else "",
         f"the most similar are {', '.join(quoted)}" if quoted else "",
         f'{unnamed_count} without a name can be used as `the element "CSS"`' if unnamed_count > 0 else "",
     )

@@ -146,7 +146,7 @@ _ERROR, _NOTICE, _MINOR = range(3)
 
 
 class ActionObserver(Protocol):
-    """Keeps a record of the actions in a scenario's windows."""
+    """Records the actions in a scenario's windows."""
 
     def record_action(self, page: Page, description: str) -> None:
         """Note that the current step has acted on a page."""
@@ -159,7 +159,7 @@ class ActionObserver(Protocol):
 
 @dataclass(slots=True)
 class PageEvent:
-    """A message of a page, or a failed request. `text` is unredacted, and `time` is from `time.time`."""
+    """A message that a page showed, or a failed request. `text` is unredacted, and `time` is a Unix time."""
 
     rank: int
     subject: str
@@ -183,8 +183,8 @@ class PageActivity:
     """The events of all pages and frames of one browser context.
 
     Attributes:
-        observer: Is told about each action, if set.
-        action_started_at: When the last action began, from `time.time`.
+        observer: Notified of each action, if set.
+        action_started_at: The Unix time at which the last action began.
         typed_texts: The texts that steps have entered in fields.
         sent_at: When a page last sent a WebSocket message, or 0.
 
@@ -237,12 +237,12 @@ class PageActivity:
         """Describe the last write that contained a text, if all such writes got a server error. Else return ""."""
         if not any(map(_is_server_error, self._write_responses)):
             return ""
-        carriers = [response for response in self._write_responses if _has_sent(response.request, text)]
-        has_failed = carriers and all(map(_is_server_error, carriers))
-        return self._describe_response(carriers[-1]) if has_failed else ""
+        responses = [response for response in self._write_responses if _body_contains(response.request, text)]
+        has_failed = responses and all(map(_is_server_error, responses))
+        return self._describe_response(responses[-1]) if has_failed else ""
 
     def collect_events(self) -> list[PageEvent]:
-        """Return all events, oldest first. Reads the last writes' responses, which passing scenarios never need."""
+        """Return all events, oldest first. Response bodies are read only here, since passing scenarios skip this."""
         for page in self._context.pages:
             for frame in list_loaded_frames(page):
                 with suppress(BrowserError):
@@ -276,8 +276,8 @@ class PageActivity:
     def _describe_request(self, request: Request) -> str:
         """Return the method and the URL, without the origin if that is the page's own."""
         origin = "/".join(request.url.split("/", 3)[:3])
-        is_own = any(page.url.startswith(f"{origin}/") for page in self._context.pages)
-        return f"{request.method} {format_url(request.url).removeprefix(origin * is_own)}"
+        is_same_origin = any(page.url.startswith(f"{origin}/") for page in self._context.pages)
+        return f"{request.method} {format_url(request.url).removeprefix(origin * is_same_origin)}"
 
     def _describe_response(self, response: Response) -> str:
         return f"HTTP {response.status} for {self._describe_request(response.request)}"
@@ -328,7 +328,7 @@ class PageActivity:
             "script",
         }:
             is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
-            # HTTP 501 answers a page that asks whether an optional feature exists.
+            # HTTP 501 is a normal response when a page probes for an optional feature.
             is_broken = _is_server_error(response) and status != HTTPStatus.NOT_IMPLEMENTED
             rank = _ERROR if is_refused_write or is_broken else _MINOR
             self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
@@ -346,13 +346,13 @@ class PageActivity:
 
 
 def has_changed(page: Page, since: float, *, ignore_attributes: bool = False) -> bool:
-    """Return whether any frame has changed since a `time.time`. A frame that is not observed may have."""
+    """Return whether any frame has changed since a Unix time. A frame without the observer counts as changed."""
     arguments = ["restructuredAt" if ignore_attributes else "changedAt", int(since * 1000)]
     return any(frame.evaluate(_HAS_CHANGED_SCRIPT, arguments) for frame in list_loaded_frames(page))
 
 
 def summarize_events(events: Sequence[PageEvent]) -> str:
-    """Quote the most telling events: errors before other messages, and the latest first."""
+    """Quote the most informative events: errors before other messages, and the latest first."""
     quoted: list[tuple[PageEvent, str]] = []
     for event in sorted(events, key=lambda event: (event.rank, -event.time)):
         if len(quoted) == _MAX_QUOTED_EVENTS:
@@ -387,8 +387,8 @@ def _is_server_error(response: Response) -> bool:
     return response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _has_sent(request: Request, text: str) -> bool:
-    """Return whether a request's body has a text, in plain form, in JSON or in a URL-encoded form."""
+def _body_contains(request: Request, text: str) -> bool:
+    """Return whether a request's body contains a text, in plain form, in JSON or URL-encoded."""
     body = (request.post_data_buffer or b"").decode("utf-8", "replace")
     with suppress(ValueError, RecursionError):
         body = json.dumps(json.loads(body), ensure_ascii=False)

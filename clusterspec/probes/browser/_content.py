@@ -1,4 +1,4 @@
-"""Read what a page states: its errors, its main content, and whether it denies access."""
+"""Read a page's error messages and main content, and detect whether the page denies access."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Control, Screen
 
 MAX_DENIAL_LENGTH = 400
-"""Longer content with the status 200 merely mentions a denial."""
+"""The maximum length of a denial page with HTTP 200. A longer page merely mentions a denial."""
 _MAX_EXCERPT_LENGTH = 300
 _READ_CONTENT_SCRIPT = r"""() => {
     const MARGIN = "nav, aside, footer, [role=navigation], [role=banner], [role=contentinfo], [role=complementary]";
@@ -64,13 +64,9 @@ _CONSENT_LABEL = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """The parts of a page that its markup distinguishes.
+    """The main heading, the main text and the error-styled texts of a page.
 
-    Attributes:
-        heading: The main heading, or "".
-        main: The text of the main content without forms and navigation, or "" if the page has no such structure.
-        errors: The texts that are styled as errors.
-
+    `main` excludes forms and navigation. `heading` and `main` are "" if the markup does not identify them.
     """
 
     heading: str = ""
@@ -98,6 +94,6 @@ def format_excerpt(lines: tuple[str, ...]) -> str:
 
 
 def find_way_forward(screen: Screen) -> Control | None:
-    """Return a button such as "Proceed", which makes a page a question rather than a denial."""
+    """Return a button such as "Proceed", which shows that the page is a consent prompt rather than a denial."""
     button = forms.find_consent_button(screen, ())
     return button if button and not button.url and _CONSENT_LABEL.match(button.label) else None

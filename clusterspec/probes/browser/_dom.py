@@ -1,4 +1,4 @@
-"""JavaScript helpers for the page as it is displayed, in which shadow roots and slots change who contains whom."""
+"""JavaScript helpers that traverse a page as it is rendered, following shadow roots and slots."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Act on a page, and tell when a dialog blocks an action or the action has no effect.
+"""Perform actions on a page, and detect when a dialog blocks an action or the action has no effect.
 
-A check fails only on certain evidence, because a working journey must pass. It waits only if that evidence exists.
+A check fails only on conclusive evidence, because a working user journey must pass. It waits only if that evidence
+exists.
 """
 
 from __future__ import annotations
@@ -27,20 +28,20 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
 QUIET_SECONDS = 2.0
-"""How long a loaded page gets to show something optional, or to react to an action."""
+"""How long to wait for a loaded page to show an optional element, or to react to an action."""
 _MAX_LOADING_SECONDS = 15.0
 _SILENT_SECONDS, _MAX_SENDING_SECONDS = 1.5, 5.0
 _POLL_MILLISECONDS = 50
 _TRIAL_MILLISECONDS = 2000
 _SUGGESTION_SECONDS = 1.0
-"""The delay before the first suggestions, and between two. Reading the accessibility tree is slow."""
+"""The delay before suggestions are first built, and between updates. Reading the accessibility tree is slow."""
 _MAX_NAME_LENGTH = 80
 _IS_DENIED_FOCUS_SCRIPT = build_script("""(field, isInert) => {
     const dialogs = listDialogs().filter(dialog => !contains(dialog, field));
     field.focus();
     return !contains(field, getFocused()) && (isInert || dialogs.some(dialog => contains(dialog, getFocused())));
 }""")
-_HAS_TAKEN_SCRIPT = build_script(r"""(field, [text, previous]) => {
+_HAS_ACCEPTED_TEXT_SCRIPT = build_script(r"""(field, [text, previous]) => {
     const simplify = value => value.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
     const value = readValue(field), focused = getFocused();
     if (!field.isConnected || simplify(value) === simplify(text)) return true;
@@ -112,7 +113,7 @@ class ElementSearch:
         return False
 
     def explain_problem(self, screen: Screen) -> str:
-        """Say why the last search failed."""
+        """Explain why the last search failed."""
         if self._problem:
             return self._problem
         if time.monotonic() - self._hinted_at >= _SUGGESTION_SECONDS:
@@ -134,7 +135,7 @@ class ElementSearch:
 
 
 def _explain_obstacle(match: Match, kind: Kind) -> str:
-    """Return why a user cannot use an element, or "". Only a suspicious element costs a round trip."""
+    """Return why a user cannot use an element, or "". The browser is queried only if the element looks blocked."""
     if kind == "field":
         if match.is_disabled:
             return "the field is disabled or read-only"
@@ -151,8 +152,8 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
             match.locator, kind
         )
         if is_blocked and is_disabled and not match.is_inert:
-            empty = ", ".join(map(_quote, match.locator.evaluate(_NAME_EMPTY_FIELDS_SCRIPT)))
-            return f"the element is disabled{empty and f'; these required fields are empty: {empty}'}"
+            empty_fields = ", ".join(map(_quote, match.locator.evaluate(_NAME_EMPTY_FIELDS_SCRIPT)))
+            return f"the element is disabled{empty_fields and f'; these required fields are empty: {empty_fields}'}"
     if not is_blocked:
         return ""
     if match.dialog and (match.is_dialog_blocking or kind == "field"):
@@ -199,14 +200,14 @@ def perform(window: Window, description: str, fail: Callable[[PageCheck], None])
 
 
 def wait_briefly(window: Window, is_met: Callable[[], object], seconds: float = QUIET_SECONDS) -> bool:
-    """Return whether a condition becomes true before the page has been loaded for some seconds."""
+    """Wait for a condition, and return whether it was met. `seconds` count from when the page has loaded."""
     started_at = loading_at = time.monotonic()
     while True:
-        is_last = time.monotonic() - loading_at >= deadlines.scale_timeout(seconds)
+        is_last_poll = time.monotonic() - loading_at >= deadlines.scale_timeout(seconds)
         with suppress(BrowserError):  # the page is navigating
             if is_met():
                 return True
-        if is_last:
+        if is_last_poll:
             return False
         window.page.wait_for_timeout(_POLL_MILLISECONDS)
         if window.is_awaiting_content and time.monotonic() - started_at < _MAX_LOADING_SECONDS:
@@ -245,9 +246,9 @@ def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -
     def has_taken_text() -> bool:
         with suppress(BrowserError):  # the field has submitted its form
             # A field for tags or recipients moves the text into new elements.
-            return field.evaluate(_HAS_TAKEN_SCRIPT, [text, previous_value]) or window.activity.has_reacted(
-                window.page, ignore_attributes=True
-            )
+            return field.evaluate(
+                _HAS_ACCEPTED_TEXT_SCRIPT, [text, previous_value]
+            ) or window.activity.has_reacted(window.page, ignore_attributes=True)
         return True
 
     window.activity.typed_texts.add(text)
@@ -293,7 +294,7 @@ def type_outside_field(window: Window, text: str) -> None:
 
 
 def drag(source: Locator, target: Locator) -> None:
-    """Drag in several moves. Libraries for dragging ignore a single jump, and put a preview under the pointer."""
+    """Drag in several moves. Drag-and-drop libraries ignore a single jump, and put a preview under the pointer."""
     mouse = source.page.mouse
     source.hover()
     start = _get_centre(source)
@@ -306,9 +307,8 @@ def drag(source: Locator, target: Locator) -> None:
             handle.scroll_into_view_if_needed()
             x, y = _get_centre(handle)
             mouse.move(x, y + 1, steps=8)
-            source.page.wait_for_timeout(
-                2 * _POLL_MILLISECONDS
-            )  # libraries look for the drop zone on a timer
+            # Libraries look for the drop zone on a timer.
+            source.page.wait_for_timeout(2 * _POLL_MILLISECONDS)
             mouse.move(x, y)
         finally:
             mouse.up()

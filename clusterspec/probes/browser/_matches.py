@@ -55,11 +55,11 @@ _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
 
 @dataclass(frozen=True, slots=True)
 class Match:
-    """An element that has a name. Only the first match of a search has the fields after `href`.
+    """An element that a search found. The fields after `href` are set only for the first match.
 
     Attributes:
         tag: The element as a selector, such as `button#save.primary`.
-        is_text: Whether the element is no link, button or field.
+        is_text: Whether the element is plain text rather than a link, button or field.
         dialog: The name of an open dialog that does not contain the element, or "".
         is_dialog_blocking: Whether that dialog is modal, or lies over the element.
         cover: The element that may receive a click instead, or "".

@@ -86,21 +86,21 @@ def read_page_texts(page: Page, *, with_generated: bool = False) -> Iterator[str
 
 def shows_result(page: Page, text: str, typed_texts: Collection[str]) -> bool:
     """Return whether a page shows a text. A typed text does not count in a progress or error message."""
-    sources = [typed for typed in typed_texts if has_words(typed, text)]
+    matching_inputs = [typed for typed in typed_texts if has_words(typed, text)]
     page_texts = read_page_texts(page)
-    if sources and not any(map(_UNFINISHED_LINE.search, sources)):
+    if matching_inputs and not any(map(_UNFINISHED_LINE.search, matching_inputs)):
         page_texts = (_UNFINISHED_LINE.sub("", page_text) for page_text in page_texts)
     return any(has_words(page_text, text) for page_text in page_texts)
 
 
 def has_words(page_text: str, text: str) -> bool:
-    """Return whether a reader finds a text in the text of a page."""
+    """Return whether a page's text contains `text` as whole words, ignoring case and typography."""
     wanted, displayed = (collapse_spaces(simplify_typography(part)) for part in (text, page_text))
     return _find_words(displayed, wanted, space=" ")
 
 
 def may_have_words(page_text: str, text: str) -> bool:
-    """Return whether any reading of the text of a page has a text. "Error" is a word of "TypeError"."""
+    """Like `has_words`, but accept any ambiguous reading. For example, "Error" counts as a word of "TypeError"."""
     return has_words(page_text, text) or any(
         _find_words(_CAMEL_CASE.sub(ELEMENT_EDGE, fold(reading)), fold(text), space=f"[ {ELEMENT_EDGE}]")
         for reading in list_readings(page_text, text)

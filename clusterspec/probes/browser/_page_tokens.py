@@ -72,7 +72,7 @@ class PageTokens:
     def get_headers(self, url: str) -> dict[str, str]:
         """Return the headers that the window itself sends to a URL's origin."""
         origin = _get_origin(url)
-        # A browser that has answered a prompt in an earlier scenario adds a header that scripts do not see.
+        # A browser that passed HTTP authentication in an earlier scenario adds a header that scripts do not see.
         if navigation := self._navigations.pop(origin, None):
             with suppress(BrowserError):
                 value = navigation.header_value("authorization") or ""

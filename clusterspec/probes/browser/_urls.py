@@ -1,4 +1,4 @@
-"""Show a page's URL with those parts of its query and fragment that only select a view."""
+"""Format a page's URL for display, keeping only the query and fragment parts that cannot be secret."""
 
 from __future__ import annotations
 

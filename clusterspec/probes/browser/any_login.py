@@ -42,7 +42,6 @@ class Account:
         provider: The hostname of the provider's login form.
         in_doubt: Whether the password was submitted but not accepted. If so, it is not sent again, because another
             attempt could count towards a lockout.
-        totp_seed: The seed of the second factor, or "".
         is_allowed: Returns whether a URL of the provider may receive the password; None allows all.
 
     """
@@ -64,13 +63,9 @@ def sign_in(
 ) -> Outcome:
     """Sign in at a website, waiting at most about `PAGE_TIMEOUT_SECONDS` for each page.
 
-    Args:
-        visitor: The isolated browser session to use.
-        url: The page of the website at which to start.
-        account: The account to sign in with.
-        is_public: Returns whether anonymous users can open a URL. Reaching a protected page counts as success, even
-            if the website shows its own login form behind the authenticating proxy.
-        patience: How many seconds to wait for an idle page to change.
+    `is_public` returns whether anonymous users can open a URL. Reaching a protected page counts as success, even if
+    the website shows its own login form behind the authenticating proxy. `patience` is how many seconds to wait for
+    an idle page to change.
 
     Raises:
         CannotObserve: The login could not be attempted; see `Vantage.dial` and `refusals.track_attempt`.
@@ -82,7 +77,7 @@ def sign_in(
 
 
 class Login:
-    """One login of an account. `is_accepted` tells afterwards whether the provider has accepted the password."""
+    """One login of an account."""
 
     def __init__(
         self,

@@ -55,15 +55,10 @@ _MAX_LABEL_LENGTH = 60
 
 @dataclass(frozen=True, slots=True)
 class Fields:
-    """The input fields of a page, classified by purpose.
+    """The input fields of a page: the username or email (`name`), the first password and the one-time `code`.
 
-    Attributes:
-        name: The username or email field.
-        password: The first password field.
-        code: The field for a one-time code.
-        new_password: Whether the page asks the user to choose a new password.
-        further: Any other required fields that are still empty.
-
+    `new_password` means that the page asks the user to choose a new password. `further` holds any other required
+    fields that are still empty.
     """
 
     name: Control | None = None
@@ -92,7 +87,7 @@ def classify_fields(screen: Screen) -> Fields:
 
 
 def _select_login_form(screen: Screen) -> Screen:
-    """Leave out the forms beside the one with a single password, such as a registration or a newsletter."""
+    """Keep only the form with a single password field, dropping others such as a registration or a newsletter."""
     groups: list[list[Control]] = [[]]
     for control in screen.controls:
         groups[-1].append(control)
@@ -180,7 +175,7 @@ def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
     )
     if extra_fields and not fields.code:
         labels = ", ".join(repr(control.label or control.hints) for control in extra_fields)
-        # A provider that starts again after a wrong password asks for the name.
+        # After a wrong password, a provider may restart the login and ask for the username.
         return "" if screen.fields == [fields.name] else f"more than a name and a password ({labels})"
     return "" if fields.name and not fields.code else _detect_second_factor(screen)
 

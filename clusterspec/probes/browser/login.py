@@ -31,7 +31,7 @@ Outcome = Landed | Refused | Stuck | NetworkFailure
 
 @dataclass(frozen=True, slots=True)
 class SignedOut:
-    """The state after a sign-out. All fields describe what was observed afterwards.
+    """The state that was observed after a sign-out.
 
     Attributes:
         known: Whether the browser is still signed in to the application.

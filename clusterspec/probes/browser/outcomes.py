@@ -7,12 +7,7 @@ from dataclasses import dataclass, field
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The identity provider signed the user in.
-
-    Attributes:
-        asked: Whether the provider prompted for the password, rather than reusing a session.
-
-    """
+    """The identity provider signed the user in. `asked` is false if it reused a session without a password prompt."""
 
     asked: bool
 
@@ -26,7 +21,6 @@ class Refused:
 
     Attributes:
         by: Who rejected the login: "the identity provider", or the application.
-        message: The error message that was shown.
         retry_after: The seconds until a rate limit allows another login; 0 for any other rejection.
         access_denied: Whether the user is known to lack access, as opposed to having a wrong password.
 
@@ -70,7 +64,6 @@ class Landed:
     """A login to an application with a dedicated page driver succeeded.
 
     Attributes:
-        administrator: Whether the user has administrator access in the application.
         asked: Whether the identity provider prompted for the password.
         seconds: The duration of the whole login.
 
@@ -103,11 +96,8 @@ class Arrived:
 class NeedsPerson:
     """The login cannot be automated, because the provider requires more than a username and password.
 
-    Attributes:
-        url: The page that asks for the extra input.
-        wants: A description of that input, such as "a passkey".
-        after_password: Whether the password had already been submitted.
-
+    `wants` describes the extra input, such as "a passkey". `after_password` means that the password was already
+    sent.
     """
 
     url: str

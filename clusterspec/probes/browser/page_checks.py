@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 STILL_LOADING = "the page is still loading"
 _LOGIN_PAGE_EXTRAS = re.compile(r"account|register|sign.?up|language|theme", re.IGNORECASE)
-"""Buttons that change something, but are no sign of an application behind the login."""
+"""Buttons that are common on login pages, and so do not indicate application content."""
 _MAX_HEADING_LENGTH = 40
 _MAX_LISTED_CONTROLS = 25
 
@@ -106,12 +106,14 @@ def _build_layout(screen: Screen) -> Layout:
 
 def _list_redirects(window: Window, requested_url: str) -> list[str]:
     """Return the pages that were requested since a URL was last opened."""
-    starts = [index for index, url in enumerate(window.visited) if barriers.is_same_page(url, requested_url)]
-    return window.visited[starts[-1] + 1 :] if starts else []
+    open_indexes = [
+        index for index, url in enumerate(window.visited) if barriers.is_same_page(url, requested_url)
+    ]
+    return window.visited[open_indexes[-1] + 1 :] if open_indexes else []
 
 
 def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: bool) -> str:
-    """Require a loaded page of the application at `url`. Only there does the absence of a text prove anything."""
+    """Require a loaded page of the application at `url`, because only there is the absence of a text meaningful."""
     if window.failure or window.status >= HTTPStatus.BAD_REQUEST:
         return (
             window.failure
@@ -157,12 +159,12 @@ def _explain_no_denial_page(
         if signed_in:
             return "the page asks for a login, so the session may have ended"
         # Public content can have a login box too.
-        is_elsewhere = window.was_redirected or _has_left(requested_url, screen.url)
+        is_elsewhere = window.was_redirected or _is_other_page(requested_url, screen.url)
         if is_elsewhere or sum(map(len, screen.lines)) <= MAX_DENIAL_LENGTH:
             return ""
     if not (problem := _explain_no_denial_text(window, screen)):
         return ""
-    if _has_left(requested_url, screen.url):
+    if _is_other_page(requested_url, screen.url):
         if signed_in and not screen.has_sign_out and forms.asks_for_login(screen, ()):
             return "the page offers a login, so the session may have ended"
         if page_exists and host_and_port_of(requested_url) == host_and_port_of(screen.url):
@@ -174,7 +176,7 @@ def _explain_no_denial_page(
     return f"{problem}; {describe_text(screen)}"
 
 
-def _has_left(requested_url: str, url: str) -> bool:
+def _is_other_page(requested_url: str, url: str) -> bool:
     """Return whether a URL is neither the requested page, nor below it, nor a variant such as /de/admin.html."""
     if not requested_url:
         return False

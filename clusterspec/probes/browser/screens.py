@@ -106,8 +106,6 @@ class Control:
         index: The position among the page's controls.
         type: The type of an input field, or "button" for a button or link.
         hints: The element's `name`, `id`, `autocomplete` and `inputmode` attributes, joined by spaces.
-        url: The target of a link.
-        filled: Whether a field has a value.
         submits: For a button, whether it submits its form. For a field, whether its form has a submit button, so
             that pressing Enter submits the form.
 
@@ -129,10 +127,9 @@ class Screen:
 
     Attributes:
         lines: The visible text.
-        controls: The visible fields, links and buttons.
         passkey: Whether the page has requested a passkey.
         has_sign_out: Whether the page has a sign-out control, even inside a closed menu.
-        content: The first lines for a quotation: dialogs and the main content come before the navigation.
+        content: The lines to quote in messages. Dialogs and the main content come before the navigation.
 
     """
 
@@ -164,7 +161,6 @@ class Window:
     """Tracks the navigations and requests of a browser window and its popups.
 
     Attributes:
-        visitor: The isolated browser session that owns the window.
         visited: The URLs of all pages requested so far, including redirects.
         status: The HTTP status of the latest page; 0 before the first response.
         failure: Why the latest page failed to load, or "".
@@ -192,7 +188,7 @@ class Window:
         context.on("response", self._on_response)
         context.on("requestfinished", self._on_request_finished)
         context.on("requestfailed", self._on_request_failed)
-        # Last, because its listeners wait for the browser. Later listeners would get their events out of order.
+        # Register last: these listeners block on the browser, so later ones would get their events out of order.
         self.activity = PageActivity(context)
 
     @property
@@ -283,7 +279,7 @@ class Window:
             self._pending.clear()
             self._request_counts.clear()
         self._request_counts[strip_query(request.url)] += 1
-        # Playwright reports no end for the script of a shared worker, which only its name gives away.
+        # Playwright never reports a shared worker's script as finished. Only the file name identifies such a script.
         if (
             request.resource_type == "script"
             and "worker" in strip_query(request.url).rpartition("/")[2].lower()

@@ -67,12 +67,8 @@ _VIEWPORT = {"width": 1200, "height": 900}
 class Visit:
     """A snapshot of the page in a browser window.
 
-    Attributes:
-        url: The URL without its query and fragment, which may hold codes and tokens.
-        status: The HTTP status of the page; None if unknown.
-        text: The beginning of the visible text.
-        console: The errors and warnings in the JavaScript console.
-
+    `url` omits the query and fragment, which may hold codes and tokens. `status` is None if unknown. `text` is the
+    beginning of the visible text, and `console` holds the JavaScript console's errors and warnings.
     """
 
     url: str
@@ -159,11 +155,11 @@ class Visitor:
 
     @property
     def console(self) -> tuple[str, ...]:
-        """Errors and warnings of scripts so far."""
+        """The JavaScript errors and warnings so far."""
         return tuple(self._console)
 
     def secrets(self) -> Iterator[tuple[str, str]]:
-        """Name and value of session cookies and of stored tokens."""
+        """Yield the name and value of each session cookie and stored token."""
         with suppress(BrowserError):
             for cookie in self.context.cookies():
                 if stored_secrets.is_secret_cookie(cookie):

@@ -36,10 +36,8 @@ _NO_HEADERS: Mapping[str, str] = {}
 class Site:
     """Where to sign in to an application.
 
-    Attributes:
-        login_start: The URL that starts a login.
-        role: The role for Vault's OIDC auth method; "" for other applications.
-
+    `login_start` is the URL that starts a login. `role` is for Vault's OIDC auth method, and "" for other
+    applications.
     """
 
     login_start: str

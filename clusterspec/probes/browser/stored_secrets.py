@@ -1,4 +1,4 @@
-"""Tell the secrets in a browser's cookies and web storage from its settings.
+"""Distinguish secrets from ordinary settings in a browser's cookies and web storage.
 
 A setting that is mistaken for a secret would be redacted everywhere, and would suppress screenshots that show it.
 """

@@ -18,9 +18,8 @@ def parse_seed(seed: str) -> TOTP:
     """Parse a base32 seed or an otpauth:// URI. The ValueError for a malformed seed does not quote it."""
     try:
         is_uri = seed.lstrip().lower().startswith("otpauth://")
-        with warnings.catch_warnings(
-            action="ignore"
-        ):  # pyotp warns about short seeds, which the server chose
+        # pyotp warns about short seeds, which the server chose.
+        with warnings.catch_warnings(action="ignore"):
             generator = (
                 pyotp.parse_uri(seed.strip()) if is_uri else TOTP("".join(seed.replace("-", " ").split()))
             )

@@ -148,7 +148,7 @@ def measure_pools(objects: Objects) -> Iterator[Level]:
         try:
             address_ranges = AddressPool(name_of(pool), tuple(spec.get("addresses") or ())).ranges
         except ValueError:
-            continue  # MetalLB assigns nothing from it
+            continue  # MetalLB assigns no addresses from an invalid pool
         integer_ranges = [(first.version, range(int(first), int(last) + 1)) for first, last in address_ranges]
         size = sum(block.stop - block.start for _, block in integer_ranges)
         if spec.get("autoAssign", True) and size > 1:

@@ -85,11 +85,11 @@ def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, d
         with suppress(ValueError):
             certificates.append(x509.load_pem_x509_certificate(pem))
     if certificates:
-        decisive = (max if _is_ca(certificates[0]) else min)(
+        limiting_certificate = (max if _is_ca(certificates[0]) else min)(
             certificates, key=lambda certificate: certificate.not_valid_after_utc
         )
-        description = f"the certificate {decisive.subject.rfc4514_string()}".rstrip()
-        yield description, decisive.not_valid_before_utc, decisive.not_valid_after_utc
+        description = f"the certificate {limiting_certificate.subject.rfc4514_string()}".rstrip()
+        yield description, limiting_certificate.not_valid_before_utc, limiting_certificate.not_valid_after_utc
 
 
 def _is_ca(certificate: x509.Certificate) -> bool:

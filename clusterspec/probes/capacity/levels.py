@@ -44,13 +44,11 @@ BYTES_UNIT = "bytes"
 
 @dataclass(frozen=True, slots=True)
 class Level:
-    """The current usage of a limited resource.
+    """The current usage of a limited resource of an object, such as a node or a PVC.
 
     Attributes:
-        object: The object that has the resource, such as a node or a PVC.
         what: The name of the resource, such as "space" or "inodes".
         rule: The rule under which a nearly exhausted resource is reported.
-        remediation: The advice to include in that report.
         unit: The unit of `used` and `limit`: `BYTES_UNIT`, or "" for a plain number.
         full: The fraction of the limit from which the resource counts as nearly full.
 
@@ -154,13 +152,9 @@ def forecast_exhaustion(
 
 @dataclass(frozen=True, slots=True)
 class Expiry:
-    """The expiry date of a credential.
+    """The expiry time, in UTC, of a credential that `object` holds.
 
-    Attributes:
-        object: The object that holds the credential, such as a Secret.
-        what: A description of the credential for messages, such as "the JWT in its key token".
-        ends: When the credential expires, in UTC.
-
+    `what` describes the credential in messages, such as "the JWT in its key token".
     """
 
     object: Ref

@@ -1,8 +1,9 @@
 """Run a program in a pod whose image may have no shell to print the markers of `probes._framing`.
 
 The container runtime sends the exit status as the last message of the connection, even for a success, so the status
-proves that all output has arrived. kubectl hides whether that message came. So does the API server, which translates
-version 5 of the protocol but passes version 4 through. Version 4 cannot close the program's input, so there is none.
+proves that all output has arrived. kubectl hides whether that message came, and so does the API server when it
+translates version 5 of the protocol. This module therefore uses version 4, which is passed through. Version 4 cannot
+close the program's input, so the program gets no input.
 """
 
 from __future__ import annotations
@@ -47,13 +48,13 @@ def run(api: Api, pod: Ref, container: str | None, argv: Sequence[str], timeout:
         CannotObserve: the program could not start, timed out, or its exit status did not arrive.
 
     """
-    what, where = relay.format_command(argv), f"the pod {pod.namespace}/{pod.name}"
+    command, location = relay.format_command(argv), f"the pod {pod.namespace}/{pod.name}"
     path, started_at = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}", time.monotonic()
     try:
         container = container or _select_container(api.get(str(pod), path) or {})
         query = {"container": container, "command": list(argv), "stdout": "true", "stderr": "true"}
         tunnel: Any = _websockets.open_websocket(
-            api, what, f"{path}/exec?{urlencode(query, doseq=True)}", timeout
+            api, command, f"{path}/exec?{urlencode(query, doseq=True)}", timeout
         )
     except CannotObserve:
         return None
@@ -63,16 +64,16 @@ def run(api: Api, pod: Ref, container: str | None, argv: Sequence[str], timeout:
             and error.status_code not in _AMBIGUOUS_STATUSES
         ):
             return None
-        raise CannotObserve(what, where, _websockets.describe_error(error)) from None
+        raise CannotObserve(command, location, _websockets.describe_error(error)) from None
     with contextlib.closing(tunnel.sock):
         try:
             channels = _receive_channels(tunnel, timeout)
         except TimeoutError:
-            raise CannotObserve(what, where, f"it timed out after {timeout:g} s") from None
+            raise CannotObserve(command, location, f"it timed out after {timeout:g} s") from None
     status = parse_json_object(bytes(channels[_STATUS])) or {}
     if (code := _parse_exit_code(status)) is None:
         reason = status.get("message") or "the connection closed before the exit status arrived"
-        raise CannotObserve(what, where, _RUNTIME_PREFIX.sub("", str(reason)))
+        raise CannotObserve(command, location, _RUNTIME_PREFIX.sub("", str(reason)))
     stdout, stderr = (channels[channel].decode(errors="replace") for channel in (_STDOUT, _STDERR))
     return Completed(tuple(argv), code, stdout, stderr, time.monotonic() - started_at)
 

@@ -1,6 +1,6 @@
 """Provides the ID token of a kubeconfig's OIDC `auth-provider`, and leaves its renewal to kubectl.
 
-Many providers accept a refresh token only once. Whoever uses it must therefore store its successor in the user's
+Many providers accept a refresh token only once. A client must therefore store the new refresh token in the user's
 kubeconfig, or the user is signed out. kubectl does that, and also verifies the provider's certificate.
 """
 
@@ -126,7 +126,7 @@ def _find_user_file(config: Kubeconfig) -> Path:
 
 
 def _require_writable(config: Kubeconfig, user_file: Path) -> None:
-    """Raise NotRenewed unless kubectl can store the new tokens. It would only notice after using the old one."""
+    """Raise NotRenewed unless kubectl can store the new tokens. kubectl finds out only after using the old token."""
     for file in config.files:
         if (lock_file := Path(f"{file}.lock")).exists():
             raise NotRenewed(f"{lock_file} exists; remove it if no kubectl is running")

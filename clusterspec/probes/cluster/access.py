@@ -52,13 +52,7 @@ class Identity:
 
 @dataclass(frozen=True, slots=True)
 class Allowed:
-    """The request was allowed. All instances compare equal.
-
-    Attributes:
-        identity: The impersonated identity, or None for the kubeconfig's user.
-        path: The API path of the request.
-
-    """
+    """The request to `path` was allowed. `identity` is None for the kubeconfig's user. All instances are equal."""
 
     identity: Identity | None = field(default=None, compare=False)
     path: str = field(default="", compare=False)
@@ -100,12 +94,12 @@ class BootstrapToken:
 
 
 def may_read_secrets(api: Api, identity: Identity | None = None) -> Allowed | Denied:
-    """Tell whether an identity, or else the operator, may list the Secrets of all namespaces."""
+    """Check whether an identity, by default the operator, may list the Secrets of all namespaces."""
     return _request_as(api, identity, "GET", "/api/v1/secrets?limit=1", "the secrets")
 
 
 def may_annotate_node(api: Api, identity: Identity, node: str) -> Allowed | Denied:
-    """Tell whether an identity may annotate a node, by a dry run."""
+    """Check with a dry run whether an identity may annotate a node."""
     body = {"metadata": {"annotations": {_ANNOTATION: identity.user}}}
     return _request_as(api, identity, "PATCH", f"/api/v1/nodes/{node}?dryRun=All", f"node {node}", body)
 

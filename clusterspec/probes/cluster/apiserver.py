@@ -1,4 +1,4 @@
-"""Whether a Kubernetes API server is ready, and whether it accepts writes."""
+"""Check whether a Kubernetes API server is ready, and whether it accepts writes."""
 
 from __future__ import annotations
 
@@ -43,14 +43,7 @@ class HttpStatus:
 
 @dataclass(frozen=True, slots=True)
 class ApiHealth:
-    """The result of a request to an API server's /readyz endpoint.
-
-    Attributes:
-        answering: Whether the server reported that it is ready.
-        outcome: The response, or the network failure.
-        seconds: The duration of the request.
-
-    """
+    """The result of a request to /readyz. `answering` is true if the API server reported that it is ready."""
 
     answering: bool
     outcome: HttpStatus | NetworkFailure

@@ -39,13 +39,7 @@ RESTORED_ETCD_URL = "http://127.0.0.1:12379"
 
 @dataclass(frozen=True, slots=True)
 class Snapshot:
-    """A snapshot file.
-
-    Attributes:
-        size: The size in bytes.
-        taken: The modification time, in UTC.
-
-    """
+    """A snapshot file. `size` is in bytes, and `taken` is the modification time in UTC."""
 
     file: str
     size: int
@@ -107,14 +101,7 @@ class Folder:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """The state of a Job.
-
-    Attributes:
-        succeeded: The number of pods that succeeded.
-        failed: The number of pods that failed.
-        over: Why the Job has failed permanently; "" if it has not.
-
-    """
+    """The pod counts of a Job. `over` is the reason why the Job has failed permanently; "" if it has not."""
 
     name: str
     succeeded: int = 0
@@ -173,7 +160,6 @@ def find_snapshot_dir(api: Api, namespace: str, name: str) -> Folder | None:
 
 
 def _get_affinity_nodes(volume: JsonObject) -> list[str]:
-    """Return the nodes of a volume's affinity."""
     terms = get_list(volume, "nodeAffinity", "required", "nodeSelectorTerms")
     expressions = (expression for term in terms for expression in get_list(term, "matchExpressions"))
     return [
@@ -221,7 +207,7 @@ def etcd_snapshot_revision(pod: Vantage, snapshot: Snapshot) -> Revision:
 
 
 def etcd_revision(pod: Vantage) -> Revision:
-    """Return the revision of the etcd in a pod. Raises CannotObserve until it answers."""
+    """Return the revision of the etcd in a pod. Raises CannotObserve until etcd responds."""
     argv = ("etcdctl", f"--endpoints={RESTORED_ETCD_URL}", "get", "/", "--limit=1", "--write-out=json")
     return _read_revision(pod, "etcd's revision", argv, "header")
 

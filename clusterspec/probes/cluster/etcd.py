@@ -35,7 +35,7 @@ class Certificates:
 
 @dataclass(frozen=True, slots=True)
 class EtcdRefused(NetworkFailure):
-    """The member answered with an error, for example that there is no leader."""
+    """The member responded with an error, for example that there is no leader."""
 
     status: int
     reason: str
@@ -48,11 +48,8 @@ class EtcdRefused(NetworkFailure):
 class Status:
     """The status of one etcd member.
 
-    Attributes:
-        member: The member's id in hexadecimal.
-        leader: The leader's id in hexadecimal; "" if the member knows no leader.
-        quota_bytes: The database size limit; 0 if etcd does not report it.
-
+    `member` and `leader` are hexadecimal ids; `leader` is "" if the member knows no leader. `quota_bytes` is the
+    database size limit, or 0 if etcd does not report it.
     """
 
     member: str

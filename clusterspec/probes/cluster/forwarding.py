@@ -62,7 +62,7 @@ class Forwarded:
         """Connect to a port of the pod, ignoring `host`. If the port is closed, the socket reports EOF at once.
 
         Raises:
-            CannotObserve: the API server does not answer, or refuses.
+            CannotObserve: the API server does not respond, or rejects the request.
 
         """
         del host

@@ -67,9 +67,7 @@ class Api:
     Each request opens a new connection, because an idle one may lead to a server that is down. Only within
     ``with api.burst:``, for example when listing every kind, do requests share connections.
 
-    Attributes:
-        client: the official client, which connects from `vantage` too.
-
+    The attribute `client` is the official client, which also connects from `vantage`.
     """
 
     burst = ConnectionReuse()  # the default for subclasses that open no connections
@@ -165,17 +163,10 @@ class Api:
     def get(
         self, what: str, path: str, *, optional: bool = False, metadata: bool = False
     ) -> JsonObject | None:
-        """Return the object at an API path.
+        """Return the object at an API path. Raises CannotObserve if there is no response, or an error response.
 
-        Args:
-            what: A description of the object for error messages.
-            path: The API path.
-            optional: Whether to return None, instead of raising, if the object does not exist.
-            metadata: For a list, whether to request only the metadata of each item.
-
-        Raises:
-            CannotObserve: There was no response, or the response is an error.
-
+        If `optional` is true, return None for an object that does not exist. For a list, `metadata` requests only
+        the metadata of each item.
         """
         reply = self._get_response(what, path, metadata=metadata)
         # For an unknown API group, the server returns Go's plain 404 page instead of a Status object.
@@ -354,9 +345,8 @@ class Api:
                         reason = f"{error.original_error} ({self._describe_route()})"
                     raise CannotObserve(what, self.vantage.name, reason) from error
                 return failure
-            return (
-                TimedOut(limits.total) if bounded.expired else reply
-            )  # a truncated answer may look complete
+            # A response that the timeout truncated may look complete.
+            return TimedOut(limits.total) if bounded.expired else reply
 
 
 def _parse_retry_after(reply: urllib3.BaseHTTPResponse | NetworkFailure) -> int | None:
@@ -380,7 +370,7 @@ def format_api_error(reply: urllib3.BaseHTTPResponse) -> str:
 
 
 def is_forbidden(error: CannotObserve) -> bool:
-    """Whether the API server knows the user, and has denied the request."""
+    """Whether the user was authenticated, but the request was denied (HTTP 403)."""
     return error.because.startswith(_STATUS_DESCRIPTIONS[HTTPStatus.FORBIDDEN])
 
 

@@ -78,7 +78,7 @@ def get_credential(config: Kubeconfig, seconds: float) -> Credential:
 
 
 def invalidate_credential(config: Kubeconfig) -> None:
-    """Note that the server did not accept the credential, so that a plugin is asked for a new one."""
+    """Record that the server rejected the credential, so that a credential plugin runs again."""
     if config.user.get("exec"):
         _get_plugin(config).invalidate()
 

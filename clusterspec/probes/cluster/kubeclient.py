@@ -101,7 +101,7 @@ def _select_proxy(access: Kubeconfig, vantage: Vantage, server: str) -> _Proxy |
         return _parse_proxy(url, "proxy-url", f"the proxy-url of {access}")
     while isinstance(vantage, Limited):
         vantage = vantage.place
-    # The variables describe only this machine's network. An exemption of the cluster covers each of its servers.
+    # The variables describe only this machine's network. Exempting the cluster exempts all of its servers.
     if (
         isinstance(vantage, LocalVantage)
         and proxy_variables.select_variable(access.server)
@@ -153,7 +153,7 @@ def _add_request_headers(pools: Any, access: Kubeconfig) -> None:
     def urlopen_with_headers(*request: Any, **kwargs: Any) -> Any:
         headers = urllib3.HTTPHeaderDict(kwargs.get("headers"))
         headers.setdefault("User-Agent", build_user_agent())
-        # A part of a gzip stream cannot be decompressed.
+        # Do not compress range requests: part of a gzip stream cannot be decompressed.
         if access.cluster.get("disable-compression") is not True and "Range" not in headers:
             headers.setdefault("Accept-Encoding", "gzip")
         headers.extend(impersonation)

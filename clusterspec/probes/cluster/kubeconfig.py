@@ -73,7 +73,7 @@ class Kubeconfig:
     def destination(self) -> str:
         """A key made of all settings that determine the target server and the acting user."""
         impersonation = [self.user.get(key) for key in _IMPERSONATION_KEYS]
-        # Extensions are notes of other programs, such as the time of the last start.
+        # Ignore extensions: other programs store changing data there, such as the time of the last start.
         cluster = {key: value for key, value in self.cluster.items() if key != "extensions"}
         return repr(
             (self.files, self.context, self.names.get("user"), impersonation, sorted(cluster.items()))
@@ -95,7 +95,7 @@ class Kubeconfig:
 
 
 def _drop_refresh_token(user: JsonObject) -> JsonObject:
-    """With a copy, kubectl could use a single-use token but not store its successor, and so sign the user out."""
+    """Remove the refresh token. kubectl cannot store its replacement in a copy, which would sign the user out."""
     settings = dict(mapping_or_empty(user, "auth-provider", "config"))
     if settings.pop("refresh-token", None) is None:
         return user
@@ -185,10 +185,7 @@ def read(files: Sequence[Path], context: str | None = None) -> Kubeconfig:
 class MergedKubeconfigs:
     """The merged contents of several kubeconfig files. Raises Unusable.
 
-    Attributes:
-        current: the name of the current context; "" if there is none.
-        clusters, contexts, users: the entries by their names.
-
+    `current` is the name of the current context, or "". `clusters`, `contexts` and `users` are keyed by name.
     """
 
     def __init__(self, files: Sequence[Path], documents: Iterable[JsonObject] | None = None) -> None:

@@ -23,13 +23,7 @@ _FILE_PATH_KEYS = ("certificate-authority", "client-certificate", "client-key", 
 
 
 class Unusable(Exception):
-    """The kubeconfig is unusable. The error never contains credentials.
-
-    Attributes:
-        says: The message that states the problem.
-        change: Advice on how to fix the problem.
-
-    """
+    """The kubeconfig is unusable. `says` states the problem and `change` the fix; neither contains credentials."""
 
     def __init__(self, says: str, change: str) -> None:
         super().__init__(f"{says}: {change}")

@@ -41,14 +41,12 @@ class Node:
     """A summary of a Node.
 
     Attributes:
-        ready: Whether the Ready condition is "True".
         reason: The Ready condition, formatted as text.
         internal_addresses: The InternalIP addresses, in the API's order.
         roles: The suffixes of the `node-role.kubernetes.io/` labels, plus a control-plane role from the label
             `kubernetes.io/role`.
         pod_cidr: The pod CIDR; on a dual-stack node, the IPv4 one.
         taints: The taints as sorted "KEY=VALUE:EFFECT" strings.
-        schedulable: False if the node is cordoned.
         balanced: False if a label excludes the node from external load balancers.
 
     """
@@ -80,7 +78,6 @@ class Pod:
     """A summary of a Pod.
 
     Attributes:
-        ready: Whether the Ready condition is "True".
         reason: Why containers are waiting or have terminated, such as "CrashLoopBackOff".
         sysctls: The sorted names of the sysctls in the pod's security context.
 

@@ -21,13 +21,7 @@ _NEVER = datetime.min.replace(tzinfo=UTC)
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """A core/v1 Event.
-
-    Attributes:
-        subject: The involved object, as "KIND/NAME".
-        last: When the event last occurred, in UTC.
-
-    """
+    """A core/v1 Event. `subject` is the involved object as "KIND/NAME", and `last` the last occurrence in UTC."""
 
     type: str
     reason: str

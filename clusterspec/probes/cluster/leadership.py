@@ -16,10 +16,8 @@ if TYPE_CHECKING:
 class Leadership:
     """The state of a leader election Lease.
 
-    Attributes:
-        holder: The leader's `holderIdentity`, in the form "HOST_UUID"; "" if there is no leader.
-        renewed: When the Lease was last renewed; None if it never was.
-
+    `holder` is the leader's `holderIdentity`, "HOST_UUID", or "" without a leader. `renewed` is None if the Lease
+    was never renewed.
     """
 
     holder: str

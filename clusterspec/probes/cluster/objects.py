@@ -1,4 +1,4 @@
-"""All objects of a cluster with a digest of their specification, to detect changes.
+"""Lists all objects of a cluster with a digest of their content, to detect changes.
 
 Volatile data is excluded: status, leases, events, endpoints, the Jobs of CronJobs and their pods, and computed
 objects such as metrics. Secrets are read, and only their digests are kept.
@@ -33,14 +33,7 @@ _VOLATILE_ANNOTATIONS = ("control-plane.alpha.kubernetes.io/leader",)
 
 
 class Kind(NamedTuple):
-    """A kind of object that the API serves.
-
-    Attributes:
-        group: The path of the API group and version, such as "/apis/apps/v1".
-        plural: The resource name, such as "deployments".
-        name: The name of the kind, such as "Deployment".
-
-    """
+    """A kind that the API serves, such as ("/apis/apps/v1", "deployments", "Deployment")."""
 
     group: str
     plural: str
@@ -53,7 +46,6 @@ class Object:
 
     Attributes:
         kind: The resource as "PLURAL.GROUP", or "PLURAL" in the core group.
-        uid: The UID, which changes when the object is recreated.
         content: The SHA-256 digest of the object, excluding its status and volatile metadata.
         generation: The value of `metadata.generation`; 0 for kinds that have none.
         labels: The object's labels, plus any annotations of GitOps tools.

@@ -17,7 +17,7 @@ SHORT_SECONDS = 10.0
 _READ_SECONDS = 60.0
 """The default for reading objects. It equals kube-apiserver's own default limit."""
 _MAX_SECONDS = 86400.0
-"""Stands for "no limit", because timers need a finite value."""
+"""Represents "no limit", because timers need a finite value."""
 _CONNECT_SECONDS, _MAX_CONNECT_SECONDS = 5.0, 30.0
 _TOTAL_FACTOR = 3
 _FORWARDED_PATH = re.compile(r"/api/v1/(nodes|namespaces/[^/]+/(pods|services))/[^/?]+/(log|proxy)\b")
@@ -53,7 +53,7 @@ def override_timeout(text: str) -> Generator[None]:
 
 
 def unless_overridden(seconds: float) -> float | None:
-    """Return a `timeout` for `Api` that yields to the user's timeout."""
+    """Return `seconds` as the `timeout` for `Api`, or None if the user has set a timeout."""
     return None if os.environ.get(ENV_VARIABLE) else seconds
 
 

@@ -25,12 +25,8 @@ _SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:"
 class Right:
     """An RBAC permission.
 
-    Attributes:
-        verb: The RBAC verb, such as "list".
-        resource: A resource such as "pods/exec" or "deployments.apps", or a non-resource URL such as "/readyz".
-        namespace: The namespace, or "" for the whole cluster.
-        name: The name of one object, or "" for all objects.
-
+    `resource` is a resource such as "pods/exec" or "deployments.apps", or a non-resource URL such as "/readyz". An
+    empty `namespace` means the whole cluster, and an empty `name` means all objects.
     """
 
     verb: str
@@ -49,18 +45,18 @@ class Right:
         return f"{self.verb} {self.resource}{scope}"
 
 
-_needed: set[Right] = set()
+_recorded_permissions: set[Right] = set()
 
 
 def record_permissions(*rights: Right) -> None:
     """Record permissions that the next request needs."""
-    _needed.update(rights)
+    _recorded_permissions.update(rights)
 
 
 def take_recorded_permissions() -> frozenset[Right]:
     """Return and clear the permissions that this process has recorded."""
-    permissions = frozenset(_needed)
-    _needed.difference_update(permissions)
+    permissions = frozenset(_recorded_permissions)
+    _recorded_permissions.difference_update(permissions)
     return permissions
 
 

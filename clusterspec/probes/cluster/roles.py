@@ -1,4 +1,4 @@
-"""The rules of Roles and ClusterRoles as text."""
+"""Formats the rules of Roles and ClusterRoles as text."""
 
 from __future__ import annotations
 

@@ -41,11 +41,9 @@ def find_stale_status(api: Api, node: str, cut: datetime) -> tuple[str, ...]:
 
 
 def ready_since(api: Api) -> dict[str, datetime]:
-    """Return for each namespace when (UTC) the last of its ready pods became ready with its present containers.
+    """Return, for each namespace, when (UTC) its last ready pod became ready with its current containers.
 
-    Raises:
-        CannotObserve: The API is unreachable or returned an error.
-
+    Raises CannotObserve if the API is unreachable or returns an error.
     """
     ready_times = (
         (

@@ -46,7 +46,6 @@ class Volume:
     """A PersistentVolume.
 
     Attributes:
-        phase: "Available", "Bound", "Released" or "Failed".
         claim: The "NAMESPACE/NAME" of the PVC that the volume is reserved for, or "".
         node: For a local volume, the only node that can mount it; otherwise "".
 
@@ -69,11 +68,7 @@ class Volume:
 class Claim:
     """A PersistentVolumeClaim (PVC).
 
-    Attributes:
-        phase: "Pending", "Bound" or "Lost".
-        volume: The name of the bound PersistentVolume, or "".
-        deleting: Whether deletion was requested. The PVC stays "Bound" until no pod mounts it.
-
+    `volume` is the bound PersistentVolume, or "". A PVC that is `deleting` stays "Bound" until no pod mounts it.
     """
 
     namespace: str
@@ -94,13 +89,7 @@ class Claim:
 
 @dataclass(frozen=True, slots=True)
 class Deployment:
-    """The storage-related settings of a Deployment.
-
-    Attributes:
-        strategy: "Recreate" or "RollingUpdate".
-        claims: The names of the PVCs that its pods mount.
-
-    """
+    """The storage-related settings of a Deployment. `claims` holds the names of the PVCs that its pods mount."""
 
     namespace: str
     name: str
@@ -206,14 +195,14 @@ def parse_storage_class(item: JsonObject) -> StorageClass:
 
 def _parse_volume(item: JsonObject) -> Volume:
     spec = get_mapping(item, "spec")
-    claim = get_mapping(spec, "claimRef")
+    claim_ref = get_mapping(spec, "claimRef")
     return Volume(
         name=get_mapping(item, "metadata")["name"],
         phase=get_mapping(item, "status").get("phase", ""),
         reclaim_policy=spec.get("persistentVolumeReclaimPolicy", ""),
         access_modes=tuple(spec.get("accessModes") or ()),
         class_name=spec.get("storageClassName") or "",
-        claim=f"{claim['namespace']}/{claim['name']}" if claim else "",
+        claim=f"{claim_ref['namespace']}/{claim_ref['name']}" if claim_ref else "",
         node=_get_pinned_node(spec),
     )
 

@@ -47,10 +47,7 @@ class Applied:
 class Message:
     """A notification from Flux's notification-controller.
 
-    Attributes:
-        about: The object that the notification concerns, as "KIND NAMESPACE/NAME".
-        reason: The reason in that object's status condition.
-
+    `about` is the involved object as "KIND NAMESPACE/NAME", and `reason` comes from that object's status condition.
     """
 
     about: str

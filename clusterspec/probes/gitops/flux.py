@@ -35,11 +35,9 @@ class Reconciled:
     """The status of an object that a Flux controller reconciles.
 
     Attributes:
-        kind: The Kubernetes kind, such as "GitRepository".
         ready: Whether the Ready condition is true for the latest spec.
         revision: The fetched or applied revision, such as "main@sha1:COMMIT", or "" if there is none yet.
         trouble: Why the object is not ready, as a category from `probes.gitops.flux_troubles`; otherwise "".
-        reason: The reason of the Ready condition.
         said: The message of the Ready condition.
 
     """
@@ -76,7 +74,6 @@ class Source(Reconciled):
     """A Flux source, such as a GitRepository.
 
     Attributes:
-        branch: The branch that a GitRepository tracks.
         artifact: The in-cluster URL of the fetched content.
         fetched: When the content was fetched, in UTC.
         asked: The token of the last reconcile request that the controller handled, for example from a Receiver.
@@ -109,14 +106,7 @@ class Kustomization(Reconciled):
 
 @dataclass(frozen=True, slots=True)
 class Upgrade:
-    """One revision of a Helm release.
-
-    Attributes:
-        status: The Helm status, such as "deployed" or "pending-upgrade".
-        values: The digest of the Helm values.
-        deployed: When the revision was deployed, in UTC.
-
-    """
+    """One revision of a Helm release. `values` is the digest of the Helm values, and `deployed` is in UTC."""
 
     number: int
     status: str
@@ -154,10 +144,8 @@ class HelmRelease(Reconciled):
     def has_upgrade_loop(self, commit: datetime, since: datetime | None = None) -> bool:
         """Return whether the release was upgraded twice for one commit, or once although nothing changed.
 
-        Args:
-            commit: When the latest commit was fetched.
-            since: Upgrades before this time are ignored, because they stay in the history until the next upgrade.
-
+        `commit` is when the latest commit was fetched. Upgrades before `since` are ignored, because they stay in
+        the history until the next upgrade.
         """
         if since and not any(upgrade.deployed > since for upgrade in self.upgrades):
             return False

@@ -1,4 +1,4 @@
-"""Whether the commits that Flux has applied are still on their branches. Flux accepts a force push without an error."""
+"""Check that the commits that Flux applied are still on their branches. Flux accepts a force push silently."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def list_applied_revisions(api: Api, url: str, since: datetime) -> frozenset[str
         branch = branch_by_kustomization.get(f"{item['metadata']['namespace']}/{item['metadata']['name']}")
         kustomization = Kustomization(item)
         earlier = (entry.revision for entry in kustomization.history if entry.last and entry.last > since)
-        # A source with spec.ref.name has the whole reference in its revisions.
+        # If a source sets spec.ref.name, its revisions contain the full reference, such as refs/heads/main.
         applied = (revision.removeprefix(BRANCH_REF_PREFIX) for revision in (kustomization.applied, *earlier))
         applied_revisions |= {
             revision for revision in applied if branch and revision.startswith(f"{branch}@")

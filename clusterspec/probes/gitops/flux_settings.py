@@ -23,7 +23,7 @@ def get_auth_settings(api: Api, source: flux.Source) -> JsonObject:
 
 
 def isolates_namespaces(api: Api, namespace: str) -> bool:
-    """Tell whether a Kustomization may use only sources of its own namespace. Raises CannotObserve."""
+    """Return whether a Kustomization may use only sources in its own namespace. Raises CannotObserve."""
     deployments = api.list("the Deployments of Flux", f"/apis/apps/v1/namespaces/{namespace}/deployments")
     return any(
         not _NO_CROSS_NAMESPACE_FLAGS.isdisjoint(container.get("args") or ())

@@ -34,13 +34,11 @@ _AUTHENTICATION_FAILED = re.compile(r"Authentication failed|Permission denied \(
 
 @dataclass(frozen=True, slots=True)
 class Remote:
-    """A remote repository and its credentials.
+    """A remote repository, with a private `key` file for SSH or a password or `token` file for HTTPS.
 
     Attributes:
         url: "ssh://git@host/path" or "https://host/path".
-        key: The private key file, for SSH.
         known_hosts: A file with the server's SSH host keys, or None to use the user's own file.
-        token: A file with a password or token, for HTTPS.
         roots: A file with trusted CA certificates, for HTTPS (see `authorities.trusted_ca_file`).
 
     """
@@ -78,7 +76,7 @@ def run(vantage: Vantage, remote: Remote, *arguments: str, timeout: float) -> Co
         return vantage.run(argv, timeout=timeout)
     try:
         secret = memory.read(file).hex()
-    except OSError:  # git says what is wrong with the file
+    except OSError:  # let git report the error
         return vantage.run(argv, timeout=timeout)
     with refusals.track_attempt(refusals.Credential(remote.url, secret)) as attempt:
         if attempt.earlier:
@@ -98,7 +96,7 @@ def read_branch_heads(
     """Return the latest commit of each branch that matches a glob such as "clusterspec-*", keyed by branch name.
 
     Raises:
-        CannotObserve: the server did not answer, or refused; with git's message.
+        CannotObserve: the server did not respond, or denied access. The error includes git's message.
 
     """
     process = run(

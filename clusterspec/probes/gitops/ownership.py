@@ -80,13 +80,7 @@ class Shared:
 
 @dataclass(frozen=True, slots=True)
 class Holdings:
-    """The result of a search for drift.
-
-    Attributes:
-        objects: The number of objects that were searched.
-        found: The objects that have drifted.
-
-    """
+    """The result of a search for drift: the number of `objects` that were searched, and those `found` to drift."""
 
     objects: int
     found: tuple[Held, ...] = ()

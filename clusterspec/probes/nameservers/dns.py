@@ -37,20 +37,17 @@ PORT = 53
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """A name server's response. Records are sorted and have the form "NAME TYPE DATA", without a TTL.
+    """A name server's response, with its answer (`records`), `authority` and `additional` sections.
+
+    Records are sorted and have the form "NAME TYPE DATA", without a TTL. `transport` is "udp" or "tcp", and `opcode` is
+    "QUERY" or "UPDATE".
 
     Attributes:
         rcode: The response code, such as "NOERROR", "NXDOMAIN" or "REFUSED".
-        records: The records of the answer section.
-        authority: The records of the authority section.
         authoritative: The AA flag.
         truncated: The TC flag. A truncated response is not retried over TCP.
-        transport: The transport that was used, "udp" or "tcp".
-        opcode: "QUERY" or "UPDATE".
-        additional: The records of the additional section.
         size: The message size in bytes.
         ttl: The smallest TTL in the answer section, in seconds.
-        seconds: How long the query took.
 
     """
 
@@ -72,8 +69,10 @@ class Answer:
 
     def referred_to(self, zone: str) -> tuple[str, ...]:
         """Return the name servers of a zone that the authority section names, sorted; without the last dot."""
-        owned = (record for record in self.authority if record.split(" ", 1)[0] == f"{zone.rstrip('.')}.")
-        return tuple(name.rstrip(".").lower() for name in _extract_data(owned, "NS"))
+        zone_records = (
+            record for record in self.authority if record.split(" ", 1)[0] == f"{zone.rstrip('.')}."
+        )
+        return tuple(name.rstrip(".").lower() for name in _extract_data(zone_records, "NS"))
 
     def glue(self, name: str) -> tuple[str, ...]:
         """Return the IPv4 addresses of a name in the additional section, sorted."""

@@ -1,4 +1,4 @@
-"""NOTIFY messages (RFC 1996) among the DNS packets of a host, captured with tcpdump and decoded by dnspython."""
+"""Capture a host's DNS packets with tcpdump, and find the NOTIFY messages (RFC 1996) among them."""
 
 from __future__ import annotations
 
@@ -68,8 +68,8 @@ class Capture:
     def __init__(self, vantage: Vantage, seconds: float) -> None:
         self._vantage, self._seconds = vantage, seconds
         self._file = f"/tmp/clusterspec-capture-{secrets.token_hex(4)}"  # noqa: S108 - only a PID file
-        self._done: Completed | None = None
-        self._failed: BaseException | None = None
+        self._result: Completed | None = None
+        self._error: BaseException | None = None
         self._thread = threading.Thread(target=self._run, daemon=True, name="capture of DNS packets")
         self._thread.start()
 
@@ -94,18 +94,18 @@ class Capture:
             self._vantage.run(("sh", "-c", _STOP_SCRIPT, "sh", self._file))
         self._thread.join(2 * _GRACE_SECONDS)
         what = "DNS packets"
-        if self._failed is not None:
-            raise self._failed
-        if self._done is None or self._done.returncode not in {0, _TIMED_OUT}:
-            raise CannotObserve(what, self._vantage.name, str(self._done or "tcpdump did not end"))
-        return parse(self._done.stdout)
+        if self._error is not None:
+            raise self._error
+        if self._result is None or self._result.returncode not in {0, _TIMED_OUT}:
+            raise CannotObserve(what, self._vantage.name, str(self._result or "tcpdump did not end"))
+        return parse(self._result.stdout)
 
     def _run(self) -> None:
         argv = ("sh", "-c", _CAPTURE_SCRIPT, "sh", self._file, f"{self._seconds:g}")
         try:
-            self._done = self._vantage.run(argv, timeout=self._seconds + _GRACE_SECONDS)
+            self._result = self._vantage.run(argv, timeout=self._seconds + _GRACE_SECONDS)
         except BaseException as error:  # noqa: BLE001 - traffic() raises it
-            self._failed = error
+            self._error = error
 
 
 def start_capture(vantage: Vantage, seconds: float) -> Capture:

@@ -76,11 +76,8 @@ class Pod:
 class Service:
     """A Kubernetes Service.
 
-    Attributes:
-        kind: The Service type, such as "LoadBalancer".
-        traffic_policy: The externalTrafficPolicy.
-        ports: The sorted ports, in the form "53/UDP".
-
+    `kind` is its type, `traffic_policy` is its externalTrafficPolicy, and `ports` are sorted strings such as
+    "53/UDP".
     """
 
     name: str
@@ -217,7 +214,7 @@ def read_counters(vantage: Vantage, port: int) -> Mapping[str, int]:
 def _run_command(powerdns_pod: Vantage, what: str, argv: tuple[str, ...]) -> str:
     process: Completed = powerdns_pod.run(argv, timeout=_COMMAND_SECONDS)
     if process.returncode:
-        # Its output is left out: it may have a password.
+        # Omit stdout, which may contain a password.
         raise CannotObserve(
             what,
             powerdns_pod.name,

@@ -1,4 +1,4 @@
-"""The hosts of Ingresses, and the ownership TXT records of external-dns."""
+"""Read the hostnames of Ingresses, and the ownership TXT records of external-dns."""
 
 from __future__ import annotations
 
@@ -31,11 +31,11 @@ class Host:
 
     @property
     def resource(self) -> str:
-        """The Ingress as in an ownership TXT record."""
+        """The Ingress, in the format of an ownership TXT record."""
         return f"{self.kind.lower()}/{self.namespace}/{self.ingress}"
 
     def owned_by(self, record: OwnershipRecord) -> bool:
-        """Tell whether a record names this Ingress as the owner of this host."""
+        """Return whether a record names this Ingress as the owner of this host."""
         return record.is_for(self.name) and record.resource == self.resource
 
     def __str__(self) -> str:

@@ -1,4 +1,4 @@
-"""Convert the data of DNS records to a form in which equal records are equal text."""
+"""Normalize the data of DNS records, so that equal records have equal text."""
 
 from __future__ import annotations
 

@@ -54,11 +54,8 @@ def _is_local(address: str) -> bool:
 def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -> tuple[Resolver, ...]:
     """Query each DNS resolver of a node for a hostname.
 
-    Args:
-        node: Runs commands and opens connections in the node's network and PID namespaces.
-        name: The hostname to resolve.
-        upstream: The resolvers behind a DNS cache on the node, which are queried too. The default is the upstream
-            servers of systemd-resolved.
+    `node` must run in the node's network and PID namespaces. `upstream` lists the resolvers behind a DNS cache on
+    the node, which are queried too; by default, the upstream servers of systemd-resolved.
 
     Raises:
         CannotObserve: the node has no readable resolv.conf.

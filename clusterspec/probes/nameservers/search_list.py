@@ -49,7 +49,7 @@ class ResolvConf:
 
     @classmethod
     def parse(cls, text: str) -> ResolvConf:
-        """Read the file; of several lines `search` or `domain`, the last one counts."""
+        """Parse the file. The last `search` or `domain` line takes precedence."""
         config = cls(())
         for line in text.splitlines():
             match line.split():
@@ -95,7 +95,7 @@ class Lookup:
 
 
 def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | NetworkFailure:
-    """Resolve a name as the C library and Go do, in about 30 s and a timeout for each question at most.
+    """Resolve a name as the C library and Go do. Takes at most about 30 s, plus one `timeout` for each query.
 
     Raises:
         CannotObserve: there is no resolv.conf that names a server.
@@ -107,19 +107,19 @@ def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | Ne
     settings = ResolvConf.parse(process.stdout)
     if process.returncode or not settings.servers:
         raise CannotObserve("its resolv.conf", vantage.name, process.stderr.strip() or "it names no server")
-    *first, last = settings.servers
-    for server in first:
+    *earlier_servers, last_server = settings.servers
+    for server in earlier_servers:
         if isinstance(lookup := _resolve_at_server(vantage, server, settings, name, timeout), Lookup):
             return lookup
-    return _resolve_at_server(vantage, last, settings, name, timeout)
+    return _resolve_at_server(vantage, last_server, settings, name, timeout)
 
 
 def _resolve_at_server(
     vantage: Vantage, server: str, settings: ResolvConf, name: str, timeout: float
 ) -> Lookup | NetworkFailure:
-    # One question first: a silent server would cost a timeout for each of the others.
-    if isinstance(first := dns.query(vantage, server, name, "A", timeout=timeout), NetworkFailure):
-        return first
+    # Send one query first, because an unresponsive server would cost a timeout for each of the others.
+    if isinstance(first_answer := dns.query(vantage, server, name, "A", timeout=timeout), NetworkFailure):
+        return first_answer
     candidates = {domain: f"{name}.{domain}" for domain in settings.order(name)} | {"": name}
     questions = [(hostname, rdtype) for hostname in candidates.values() for rdtype in _TYPES]
     answers = dns.queries(vantage, server, questions, timeout=timeout, recurse=True)
@@ -137,8 +137,8 @@ def _resolve_at_server(
         ndots=settings.ndots,
     )
     if domain := _find_matched_domain(name, domain, by_domain[domain]):
-        unknown = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
-        wildcard_answers = dns.queries(vantage, server, unknown, timeout=timeout, recurse=True)
+        wildcard_questions = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
+        wildcard_answers = dns.queries(vantage, server, wildcard_questions, timeout=timeout, recurse=True)
         return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
     return lookup
 

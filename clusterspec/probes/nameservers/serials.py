@@ -96,7 +96,7 @@ ReplicationState = InStep | Lag | Late | Broken | Ahead
 
 
 def is_newer(serial: int, other: int) -> bool:
-    """Tell whether one serial comes after another (RFC 1982)."""
+    """Return whether one serial comes after another (RFC 1982)."""
     return dns.serial.Serial(serial, _BITS) > dns.serial.Serial(other, _BITS)
 
 
@@ -112,15 +112,9 @@ def compare_serials(
 ) -> ReplicationState:
     """Compare the serials of a primary and a secondary.
 
-    Args:
-        primary: the serial that the secondary must reach.
-        secondary: the secondary's serial.
-        refresh: the refresh interval in seconds.
-        retry: seconds between a failed refresh and the next.
-        first_seen: when the difference was first observed, in seconds.
-        now: the current time, on the same clock as `first_seen`.
-        latest: the primary's serial now, if it has changed since.
-
+    `primary` is the serial that the secondary must reach, and `latest` is the primary's current serial if it has
+    changed since. `refresh` and `retry` are the SOA intervals. `first_seen` is when the difference was first
+    observed, on the same clock as `now`. All times are in seconds.
     """
     if is_newer(secondary, primary if latest is None else latest):
         return Ahead(primary if latest is None else latest, secondary)

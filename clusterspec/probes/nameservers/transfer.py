@@ -120,7 +120,7 @@ class Stalled:
 TransferOutcome = Transferred | RefusedTransfer | CutAfterOpening | Stalled | NetworkFailure
 
 
-class _Cut(Exception):
+class _Interrupted(Exception):
     """The connection ended before the closing SOA."""
 
     def __init__(self, how: InterruptionKind, idle: float) -> None:
@@ -130,18 +130,15 @@ class _Cut(Exception):
 
 
 class _Refused(Exception):
-    """The server answered with an error code."""
+    """The server responded with an error code."""
 
 
 @dataclass(slots=True)
 class _Received:
     """The progress of a running transfer.
 
-    Attributes:
-        opening: The SOA record that starts the transfer.
-        closed: Whether the closing SOA record has arrived.
-        first: The number of records in the first message.
-
+    `opening` is the SOA record that starts the transfer, and `closed` means that the closing SOA has arrived.
+    `first` is the number of records in the first message.
     """
 
     records: list[Record] = field(default_factory=list[Record])
@@ -162,19 +159,10 @@ def fetch(
     within: float = 60.0,
     port: int = PORT,
 ) -> TransferOutcome:
-    """Request a zone transfer and return its outcome.
+    """Request a zone transfer and return its outcome. Raises CannotObserve if the vantage point is unusable.
 
-    Args:
-        vantage: where the request is sent from.
-        server: address of the name server.
-        zone: name of the zone.
-        timeout: seconds for the connection and for the first message.
-        idle: seconds of silence after which the transfer is stalled.
-        within: the time limit for the whole transfer, in seconds.
-        port: the name server's port.
-
-    Raises CannotObserve if the vantage point itself is unusable.
-
+    `timeout` limits the connection and the first message, `idle` the silence after which the transfer counts as
+    stalled, and `within` the whole transfer. All are in seconds.
     """
     question = dns.message.make_query(zone, "AXFR")
     question.flags = 0
@@ -187,7 +175,7 @@ def fetch(
             _receive(sock, question, received, (first_timeout, idle_timeout, started_at + total_timeout))
     except _Refused as refused:
         return RefusedTransfer(str(refused))
-    except _Cut as interruption:
+    except _Interrupted as interruption:
         return _classify_interruption(received, interruption, timeout)
     except dns.exception.DNSException as error:
         return Malformed(f"{type(error).__name__}: {error}")
@@ -202,7 +190,9 @@ def fetch(
     return Transferred(records, serial, received.messages, received.bytes, elapsed, received.first)
 
 
-def _classify_interruption(received: _Received, interruption: _Cut, timeout: float) -> TransferOutcome:
+def _classify_interruption(
+    received: _Received, interruption: _Interrupted, timeout: float
+) -> TransferOutcome:
     if not received.bytes and interruption.how == "silent":
         return TimedOut(timeout)
     if not received.records:
@@ -244,21 +234,20 @@ def _receive(
 
 
 def _read_record(parser: dns.wire.Parser, zone: dns.name.Name, received: _Received) -> None:
-    """Read one record of a message."""
     name = parser.get_name(decompress=True)
     kind, rdclass, ttl, length = _unpack_fields(parser, "!HHIH")
     with parser.restrict_to(length):
         data = dns.rdata.from_wire_parser(
             dns.rdataclass.RdataClass.make(rdclass), dns.rdatatype.RdataType.make(kind), parser
         )
-    soa = kind == dns.rdatatype.SOA and name == zone
+    is_zone_soa = kind == dns.rdatatype.SOA and name == zone
     if received.opening is None:
-        if not soa:
+        if not is_zone_soa:
             raise dns.exception.FormError(
                 f"the first record is {name} {_format_type(kind)} instead of the SOA"
             )
         received.opening = data
-    elif soa:
+    elif is_zone_soa:
         if data != received.opening:
             raise dns.exception.FormError("the closing SOA differs from the opening SOA")
         received.closed = True
@@ -273,7 +262,7 @@ def _unpack_fields(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
 def _read_messages(
     sock: socket.socket, received: _Received, time_limits: tuple[float, float, float]
 ) -> Iterator[bytes]:
-    """Yield the messages. Raises _Cut when the connection ends or is silent."""
+    """Yield the messages. Raises _Interrupted when the connection ends or is silent."""
     timeout, idle, deadline = time_limits
     buffer, read_timeout = bytearray(), timeout
     while True:
@@ -295,11 +284,11 @@ def _receive_chunk(sock: socket.socket, read_timeout: float, received: _Received
         chunk = sock.recv(_CHUNK)
     except TimeoutError:
         deadlines.record_expiry(read_timeout)
-        raise _Cut("silent", time.monotonic() - started_at) from None
+        raise _Interrupted("silent", time.monotonic() - started_at) from None
     except ConnectionResetError:
-        raise _Cut("reset", time.monotonic() - started_at) from None
+        raise _Interrupted("reset", time.monotonic() - started_at) from None
     if not chunk:
-        raise _Cut("closed", time.monotonic() - started_at)
+        raise _Interrupted("closed", time.monotonic() - started_at)
     received.bytes += len(chunk)
     return chunk
 

@@ -1,4 +1,4 @@
-"""Perform the action that a page of a login requires. Each `try_…` method returns whether there was one."""
+"""Perform the next action on a login page. Each `try_…` method returns whether it acted."""
 
 from __future__ import annotations
 
@@ -26,9 +26,7 @@ _ACTION_MILLISECONDS = 15_000
 class Actions:
     """Fills in forms and clicks buttons, each at most once unless it had no effect.
 
-    Attributes:
-        may_have_proxy: Whether the login so far could belong to a proxy in front of the application.
-
+    `may_have_proxy` is true while the login so far could belong to a proxy in front of the application.
     """
 
     def __init__(self, progress: Progress, credentials: Credentials, *, is_known_provider: bool) -> None:
@@ -83,7 +81,11 @@ class Actions:
             return is_login and self._request.is_allowed(screen.url) and self._try_second_factor(screen)
         if progress.sent_password:
             return False
-        return self._try_start(screen) if progress.is_on_application(screen.url) else self._try_detour(screen)
+        return (
+            self._try_starting_login(screen)
+            if progress.is_on_application(screen.url)
+            else self._try_foreign_host(screen)
+        )
 
     def try_link(self, screen: Screen) -> bool:
         """Follow the application's link to SSO or to its login page. A link works before the scripts have loaded."""
@@ -140,7 +142,7 @@ class Actions:
                 return self._try_click(screen, button)
         return False
 
-    def _try_start(self, screen: Screen) -> bool:
+    def _try_starting_login(self, screen: Screen) -> bool:
         """Use the application's own form, or click the button that leads to a login."""
         progress, fields = self._progress, controls.classify_fields(screen, self._request)
         progress.has_static_sign_out = screen.has_sign_out
@@ -199,7 +201,7 @@ class Actions:
             self.may_have_proxy, progress.has_static_sign_out = False, screen.has_sign_out
         return self._try_click(screen, button)
 
-    def _try_detour(self, screen: Screen) -> bool:
+    def _try_foreign_host(self, screen: Screen) -> bool:
         """Act on a host that may not receive the password."""
         progress = self._progress
         if screen.fields and progress.may_use_form and not progress.prefers_form:
@@ -315,7 +317,7 @@ class Actions:
     def _fill(self, control: Control, text: str) -> bool:
         """Fill in a field, and return whether the page has run a delayed validation."""
         timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
-        if self._is_known_provider:  # it validates nothing while the user types
+        if self._is_known_provider:  # a known provider does not validate while the user types
             self._window.element(control).fill(text, timeout=timeout)
             return False
         if was_validated := debounce.fill_and_wait(self._window.element(control), text, timeout):

@@ -74,7 +74,7 @@ def classify_fields(screen: Screen, request: LoginRequest) -> forms.Fields:
 
 
 def add_text_buttons(screen: Screen, request: LoginRequest) -> Screen:
-    """Add the lines that read like a button of a login, since a script can make any element clickable."""
+    """Add the text lines that look like login buttons as controls, since a script can make any element clickable."""
     labels = {control.label for control in screen.controls}
     candidates = (Control(TEXT_INDEX, "button", line) for line in screen.lines if line not in labels)
     buttons = (
@@ -84,13 +84,13 @@ def add_text_buttons(screen: Screen, request: LoginRequest) -> Screen:
         or (
             len(button.label) <= _MAX_TEXT_BUTTON_LENGTH
             and not screen.fields
-            and _reads_like_button(button.label)
+            and _looks_like_login_button(button.label)
         )
     )
     return replace(screen, controls=(*screen.controls, *buttons))
 
 
-def _reads_like_button(line: str) -> bool:
+def _looks_like_login_button(line: str) -> bool:
     return bool(offers.SIGN_IN.fullmatch(line) or LOCAL_LOGIN.search(line) or _TOTP_DEVICE.search(line))
 
 

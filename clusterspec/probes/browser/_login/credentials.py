@@ -1,4 +1,4 @@
-"""Release a user's password and one-time codes during a login: never twice after a refusal, and only to their hosts."""
+"""Supply a user's password and one-time codes to a login, only at allowed hosts and never after a rejection."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class AlreadyRefused(Exception):
 class Credentials:
     """The secrets of one login. Attempts are recorded and requests are guarded until `cleanup` closes.
 
-    Without `cleanup`, neither happens. That suits a temporary user, whose account is worthless and never locked.
+    Both are skipped if `cleanup` is None, as for a temporary user, whose account has no value and is never locked.
     """
 
     def __init__(self, request: LoginRequest, cleanup: ExitStack | None) -> None:

@@ -1,4 +1,4 @@
-"""Run a login: poll the page, act on it, and end when a verdict has held for long enough."""
+"""Run a login: poll the page, act on it, and finish when a verdict has stayed the same for long enough."""
 
 from __future__ import annotations
 
@@ -26,15 +26,16 @@ from clusterspec.probes.outcomes import NetworkFailure
 
 _MAX_ACTIONS = 16
 _LONGEST_POLL_SECONDS = 0.3
-"""A poll that takes longer was blocked by the page's scripts or by a busy host, which is no time at rest."""
+"""The most that one poll adds to the idle time. A longer poll was blocked by the page's scripts or a busy host."""
 _BUSY_ALLOWANCE = 2.0
-"""A page that never becomes idle gets its verdict this much later, as a multiple of the patience."""
+"""The extra wait before the verdict on a page that never becomes idle, as a multiple of `patience`."""
 
 
 class Engine:
     """One login. Each poll of the page leads to an action, an outcome or another poll.
 
-    `is_built_in` marks the login of a temporary user at a provider that has an adapter.
+    `patience` is the base wait in seconds for an idle page to change. `is_built_in` marks the login of a temporary
+    user at a provider that has an adapter.
     """
 
     def __init__(
@@ -70,8 +71,8 @@ class Engine:
                 return self._accept_download()
             outcome = self._window.visitor.failure(error)
         except AlreadyRefused:
-            is_own = progress.uses_form or progress.traffic.challenge_url
-            server = host_and_port_of(self._request.url) if is_own else IDENTITY_PROVIDER_LABEL
+            is_application_login = progress.uses_form or progress.traffic.challenge_url
+            server = host_and_port_of(self._request.url) if is_application_login else IDENTITY_PROVIDER_LABEL
             return Refused(server, refusals.NOT_SENT_AGAIN)
         if isinstance(outcome, Arrived):
             self._window.activity.ignore_events_before(progress.password_sent_at)
@@ -113,8 +114,8 @@ class Engine:
         window, traffic = self._window, self.progress.traffic
         previous: Screen | None = None
         verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
-        # For how long, in multiples of the patience, the page has been idle and unchanged, and has had this verdict.
-        idle = stable = decided = 0.0
+        # These durations are multiples of `patience`.
+        idle_for = stable_for = verdict_held_for = 0.0
         started_at, deadline = time.monotonic(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
         while (polled_at := time.monotonic()) < started_at + deadline.limit:
             traffic.wait_for_document()
@@ -134,50 +135,52 @@ class Engine:
             is_new_document = previous is None and bool(self.progress.redirects) and not window.is_loading
             is_same, previous = screen == previous, screen
             is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
-            idle = idle + elapsed if is_same and not is_busy else 0.0
-            stable = stable + elapsed if is_same else 0.0
-            if traffic.is_navigating and stable < BRIEF:
+            idle_for = idle_for + elapsed if is_same and not is_busy else 0.0
+            stable_for = stable_for + elapsed if is_same else 0.0
+            if traffic.is_navigating and stable_for < BRIEF:
                 continue
-            is_ready = is_new_document or (is_same and not window.is_changing) or stable >= NORMAL
-            if self._try_action(screen, verdict.outcome, idle, is_ready=is_ready):
+            is_ready = is_new_document or (is_same and not window.is_changing) or stable_for >= NORMAL
+            if self._try_action(screen, verdict.outcome, idle_for, is_ready=is_ready):
                 return None
             last_verdict, verdict = verdict, self._assess(screen)
-            decided = decided + elapsed if verdict == last_verdict and not traffic.is_navigating else 0.0
-            if self._is_final(verdict, idle, decided):
+            verdict_held_for = (
+                verdict_held_for + elapsed if verdict == last_verdict and not traffic.is_navigating else 0.0
+            )
+            if self._is_final(verdict, idle_for, verdict_held_for):
                 return None if self._try_reopening(screen, verdict.outcome) else verdict.outcome
         deadline.record_expiry()
         return verdict.outcome
 
-    def _try_action(self, screen: Screen, outcome: Outcome, idle: float, *, is_ready: bool) -> bool:
+    def _try_action(self, screen: Screen, outcome: Outcome, idle_for: float, *, is_ready: bool) -> bool:
         """Act on a page for which the last poll expected `outcome`. Less certain actions wait for an idle page."""
         progress, actions = self.progress, self._actions
         if progress.traffic.challenge_url:
             return actions.try_challenge(screen)
         if verdicts.match_requested_texts(progress, screen):
             return False
-        if idle >= NORMAL and actions.try_again(screen):
+        if idle_for >= NORMAL and actions.try_again(screen):
             return True
-        if progress.is_unanswered(screen) and idle < NORMAL:
+        if progress.is_unanswered(screen) and idle_for < NORMAL:
             return False
         if actions.try_link(screen) or (is_ready and actions.try_page(screen)):
             return True
-        is_stalled = idle >= NORMAL and isinstance(outcome, Stuck | NeedsPerson)
-        return (idle >= BRIEF and self._try_new_login(screen, idle)) or (
+        is_stalled = idle_for >= NORMAL and isinstance(outcome, Stuck | NeedsPerson)
+        return (idle_for >= BRIEF and self._try_new_login(screen, idle_for)) or (
             is_stalled and actions.try_page(controls.add_text_buttons(screen, self._request))
         )
 
-    def _try_new_login(self, screen: Screen, idle: float) -> bool:
+    def _try_new_login(self, screen: Screen, idle_for: float) -> bool:
         """Begin again if a saved session has ended, or if the application has its own login behind a proxy's."""
         progress = self.progress
         if not progress.is_back(screen) or progress.uses_form or self._request.provider:
             return False
-        is_saved = not (progress.sent_password or progress.has_returned)
+        is_saved_session = not (progress.sent_password or progress.has_returned)
         has_failed = progress.status >= HTTPStatus.BAD_REQUEST
         # A script may show the login button until it has loaded the session.
         is_signed_out = progress.asks_for_credentials(screen) or (
-            idle >= NORMAL and progress.looks_signed_out(screen)
+            idle_for >= NORMAL and progress.looks_signed_out(screen)
         )
-        if not is_saved:
+        if not is_saved_session:
             is_proxy = self._actions.may_have_proxy and not has_failed
             if not (is_signed_out and is_proxy) or verdicts.find_errors(progress, screen):
                 return False
@@ -199,28 +202,28 @@ class Engine:
         if isinstance(verdict.outcome, Refused) and verdict.wait == BRIEF and is_unsent:
             return Verdict(verdict.outcome, NORMAL)  # `try_again` comes first
         if progress.is_back(screen) and not isinstance(verdict.outcome, Arrived):
-            is_saved = not (progress.sent_password or progress.has_returned)
-            if is_saved and isinstance(verdict.outcome, Refused):
+            is_saved_session = not (progress.sent_password or progress.has_returned)
+            if is_saved_session and isinstance(verdict.outcome, Refused):
                 return Verdict(verdict.outcome, verdicts.LONG)  # `_try_new_login` comes first
             is_own_login = progress.status < HTTPStatus.BAD_REQUEST and progress.looks_signed_out(screen)
             if is_own_login and not self._is_public(strip_query(screen.url)):
                 return Verdict(Arrived(strip_query(screen.url), screen.title), NORMAL)
         return verdict
 
-    def _is_final(self, verdict: Verdict, idle: float, decided: float) -> bool:
+    def _is_final(self, verdict: Verdict, idle_for: float, verdict_held_for: float) -> bool:
         if verdict.wait == NOW:
             # A hidden sign-out control proves a session at once only if the application was seen without one.
             is_proven = self._request.success_text or self.progress.has_static_sign_out is False
-            is_settled = not self._window.is_awaiting_content and idle > 0
+            is_settled = not self._window.is_awaiting_content and idle_for > 0
             if (
                 (is_proven and not self._window.is_changing)
                 or is_settled
                 or not isinstance(verdict.outcome, Arrived)
             ):
                 return not self.progress.traffic.is_navigating
-        elif min(idle, decided) >= verdict.wait:
+        elif min(idle_for, verdict_held_for) >= verdict.wait:
             return True
-        return verdict.wait <= NORMAL and decided >= verdict.wait + _BUSY_ALLOWANCE
+        return verdict.wait <= NORMAL and verdict_held_for >= verdict.wait + _BUSY_ALLOWANCE
 
     def _try_reopening(self, screen: Screen, outcome: Outcome) -> bool:
         """Open the start page again if the user wants to be there, or if only that page can confirm the login."""

@@ -1,4 +1,4 @@
-"""The state of one login, and where in that login a page is."""
+"""Track the state of one login, and determine which stage of the login a page belongs to."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def _normalize_url(url: str) -> str:
     return strip_query(url).rstrip("/")
 
 
-def _identify(control: Control) -> tuple[str, str]:
+def _get_control_key(control: Control) -> tuple[str, str]:
     return control.type, control.label
 
 
@@ -34,7 +34,7 @@ class Progress:
     Attributes:
         has_session: Whether the window may still have the session of an earlier login.
         password_url: The page on which the password was last entered, or "".
-        password_sent_at: When that was, from `time.time`, or 0.
+        password_sent_at: The Unix time at which the password was last entered, or 0.
         username_host: The host to which the username was sent, or "".
         uses_form: Whether the credentials go to the application's own form.
         last_screen: The page on which the last action was performed.
@@ -149,7 +149,7 @@ class Progress:
         )
 
     def is_back(self, screen: Screen) -> bool:
-        """Return whether a page is the application's, at a time when the user may be signed in."""
+        """Return whether a page belongs to the application, at a stage at which the user may be signed in."""
         return (
             self.is_on_application(screen.url)
             and (self.sent_password or self.has_session or self.has_returned)
@@ -167,13 +167,13 @@ class Progress:
         return (
             not self.redirects
             and (screen.url, screen.lines) == (before.url, before.lines)
-            and set(map(_identify, screen.controls)) <= set(map(_identify, before.controls))
+            and set(map(_get_control_key, screen.controls)) <= set(map(_get_control_key, before.controls))
         )
 
     def shows_last_form(self, screen: Screen) -> bool:
         """Return whether a page has the fields that were submitted last."""
-        fields = list(map(_identify, screen.fields))
-        return bool(fields) and fields == list(map(_identify, self.last_form.fields))
+        fields = list(map(_get_control_key, screen.fields))
+        return bool(fields) and fields == list(map(_get_control_key, self.last_form.fields))
 
     def asks_for_credentials(self, screen: Screen) -> bool:
         """Return whether a page of the application is a login page, or still a page of its own login form."""
@@ -184,7 +184,10 @@ class Progress:
             return password is not None and forms.asks_for_login(screen, ())
         code_fields = controls.find_code_fields(screen, self.request)
         return self.uses_form and (
-            (password is not None and _identify(password) in map(_identify, self.last_form.fields))
+            (
+                password is not None
+                and _get_control_key(password) in map(_get_control_key, self.last_form.fields)
+            )
             or (bool(code_fields) and code_fields == screen.fields)
         )
 
@@ -214,6 +217,6 @@ class Progress:
         )
 
     def name_server(self, screen: Screen) -> str:
-        """Return who shows a page: the application's host, or the identity provider."""
-        is_own = self.is_on_application(screen.url) and not self.is_at_provider(screen)
-        return host_and_port_of(screen.url) if is_own else IDENTITY_PROVIDER_LABEL
+        """Return a label for the server of a page: the application's host, or "the identity provider"."""
+        is_application = self.is_on_application(screen.url) and not self.is_at_provider(screen)
+        return host_and_port_of(screen.url) if is_application else IDENTITY_PROVIDER_LABEL

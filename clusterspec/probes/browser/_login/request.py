@@ -1,4 +1,4 @@
-"""The input and the result of a login."""
+"""The parameters and the possible outcomes of a login."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PATIENCE_SECONDS = 5.0
 
 @dataclass(frozen=True, slots=True)
 class LoginRequest:
-    """Describes who signs in, where and how. The fields from `success_text` on each replace a heuristic.
+    """Describes who signs in, where and how. `success_text` and each later field override a heuristic.
 
     Attributes:
         url: The page of the application at which the login starts.

@@ -1,7 +1,7 @@
 """Decide how a login ends if the current page stays as it is.
 
-A refusal or a denial needs positive evidence. Without any, the login waits longest, and is then `Stuck` with the
-condition that was not met.
+Rejected credentials and denied access need positive evidence. Without evidence, the login uses the longest wait, and
+then ends as `Stuck` with the condition that was not met.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen
 
 NOW, BRIEF, NORMAL, LONG, UNTIL_TIMEOUT = 0.0, 0.2, 1.0, 3.0, float("inf")
-"""How long a page must be idle before a verdict is final, as multiples of the patience."""
+"""How long a page must be idle before a verdict is final, as multiples of `Engine`'s `patience`."""
 _ERROR_WORDS = re.compile(
     r"\b(?:invalid|incorrect|wrong|fail(?:ed|ure)|error|unable to|could(?: not|n.t)|unauthori[sz]ed|denied|disabled"
     r"|locked|expired|too many|bad credentials|unknown (?:user|account)|(?:not|n.t) (?:found|match|valid|recogni))",
@@ -68,7 +68,9 @@ def assess(progress: Progress, screen: Screen) -> Verdict:
         return verdict
     if denial := _detect_denial(progress, screen):
         if progress.request.denial_text:
-            return _stop(screen, f"{denial}, but without the text {progress.request.denial_text!r}", NORMAL)
+            return _stuck_verdict(
+                screen, f"{denial}, but without the text {progress.request.denial_text!r}", NORMAL
+            )
         return Verdict(denial, BRIEF)
     return _assess_page(progress, screen)
 
@@ -80,11 +82,11 @@ def _assess_page(progress: Progress, screen: Screen) -> Verdict:
     if progress.is_back(screen):
         return _assess_landing_page(progress, screen)
     if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-        return _stop(screen, f"HTTP {progress.status}: {format_excerpt(screen.lines)}", BRIEF)
+        return _stuck_verdict(screen, f"HTTP {progress.status}: {format_excerpt(screen.lines)}", BRIEF)
     if progress.is_at_provider(screen) or (progress.uses_form and progress.is_on_application(screen.url)):
         return _assess_login_page(progress, screen)
     wait = NORMAL if progress.status >= HTTPStatus.BAD_REQUEST or screen.fields else LONG
-    return _stop(screen, _explain_no_login(progress, screen), wait)
+    return _stuck_verdict(screen, _explain_no_login(progress, screen), wait)
 
 
 def match_requested_texts(progress: Progress, screen: Screen) -> Verdict | None:
@@ -97,8 +99,8 @@ def match_requested_texts(progress: Progress, screen: Screen) -> Verdict | None:
         return False
 
     for text, is_denial in ((request.refusal_text, False), (request.denial_text, True)):
-        is_due = progress.sent_password or (bool(progress.username_host) and not is_denial)
-        if is_due and shows(text) and not has_words("\n".join(progress.last_form.lines), text):
+        is_applicable = progress.sent_password or (bool(progress.username_host) and not is_denial)
+        if is_applicable and shows(text) and not has_words("\n".join(progress.last_form.lines), text):
             return Verdict(Refused(progress.name_server(screen), text, access_denied=is_denial), NOW)
     has_left_login = progress.is_back(screen) or (
         progress.sent_password and not request.is_allowed(screen.url)
@@ -131,7 +133,7 @@ def _list_new_lines(progress: Progress, screen: Screen) -> tuple[str, ...]:
     return tuple(dict.fromkeys(line for line in screen.lines if line not in progress.last_form.lines))
 
 
-def _stop(screen: Screen, reason: str, wait: float) -> Verdict:
+def _stuck_verdict(screen: Screen, reason: str, wait: float) -> Verdict:
     return Verdict(Stuck(strip_query(screen.url), screen.title, reason), wait)
 
 
@@ -167,11 +169,11 @@ def _explain_challenge(progress: Progress, url: str) -> Outcome:
             host_and_port_of(url), "HTTP 401: the password was rejected at the HTTP authentication prompt"
         )
     return Stuck(
-        strip_query(url), "", f"HTTP authentication is requested by {_name_foreign_host(progress, url)}"
+        strip_query(url), "", f"HTTP authentication is requested by {_describe_foreign_host(progress, url)}"
     )
 
 
-def _name_foreign_host(progress: Progress, url: str) -> str:
+def _describe_foreign_host(progress: Progress, url: str) -> str:
     origin, provider = f"{urlsplit(url).scheme}://{host_and_port_of(url)}", progress.request.provider
     if provider:
         return f"{origin}, but the password is only entered at https://{provider}"
@@ -197,7 +199,7 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
         return Verdict(Refused(host_and_port_of(url), errors), wait)
     if is_signed_out:
         advice = "" if progress.asks_for_credentials(screen) else f"; {_SUCCESS_ADVICE}"
-        return _stop(
+        return _stuck_verdict(
             screen, f"the application asks for a login again, and shows no error: {text}{advice}", LONG
         )
     return _assess_arrival(progress, screen)
@@ -207,13 +209,15 @@ def _assess_arrival(progress: Progress, screen: Screen) -> Verdict:
     """Assess a page of the application that does not ask for a login."""
     url, text = strip_query(screen.url), format_excerpt(screen.lines)
     if progress.request.success_text:
-        return _stop(
+        return _stuck_verdict(
             screen, f"the page does not show {progress.request.success_text!r}: {text}", UNTIL_TIMEOUT
         )
     if progress.is_at_callback(screen) and controls.is_bare(screen):
-        return _stop(screen, f"the website stays on its callback page: {text}", LONG)
+        return _stuck_verdict(screen, f"the website stays on its callback page: {text}", LONG)
     if is_placeholder(screen) or progress.is_unanswered(screen):
-        return _stop(screen, f"the page does not finish loading: {text or 'it is empty'}", UNTIL_TIMEOUT)
+        return _stuck_verdict(
+            screen, f"the page does not finish loading: {text or 'it is empty'}", UNTIL_TIMEOUT
+        )
     # The denial may take longer to appear than the rest of the page.
     wait = NORMAL if progress.request.denial_text else _choose_arrival_wait(progress, screen)
     return Verdict(Arrived(url, screen.title), wait)
@@ -234,17 +238,17 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
     """Assess a page of the provider or of the application's own form."""
     if progress.is_accepted:
         application = host_and_port_of(progress.request.url)
-        return _stop(
+        return _stuck_verdict(
             screen,
             f"the password is accepted, and {application} sends the browser to the login again",
             NORMAL,
         )
-    if wanted := _describe_missing_input(progress, screen):
-        return Verdict(NeedsPerson(strip_query(screen.url), wanted, progress.sent_password), NORMAL)
+    if missing_input := _describe_missing_input(progress, screen):
+        return Verdict(NeedsPerson(strip_query(screen.url), missing_input, progress.sent_password), NORMAL)
     new_text = format_excerpt(_list_new_lines(progress, screen))
     if not (progress.username_host or progress.sent_password):
         reason = f"the page has no {_name_missing_field(progress)} (HTTP {progress.status}): {new_text}"
-        return _stop(screen, reason, BRIEF if progress.status >= HTTPStatus.BAD_REQUEST else LONG)
+        return _stuck_verdict(screen, reason, BRIEF if progress.status >= HTTPStatus.BAD_REQUEST else LONG)
     return _assess_submitted_form(progress, screen, new_text)
 
 
@@ -254,17 +258,19 @@ def _assess_submitted_form(progress: Progress, screen: Screen, new_text: str) ->
     if errors := find_errors(progress, screen):
         return Verdict(Refused(server, prefix + errors), BRIEF)
     # In any language, a server rejects a form with an error status, or by sending the same form again.
-    has_come_back = (
+    shows_form_again = (
         bool(progress.redirects) and progress.traffic.has_sent and progress.shows_last_form(screen)
     )
-    if progress.traffic.rejection or has_come_back:
+    if progress.traffic.rejection or shows_form_again:
         message = new_text or progress.traffic.rejection or "the server shows the same form again"
         return Verdict(Refused(server, prefix + message), NORMAL)
     if not progress.sent_password:
-        return _stop(screen, f"no {_name_missing_field(progress)} follows the username: {new_text}", LONG)
+        return _stuck_verdict(
+            screen, f"no {_name_missing_field(progress)} follows the username: {new_text}", LONG
+        )
     reason = "the login is neither accepted nor rejected: the page shows no error and no known way forward"
     advice = 'name a button with `the login uses the button "LABEL"`'
-    return _stop(screen, f"{reason} ({new_text or 'it has not changed'}); {advice}", LONG)
+    return _stuck_verdict(screen, f"{reason} ({new_text or 'it has not changed'}); {advice}", LONG)
 
 
 def _describe_missing_input(progress: Progress, screen: Screen) -> str:
@@ -295,19 +301,21 @@ def _name_missing_field(progress: Progress) -> str:
 
 
 def _explain_no_login(progress: Progress, screen: Screen) -> str:
-    request, is_own = progress.request, progress.is_on_application(screen.url)
+    request, is_application = progress.request, progress.is_on_application(screen.url)
     if progress.sent_password:
         return f"the login does not lead back to {host_and_port_of(request.url)}; {_SUCCESS_ADVICE}"
-    if request.button and not progress.clicked_sso_button and is_own:
+    if request.button and not progress.clicked_sso_button and is_application:
         return f"the page has no login button {request.button!r}"
-    if is_own and request.provider:
+    if is_application and request.provider:
         return f"it offers no login at {request.provider} (HTTP {progress.status})"
-    if not request.is_allowed(screen.url) and (not is_own or progress.asks_for_credentials(screen)):
-        return f"the login continues at {_name_foreign_host(progress, screen.url)}"
+    if not request.is_allowed(screen.url) and (not is_application or progress.asks_for_credentials(screen)):
+        return f"the login continues at {_describe_foreign_host(progress, screen.url)}"
     if forms.classify_fields(screen).password:
-        wanted = forms.describe_extra_input(screen, after_password=False)
+        extra_input = forms.describe_extra_input(screen, after_password=False)
         reason = (
-            f"the form asks for {wanted}" if wanted else f"the page has no {_name_missing_field(progress)}"
+            f"the form asks for {extra_input}"
+            if extra_input
+            else f"the page has no {_name_missing_field(progress)}"
         )
         return f'{reason}; name its fields with `the login uses the password field "LABEL"`'
     labels = ", ".join(map(repr, dict.fromkeys(button.label for button in screen.buttons if button.label)))

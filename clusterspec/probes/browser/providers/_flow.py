@@ -31,7 +31,7 @@ _READ_STATUS_SCRIPT = "() => performance.getEntriesByType('navigation')[0]?.resp
 
 
 class _BorrowedContext:
-    """A browser context on which a `Window` leaves no listener or script that would slow the adapter's later pages."""
+    """A context proxy that keeps a `Window` from leaving listeners or scripts, which would slow later pages."""
 
     def __init__(self, context: Any, cleanup: ExitStack) -> None:
         self._context, self._cleanup = context, cleanup
@@ -47,7 +47,7 @@ class _BorrowedContext:
         self._cleanup.callback(self._remove_listener, event, handler)
 
     def _remove_listener(self, event: str, handler: object) -> None:
-        with suppress(KeyError, ValueError):  # its owner has removed it
+        with suppress(KeyError, ValueError):  # the listener was already removed
             self._context.remove_listener(event, handler)
 
 
@@ -61,7 +61,7 @@ def complete_flow(
         return urlsplit(url)[:2] == origin and any(path in url for path in flow_paths)
 
     def has_ended(screen: Screen | None) -> Outcome | None:
-        # Chromium's error page has no URL of the web.
+        # Chromium's error page does not have an HTTP URL.
         if page.is_closed() or (page.url.startswith("http") and not is_in_flow(page.url)):
             return Arrived(strip_query(page.url))
         if screen is None or screen.fields or engine.progress.username_host:

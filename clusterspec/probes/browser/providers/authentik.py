@@ -1,4 +1,4 @@
-"""The paths and the logout of authentik. The login engine completes the stages of its flows."""
+"""The login paths and logout procedure of authentik. The login engine completes the stages of its flows."""
 
 from __future__ import annotations
 

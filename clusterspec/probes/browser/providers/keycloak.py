@@ -1,4 +1,4 @@
-"""The paths and the logout of Keycloak. The login engine completes its login pages."""
+"""The login paths and logout procedure of Keycloak. The login engine completes its login pages."""
 
 from __future__ import annotations
 
