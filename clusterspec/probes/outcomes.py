@@ -28,12 +28,6 @@ class CannotObserve(Exception):
     """The state of the target could not be observed, so the verdict is `unknown`.
 
     Exceptions with the same arguments are equal, so that a polling loop records a persistent error only once.
-
-    Attributes:
-        what: A description of the thing that was to be observed.
-        vantage: The name of the vantage point.
-        because: The reason for the failure.
-
     """
 
     def __init__(self, what: str, vantage: str, because: str) -> None:
@@ -53,7 +47,7 @@ class CannotObserve(Exception):
 
 
 class CannotResolve(socket.gaierror):
-    """A host name could not be resolved. Its base class does not keep the name."""
+    """A host name could not be resolved. Unlike `gaierror`, this keeps the name."""
 
     def __init__(self, name: str, reason: str) -> None:
         super().__init__(socket.EAI_NONAME, reason)
@@ -100,7 +94,7 @@ class Reset(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Unreachable(NetworkFailure):
-    """There is no route, or no ARP answer for the address (after about 3 s)."""
+    """There is no route, or no ARP reply for the address (after about 3 s)."""
 
     reason: str
 
@@ -121,7 +115,7 @@ class Unresolvable(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Truncated(NetworkFailure):
-    """The peer closed the connection before its answer was complete."""
+    """The peer closed the connection before its response was complete."""
 
     reason: str = "closed before the answer was complete"
 
@@ -151,7 +145,7 @@ class TlsFailed(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Malformed(NetworkFailure):
-    """The answer does not follow the expected protocol."""
+    """The response does not follow the expected protocol."""
 
     reason: str
 

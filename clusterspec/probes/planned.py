@@ -32,11 +32,8 @@ OTLP_PORT = 4318
 class Answered:
     """An HTTP response, classified by whether it came from the expected product.
 
-    Attributes:
-        status: The HTTP status code.
-        itself: Whether the status is 200 and the body contains the product's marker text from `PRODUCT_MARKERS`.
-        start: The first 120 bytes of the body as text, for use in messages.
-
+    `itself` is true if the status is 200 and the body has the product's text from `PRODUCT_MARKERS`. `start` is the
+    first 120 bytes of the body, for messages.
     """
 
     status: int
@@ -110,15 +107,8 @@ def probe_product(
 ) -> Answered | NetworkFailure:
     """Request a product's path from `PRODUCT_MARKERS` and check that the response comes from that product.
 
-    Args:
-        vantage: Where the request is sent from.
-        host: The product's hostname.
-        name: The product's name, a key of `PRODUCT_MARKERS`.
-        roots: A file of trusted CA certificates, or None for the default CAs.
-        timeout: The request timeout in seconds.
-        port: If set, use plain HTTP to this localhost port of the vantage point instead of HTTPS to `host`. The
-            product then sees the request as the ingress controller would send it.
-
+    `roots` is a file of trusted CAs, or None for the default CAs. With `port`, the request goes by plain HTTP to that
+    localhost port of the vantage point, as the ingress controller would send it, instead of by HTTPS to `host`.
     """
     origin = f"https://{host}" if port is None else f"http://localhost:{port}"
     reply = http.get(

@@ -54,10 +54,8 @@ class Credential:
 class Refusal:
     """A record that a server rejected a credential.
 
-    Attributes:
-        status: The HTTP status code, or the exit code of a command-line client.
-        error: A fixed error code. It never contains free text from the server.
-
+    `status` is the HTTP status, or a command-line client's exit code. `error` is a fixed error code, never free text
+    from the server.
     """
 
     status: int
@@ -93,8 +91,6 @@ class Attempt:
 
     Attributes:
         earlier: The refusal recorded earlier in this run, if any. If set, the caller must not send the credential.
-        refusal: The server's rejection of this attempt.
-        accepted: Whether the server accepted this attempt.
         is_outage: Whether `refusal` is only a precaution, because the server failed. Later runs are not delayed.
 
     """

@@ -17,11 +17,7 @@ def map_concurrently(look: Callable[[K], V], places: Iterable[K], *, most: int =
 
     If any calls fail, the exception for the earliest input is raised.
 
-    Args:
-        look: The function to call with each input.
-        places: The inputs, such as node names or addresses. They become the keys of the result.
-        most: The maximum number of threads.
-
+    `look` is the function, `places` are the inputs, and `most` is the maximum number of threads.
     """
     targets = tuple(places)
     with ThreadPoolExecutor(max_workers=min(max(len(targets), 1), most)) as pool:

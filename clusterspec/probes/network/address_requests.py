@@ -15,13 +15,7 @@ _ANNOTATION_PREFIXES = ("metallb.io", "metallb.universe.tf")
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """A Service of type LoadBalancer.
-
-    Attributes:
-        assigned: The IP addresses that the Service holds.
-        requested: The pool names and IP addresses that the Service requests in its annotations and spec.
-
-    """
+    """A Service of type LoadBalancer, with its assigned IPs and the pool names and IPs that it requests."""
 
     namespace: str
     name: str

@@ -117,10 +117,7 @@ _MAX_CONCURRENT_COMMANDS = 8
 class Agents:
     """The Cilium agent pods of one DaemonSet.
 
-    Attributes:
-        name: The name of the DaemonSet.
-        enter: Takes a namespace, pod name and container name, and returns a `Vantage` that runs commands there.
-
+    `enter` takes a namespace, pod name and container name, and returns a `Vantage` that runs commands there.
     """
 
     api: Api

@@ -22,13 +22,7 @@ echo end
 
 @dataclass(frozen=True, slots=True)
 class Egress:
-    """The result of an egress test.
-
-    Attributes:
-        request: Whether the HTTP request succeeded.
-        lookup: Whether the public hostname resolved.
-
-    """
+    """The result of an egress test: whether the HTTP request succeeded, and whether the public hostname resolved."""
 
     request: bool
     lookup: bool

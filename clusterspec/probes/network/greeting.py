@@ -52,7 +52,7 @@ def fetch_greeting_via_api(api: Api, namespace: str, pod: str) -> Greeting | Net
 
 
 def parse(status: int, body: bytes) -> Greeting | Malformed:
-    """Return the greeting in an HTTP answer; Malformed if there is none."""
+    """Return the greeting in an HTTP response; Malformed if there is none."""
     try:
         document = load_json(body)
         greeting = Greeting(document["namespace"], document["pod"], document["node"])

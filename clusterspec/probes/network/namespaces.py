@@ -216,7 +216,7 @@ def resolve_host(
 def _resolve_with_servers(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None
 ) -> list[str]:
-    """Ask the name servers in turn; the first answer counts, even a negative one."""
+    """Query the name servers in turn; the first response counts, even a negative one."""
     import dns.exception
     import dns.rdatatype
 

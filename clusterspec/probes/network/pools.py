@@ -215,7 +215,7 @@ class TimeLimitedVantage:
     """A vantage point that shuts down its connections after a time limit, and keeps the address of the last peer.
 
     The limit also holds for connections that urllib3 opens from other vantage points in the ``with`` block.
-    The timeout of a socket limits each wait for the next byte, not the whole answer.
+    The timeout of a socket limits each wait for the next byte, not the whole response.
     """
 
     def __init__(self, vantage: Vantage, seconds: float) -> None:

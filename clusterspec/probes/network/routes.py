@@ -20,11 +20,8 @@ if TYPE_CHECKING:
 class NetworkPath:
     """The route to an address.
 
-    Attributes:
-        source: The source address of outgoing packets.
-        gateway: The next router, or None if the address is on the interface's own network.
-        mtu: The MTU in bytes. It is the route's MTU if one is set, and otherwise the interface's.
-
+    `gateway` is None if the address is on the interface's own network. `mtu` is in bytes: the route's MTU if one is
+    set, and otherwise the interface's.
     """
 
     interface: str
@@ -95,8 +92,8 @@ def _parse_hop(output: str, address: str, vantage: str) -> Hop | NoRoute:
     match = _HOP.search(f" {output}")
     if match is not None:
         return Hop(match["interface"], match["gateway"])
-    _, answers, reason = output.rpartition("RTNETLINK answers: ")
-    if not answers:
+    _, prefix, reason = output.rpartition("RTNETLINK answers: ")
+    if not prefix:
         raise CannotObserve(f"the route to {address}", vantage, output or "`ip` prints nothing")
     return NoRoute(reason)
 

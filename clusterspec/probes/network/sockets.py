@@ -54,10 +54,7 @@ Socket = tuple[IPv4Address | IPv6Address, int]
 class Backend:
     """A ready pod behind a Service.
 
-    Attributes:
-        ports: The Service's TCP target ports.
-        new: Whether the pod became ready less than `_STARTUP_GRACE` ago.
-
+    `ports` are the Service's TCP target ports. `new` means that the pod became ready less than `_STARTUP_GRACE` ago.
     """
 
     service: Ref

@@ -31,10 +31,7 @@ _ERRNO_BY_REPLY = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNRE
 class Proxied:
     """A vantage point whose connections go through a SOCKS5 proxy.
 
-    Attributes:
-        place: The underlying vantage point, which connects to the proxy.
-        url: The proxy, as "socks5://[USER:PASSWORD@]HOST[:PORT]".
-
+    `place` is the vantage point that connects to the proxy. `url` is "socks5://[USER:PASSWORD@]HOST[:PORT]".
     """
 
     place: Vantage

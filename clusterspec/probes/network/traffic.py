@@ -86,7 +86,7 @@ def find_stalled_downloads(
 ) -> Iterator[Finding]:
     """Yield each node whose pod cannot download the large file from the next node's pod within ten seconds.
 
-    `pods` and `addresses` are keyed by node.
+    `addresses` is keyed by node.
     """
     nodes = sorted(pods)
     next_node = dict(zip(nodes, (*nodes[1:], nodes[0]), strict=True))
@@ -128,7 +128,7 @@ def find_egress_failures(
     ).items():
         if process.returncode:
             message = f"the node's test pod cannot connect to {host}:{port}: {process.stderr.strip() or 'no answer'}"
-            # The lookups go by TCP, and may fail where the pod's own program gets its address by UDP.
+            # The lookups use TCP, so they may fail although `nc` resolves the host over UDP.
             dns_failure = dns_failures.get(node) if _RESOLVE_ERROR in process.stderr else None
             findings[node] = dns_failure or Finding.of(NO_EGRESS, Ref("Node", "", node), message)
     for finding in _merge_common_failure(findings, pods):

@@ -1,4 +1,4 @@
-"""The registry mirrors of a node, from containerd's `hosts.toml` files, where Debian and Talos have them."""
+"""Read a node's registry mirrors from containerd's `hosts.toml` files, at the paths of Debian and Talos."""
 
 from __future__ import annotations
 

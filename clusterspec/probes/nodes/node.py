@@ -164,7 +164,7 @@ def list_interfaces(host: Host) -> tuple[Interface, ...]:
 
 
 def measure_clock_offset(api: Api, name: str) -> ClockOffset:
-    """Return the offset of a node's clock, by the moment at which its kubelet's `Date` header changes.
+    """Measure a node's clock offset from the moment at which its kubelet's `Date` header changes.
 
     It takes up to a second.
 
@@ -244,22 +244,15 @@ def list_services(
     return node_services
 
 
-class _Tick(NamedTuple):
-    """One sample of a node's clock. All values are Unix times.
-
-    Attributes:
-        node_time: The `Date` header of the kubelet's response.
-        sent_at: When the request was sent, on this machine's clock.
-        received_at: When the response arrived, on this machine's clock.
-
-    """
+class _ClockSample(NamedTuple):
+    """One sample of a node's clock, in Unix times: the kubelet's `Date` header, and two local timestamps."""
 
     node_time: float
     sent_at: float
     received_at: float
 
 
-def _sample_clock(api: Api, name: str) -> _Tick:
+def _sample_clock(api: Api, name: str) -> _ClockSample:
     what, sent_at = f"the clock of {name}", time.time()
     reply = api.request("GET", f"/api/v1/nodes/{name}/proxy/healthz", what=what)
     received_at = time.time()
@@ -267,7 +260,9 @@ def _sample_clock(api: Api, name: str) -> _Tick:
         reason = str(reply) if isinstance(reply, NetworkFailure) else format_api_error(reply)
         raise CannotObserve(what, api.vantage.name, reason)
     try:
-        return _Tick(parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), sent_at, received_at)
+        return _ClockSample(
+            parsedate_to_datetime(reply.headers.get("Date", "")).timestamp(), sent_at, received_at
+        )
     except ValueError:
         raise CannotObserve(what, api.vantage.name, "the response has no Date header") from None
 

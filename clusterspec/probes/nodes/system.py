@@ -1,6 +1,6 @@
 """Read a node's files, sysctls, mounts, kernel modules and services, through testinfra or the Talos API.
 
-"Absent" is only ever the node's own answer: every method raises CannotObserve if the node cannot be reached. Errors
+An unreachable node never looks like a missing file or service: every method raises CannotObserve instead. Errors
 never quote standard output, because a file may contain a key.
 """
 

@@ -40,7 +40,7 @@ _HTTP2_SETTINGS_FRAME = 4
 
 @dataclass(frozen=True, slots=True)
 class Unanswered(NetworkFailure):
-    """talosctl, or the endpoint that passes its request on, does not reach the node."""
+    """talosctl, or the endpoint that passes its request on, cannot reach the node."""
 
     reason: str
 
@@ -50,13 +50,7 @@ class Unanswered(NetworkFailure):
 
 @dataclass(frozen=True, slots=True)
 class Machine:
-    """A node's machine status.
-
-    Attributes:
-        stage: The boot stage, such as "booting" or "running".
-        unmet: The readiness conditions that are not met, as (condition, reason) pairs.
-
-    """
+    """A node's boot stage, such as "booting" or "running", and its unmet readiness conditions as (name, reason)."""
 
     stage: str
     unmet: tuple[tuple[str, str], ...] = ()

@@ -173,11 +173,7 @@ _GRACE_SECONDS = 30.0
 class Health:
     """The result of `talosctl health`.
 
-    Attributes:
-        passed: The checks that passed or were skipped.
-        failed: The first check that failed, or "".
-        because: The error message of the failed check.
-
+    `passed` includes skipped checks. `failed` is the first failed check, or "", and `because` is its error message.
     """
 
     passed: tuple[str, ...]

@@ -136,13 +136,8 @@ def _build_findings(
 class _Way:
     """A model of the path that an alert takes from Prometheus through Alertmanager to a receiver.
 
-    Attributes:
-        metrics: The Prometheus server.
-        relabellings: The alert relabelling steps for each group of Alertmanagers.
-        configuration: Alertmanager's configuration.
-        intervals: The minutes of the week that each named time interval covers.
-        firing: The labels of the alerts that are now in Alertmanager.
-
+    `relabellings` has the alert relabelling steps for each group of Alertmanagers, `intervals` the minutes of the
+    week that each named time interval covers, and `firing` the labels of the alerts that are now in Alertmanager.
     """
 
     metrics: Server

@@ -39,13 +39,7 @@ class Refused(CannotObserve):
 
 @dataclass(frozen=True, slots=True)
 class Firing:
-    """The alerts that are firing in a cluster.
-
-    Attributes:
-        sources: The pods that were queried.
-        findings: One finding per alert: a problem if its severity is urgent, and otherwise a warning.
-
-    """
+    """The pods that were queried, and one finding per firing alert: a problem if it is urgent, else a warning."""
 
     sources: tuple[str, ...]
     findings: tuple[Finding, ...]
@@ -53,13 +47,7 @@ class Firing:
 
 @dataclass(frozen=True, slots=True)
 class _Pod:
-    """An Alertmanager or Prometheus pod.
-
-    Attributes:
-        owner: The name of the owning workload, which is the same for all replicas.
-        prefix: The URL path prefix of its HTTP API.
-
-    """
+    """An Alertmanager or Prometheus pod. Replicas share their `owner`; `prefix` is the URL path prefix of the API."""
 
     namespace: str
     name: str

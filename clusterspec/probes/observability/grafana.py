@@ -125,23 +125,23 @@ class _Dashboard:
         """
         variable_values, offered = dict[str, str](), False
         for variable in get_list(self.model, "templating", "list"):
-            values = self._values(variable, variable_values)
+            values = self._list_variable_values(variable, variable_values)
             matching = [value for value in values if not names.isdisjoint({value, value.rpartition(":")[0]})]
             variable_values[variable["name"]] = next(iter(matching or values), "")
             offered = offered or bool(matching)
         return variable_values if offered else None
 
-    def _values(self, variable: JsonObject, variable_values: Mapping[str, str]) -> list[str]:
+    def _list_variable_values(self, variable: JsonObject, variable_values: Mapping[str, str]) -> list[str]:
         raw_query: Any = variable.get("query") or ""
         query = str(
             cast("JsonObject", raw_query).get("query", "") if isinstance(raw_query, dict) else raw_query
         )
         if variable["type"] == "datasource":
-            return [source["uid"] for source in self._default_first() if source["type"] == query]
+            return [source["uid"] for source in self._list_sources_default_first() if source["type"] == query]
         if variable["type"] == "query" and (
             match := _LABEL_VALUES.fullmatch(_substitute_variables(query, variable_values))
         ):
-            uid = self._source(variable.get("datasource"), variable_values)
+            uid = self._resolve_source(variable.get("datasource"), variable_values)
             path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
             series = {"match[]": match[1]} if match[1] else {}
             return (
@@ -154,7 +154,7 @@ class _Dashboard:
         ]
 
     def empty(self, variable_values: Mapping[str, str]) -> list[str]:
-        """Return the titles of the panels of which no query has data of the last ten minutes."""
+        """Return the titles of the panels whose queries have no data from the last ten minutes."""
         top = get_list(self.model, "panels") or get_list(self.model, "rows")
         panels = [*top, *(panel for row in top for panel in get_list(row, "panels"))]
         panel_queries = [
@@ -169,7 +169,9 @@ class _Dashboard:
             {
                 "refId": f"Q{number}",
                 "datasource": {
-                    "uid": self._source(target.get("datasource") or panel.get("datasource"), variable_values)
+                    "uid": self._resolve_source(
+                        target.get("datasource") or panel.get("datasource"), variable_values
+                    )
                 },
                 # The server replaces $__rate_interval and the like.
                 "expr": _substitute_variables(target["expr"], variable_values),
@@ -192,16 +194,18 @@ class _Dashboard:
         columns = (column for frame in frames for column in get_list(frame, "data", "values")[1:])
         return any(value is not None for column in columns for value in cast("list[object]", column))
 
-    def _source(self, reference: object, variable_values: Mapping[str, str]) -> str:
+    def _resolve_source(self, reference: object, variable_values: Mapping[str, str]) -> str:
         """Resolve a data source UID or name to a UID. An empty reference means the default data source."""
         text = cast("JsonObject", reference).get("uid") if isinstance(reference, dict) else reference
         wanted = _substitute_variables(str(text or ""), variable_values)
         uids = (
-            source["uid"] for source in self._default_first() if wanted in {"", source["uid"], source["name"]}
+            source["uid"]
+            for source in self._list_sources_default_first()
+            if wanted in {"", source["uid"], source["name"]}
         )
         return next(uids, wanted)
 
-    def _default_first(self) -> list[JsonObject]:
+    def _list_sources_default_first(self) -> list[JsonObject]:
         return sorted(self.sources, key=lambda source: not source.get("isDefault"))
 
 

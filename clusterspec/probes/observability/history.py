@@ -14,7 +14,7 @@ from clusterspec.probes.observability.retention import DAY, HOUR
 from clusterspec.probes.observability.servers import format_duration
 
 VolumeReading: TypeAlias = dict[str, float]
-"""The amount of each flow at one time; empty if the store has nothing of that time."""
+"""The amount of each flow at one time; empty if the store has no data for that time."""
 ReadingsUpdater: TypeAlias = Callable[
     [Callable[[dict[str, VolumeReading]], dict[str, VolumeReading]]], dict[str, VolumeReading]
 ]
@@ -29,13 +29,9 @@ _MIN_BASELINE_READINGS = 3
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A change in a flow's volume.
+    """A change in a flow's volume, from `usual` to `present`, first seen `age` seconds ago.
 
-    Attributes:
-        usual: The baseline before the change: its minimum for a drop, and its maximum for a surge.
-        present: The current volume.
-        age: How many seconds ago the change was first seen.
-
+    `usual` is the baseline's minimum for a drop, and its maximum for a surge.
     """
 
     usual: float

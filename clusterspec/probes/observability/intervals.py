@@ -1,4 +1,4 @@
-"""The minutes of the coming week that Alertmanager's time intervals contain."""
+"""Expand Alertmanager's time intervals into minutes of the coming week."""
 
 from __future__ import annotations
 

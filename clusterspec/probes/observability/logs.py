@@ -27,15 +27,9 @@ _COMPLETE_ONLY = {"allow_partial_response": "false"}
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A log query.
+    """A query for at most `most` log lines that contain `text`.
 
-    Attributes:
-        labels: The required label values. None matches any value.
-        start: The start of the time window, as Unix time.
-        end: The exclusive end of the time window, as Unix time.
-        text: A substring that the lines must contain.
-        most: The maximum number of lines to return.
-
+    A label value of None matches any value. `start` and the exclusive `end` are Unix times.
     """
 
     labels: Mapping[str, str | None]
@@ -55,7 +49,7 @@ class Line:
 
 
 class Store(Protocol):
-    """A log store. Every method raises `servers.Failed` without a usable answer."""
+    """A log store. Every method raises `servers.Failed` without a usable response."""
 
     @property
     def server(self) -> Server:

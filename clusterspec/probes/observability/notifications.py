@@ -1,4 +1,4 @@
-"""Whether receivers accept the notifications of real alerts, by Alertmanager's counters in Prometheus.
+"""Check that receivers accept the notifications of real alerts, using Alertmanager's counters in Prometheus.
 
 `metrics` is an HTTP client for Prometheus. `alerts` is the Alertmanager object that findings are reported for.
 """
@@ -46,7 +46,7 @@ def has_sent_any(metrics: Server) -> bool:
 
 
 def find_failing_integrations(metrics: Server, alerts: Ref, now: float) -> Iterator[Finding]:
-    """Yield each integration whose last request has failed, or of which requests keep failing while others pass.
+    """Yield each integration whose last request failed, or that fails repeatedly between successes.
 
     Raises CannotObserve if Prometheus does not store the failure counter.
     """

@@ -1,4 +1,4 @@
-"""Prometheus' targets, samples and configuration, by its HTTP API.
+"""Read and check Prometheus' targets, samples and configuration through its HTTP API.
 
 A monitor is a Prometheus Operator resource that declares scrape targets, such as a ServiceMonitor. The temporary
 namespaces of scenarios are ignored.
@@ -97,13 +97,7 @@ _NODE_NAME_LABELS = (
 class Target:
     """A scrape target.
 
-    Attributes:
-        pool: The name of its scrape pool.
-        health: "up", "down" or "unknown".
-        node: The node that the target runs on, or "".
-        pod: The target's pod, or "".
-        interval: The scrape interval in seconds.
-
+    `health` is "up", "down" or "unknown". `node` and `pod` may be "". `interval` is in seconds.
     """
 
     pool: str

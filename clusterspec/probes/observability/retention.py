@@ -252,7 +252,7 @@ def _query_volume_bytes(metrics: Server | None, server: Server, statistic: str) 
 
 
 def _parse_bytes(text: str) -> float:
-    """Return a quantity of Kubernetes ("20Gi") or a size of VictoriaLogs ("20GiB"); 0 for anything else."""
+    """Parse a Kubernetes quantity ("20Gi") or a VictoriaLogs size ("20GiB"); return 0 for anything else."""
     if (match := _SIZE.fullmatch(text)) is None:
         return 0.0
     return float(match[1]) * (1024 if match[3] else 1000) ** " KMGTP".index((match[2] or " ").upper())

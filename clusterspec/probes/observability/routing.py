@@ -58,10 +58,8 @@ class Matcher:
 class Receiver:
     """An Alertmanager receiver.
 
-    Attributes:
-        integrations: The configured integrations, such as "webhook". A receiver without any discards its alerts.
-        resolves: Whether any integration has `send_resolved` enabled.
-
+    A receiver without `integrations`, such as "webhook", discards its alerts. `resolves` is true if any integration
+    has `send_resolved` enabled.
     """
 
     name: str
@@ -71,14 +69,7 @@ class Receiver:
 
 @dataclass(frozen=True, slots=True)
 class Route:
-    """The final route that an alert matches.
-
-    Attributes:
-        muted: The names in `mute_time_intervals`.
-        active: The names in `active_time_intervals`.
-        wait: The `group_wait` duration.
-
-    """
+    """The final route that an alert matches, with its mute and active time intervals and its `group_wait`."""
 
     receiver: Receiver
     muted: tuple[str, ...]

@@ -1,4 +1,4 @@
-"""Prometheus' rules, and the alerts that fire.
+"""Read and check Prometheus' rules and firing alerts.
 
 Critical alerts in the temporary namespaces of scenarios are ignored.
 """
@@ -199,7 +199,7 @@ def list_prometheus_rules(api: Api) -> list[JsonObject]:
 
 
 def find_failing_rules(server: Server, objects: Iterable[JsonObject]) -> Iterator[Finding]:
-    """Yield the rules with an error, the groups that are overdue, and those PrometheusRules that are not loaded."""
+    """Yield findings for failing rules, overdue rule groups and PrometheusRules that are not loaded."""
     rule_groups, now = list_rule_groups(server), prometheus.query(server, "vector(time())")[0].value
     if not rule_groups:
         yield Finding.of(NO_RULE, server.object, "Prometheus has no rules")

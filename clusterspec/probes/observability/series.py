@@ -108,7 +108,7 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
         for target in targets
         if target.identity in exporters and any(target.is_on(*node) for node in nodes.items())
     )
-    # A job for some nodes only, such as the one with the disks, says nothing about the others.
+    # A job that scrapes only a few nodes, such as a storage node, is not expected to cover the others.
     return tuple(
         dict.fromkeys(
             (*existing, *(job for job, count in exporting.most_common(1) if 2 * count > len(nodes)))
@@ -125,8 +125,10 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
     sample_counts = prometheus.query(
         server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)"
     )
-    empty = {sample.labels.get("job") for sample in sample_counts if not sample.value}
-    for job, monitor in {target.job: target.monitor for target in targets if target.job in empty}.items():
+    empty_jobs = {sample.labels.get("job") for sample in sample_counts if not sample.value}
+    for job, monitor in {
+        target.job: target.monitor for target in targets if target.job in empty_jobs
+    }.items():
         message = f"the targets of the job {job} are up, but Prometheus stores no samples from them"
         yield Finding.of(SERIES_DROPPED, monitor, message)
     exporters, present = (
@@ -134,7 +136,9 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
         list_stored_series(server, HOST_METRICS, _NODE_LABELS),
     )
     lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()
-    for target in (target for target in targets if target.identity in exporters and target.job not in empty):
+    for target in (
+        target for target in targets if target.identity in exporters and target.job not in empty_jobs
+    ):
         for node in (node for node, address in nodes.items() if target.is_on(node, address)):
             names = {target.labels.get("instance"), node, nodes[node]}
             node_metrics = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}

@@ -1,4 +1,4 @@
-"""Whether the lines that pods print reach the log store, and if not, where they were lost."""
+"""Check that pod log lines reach the log store, and diagnose where missing lines were lost."""
 
 from __future__ import annotations
 
@@ -108,7 +108,7 @@ _CLOCK_SKEW_SECONDS = 600.0
 _TRANSIT_SECONDS = 10.0
 _RATE_LIMIT_PATTERN = re.compile(r"rate.?limit|throttl|\b429\b|too many requests", re.IGNORECASE)
 _NO_LOG_STATUSES = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND, HTTPStatus.INTERNAL_SERVER_ERROR})
-"""The API server's answers for a container that has not started, a pod that is gone, and a node that is down."""
+"""The API server's responses for a container that has not started, a pod that is gone, and a node that is down."""
 _ERROR_PATTERN = re.compile(rf"{_RATE_LIMIT_PATTERN.pattern}|error|fail|drop|discard", re.IGNORECASE)
 
 
@@ -130,11 +130,8 @@ class Labels:
 class Printed:
     """The test pods that printed known log lines.
 
-    Attributes:
-        pods: The pod name on each node, keyed by node name.
-        since: When the test started, as Unix time.
-        dropped: The store's counts of rejected lines at that time, keyed by reason.
-
+    `pods` maps node names to pod names. `since` is the Unix time of the test's start, and `dropped` has the store's
+    counts of rejected lines at that time, by reason.
     """
 
     namespace: str
@@ -276,7 +273,7 @@ class Pipeline:
         return Finding.of(LINES_LOST, self._object, message, *error_lines[-3:])
 
     def _limits_reached(self, pod: JsonObject | None) -> list[str]:
-        """Return the collector's own counters of a rate limit that are not 0."""
+        """Describe the collector's nonzero rate limit counters."""
         ports = [
             port
             for container in get_list(pod or {}, "spec", "containers")
@@ -320,7 +317,7 @@ def list_running_pods(api: Api) -> list[JsonObject]:
 
 
 def container_logs(api: Api, pod: JsonObject, query: str) -> Iterator[str]:
-    """Yield the log of each container; one that has not started, or whose node does not answer, has none."""
+    """Yield the log of each container; skip containers that have not started or whose node is down."""
     metadata = get_mapping(pod, "metadata")
     path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}/log"
     what = f"the log of {metadata['namespace']}/{metadata['name']}"

@@ -51,10 +51,7 @@ _TENANT_HEADERS = frozenset({"X-Scope-OrgID", "AccountID", "ProjectID"})
 class Entrance:
     """An address that an Ingress, HTTPRoute or Service exposes.
 
-    Attributes:
-        public: True for an Ingress or HTTPRoute host, which is tried from the internet. Service addresses are tried
-            from the LAN.
-
+    Ingress and HTTPRoute hosts are `public` and are tried from the internet; Service addresses from the LAN.
     """
 
     object: Ref

@@ -64,12 +64,8 @@ _NOTE_ATTRIBUTE = "clusterspec.note"
 class Span:
     """A span of a test trace.
 
-    Attributes:
-        id: The hexadecimal span ID.
-        parent: The ID of the parent span, or "" for the root span.
-        duration: The duration in microseconds.
-        note: The value of a test attribute, which shows whether attributes are preserved.
-
+    IDs are hexadecimal, and the root span's `parent` is "". `duration` is in microseconds. `note` is the value of a
+    test attribute, which shows whether attributes are preserved.
     """
 
     id: str

@@ -1,7 +1,7 @@
-"""Authentik's login, by the API of its flow executor, which its own page uses.
+"""Log in to Authentik through the flow executor API, as its login page does.
 
 Written from its documentation ("Flow executor (backend)") and API schema. The type of a challenge is its `component`;
-the state of a flow is in the cookies of the session.
+the state of a flow is in the session cookies.
 
 This module implements the `signin.Pages` protocol.
 """
@@ -107,8 +107,8 @@ def _build_executor_url(url: str) -> str:
 
 
 def _fetch_challenge(walker: LoginSession, url: str) -> JsonObject | NetworkFailure:
-    answer = walker.get(_build_executor_url(url), {"Accept": "application/json"})
-    return _parse_challenge(walker.follow(answer, lambda location: "/api/v3/flows/" not in location))
+    response = walker.get(_build_executor_url(url), {"Accept": "application/json"})
+    return _parse_challenge(walker.follow(response, lambda location: "/api/v3/flows/" not in location))
 
 
 def _submit_answer(walker: LoginSession, url: str, answer: Mapping[str, Any]) -> JsonObject | NetworkFailure:
@@ -141,7 +141,7 @@ def _build_answer(challenge: JsonObject, username: str, password: str) -> dict[s
 
 
 def _parse_denial(challenge: JsonObject) -> Denied:
-    """Read a challenge without a possible answer, or one that was returned with errors."""
+    """Parse a challenge that is unsupported or was returned with errors."""
     errors = get_mapping(challenge, "response_errors")
     error_messages = [str(error.get("string", "")) for name in errors for error in get_list(errors, name)]
     component = str(challenge.get("component", ""))

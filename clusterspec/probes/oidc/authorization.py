@@ -42,17 +42,15 @@ FOREIGN_HOST = "clusterspec-foreign.invalid"
 """A hostname that never resolves (RFC 6761, 6.4) and is never requested."""
 _MAX_EXCERPT = 200
 _INTERACTION_ERRORS = frozenset({"login_required", "interaction_required", "consent_required"})
-"""The answers to `prompt=none` without a session (OpenID Connect Core, 3.1.2.6)."""
+"""The responses to `prompt=none` without a session (OpenID Connect Core, 3.1.2.6)."""
 
 
 @dataclass(frozen=True, slots=True)
 class Reply:
     """The provider's final response to an authorization request.
 
-    Attributes:
-        error: The OAuth error code in a redirect, or "".
-        leaves_to: The target of a redirect that leaves the provider, or "".
-
+    `error` is the OAuth error code in a redirect, and `leaves_to` the target of a redirect that leaves the provider.
+    Both may be "".
     """
 
     page: Page | NetworkFailure
@@ -61,7 +59,7 @@ class Reply:
 
     @property
     def is_outage(self) -> bool:
-        """Whether the provider does not answer, or fails."""
+        """Whether the provider is unreachable or returns a server error."""
         return is_outage(self.page)
 
     @property
@@ -92,10 +90,8 @@ class Reply:
 class ForeignRedirect:
     """The result of trying foreign redirect URIs for one client.
 
-    Attributes:
-        accepted: A foreign URI to which the provider redirected, or "".
-        undecided: Why the test was inconclusive, or "" if it was conclusive.
-
+    `accepted` is a foreign URI to which the provider redirected, or "". `undecided` is the reason why the test was
+    inconclusive, or "".
     """
 
     client_id: str
@@ -217,6 +213,6 @@ def _differs(foreign: Reply, control: Reply) -> bool:
     return foreign.refuses or foreign.is_outage or (control.has_form and not foreign.has_form)
 
 
-def _build_error(stranger: Stranger, request: Start, reason: str) -> CannotObserve:
+def _build_error(visitor: Stranger, request: Start, reason: str) -> CannotObserve:
     what = f"the redirect URIs of the client {request.client_id!r} at {request.host}"
-    return CannotObserve(what, stranger.vantage.name, reason)
+    return CannotObserve(what, visitor.vantage.name, reason)

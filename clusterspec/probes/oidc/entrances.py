@@ -126,11 +126,11 @@ class Stranger:
 
     def is_served(self, url: str) -> bool:
         """Whether a visitor without a cookie gets a page of this host, even if it is only a login page."""
-        answer = self.page(url)
+        response = self.page(url)
         return (
-            isinstance(answer, Page)
-            and answer.status < HTTPStatus.MULTIPLE_CHOICES
-            and not get_redirect_target(answer)
+            isinstance(response, Page)
+            and response.status < HTTPStatus.MULTIPLE_CHOICES
+            and not get_redirect_target(response)
         )
 
     def entrance(self, url: str) -> Entrance:
@@ -143,17 +143,17 @@ class Stranger:
         return replace(entrance, cookies=tuple(sorted(cookies)))
 
     def _follow(self, walker: LoginSession, url: str, clicks: int, visited: set[str]) -> Entrance:
-        answer, portal = self._follow_redirects(walker, url)
-        if isinstance(answer, NetworkFailure):
-            return Entrance(url, answer, portal)
-        if is_authorization_request(get_redirect_target(answer)):
-            return Entrance(url, answer, get_redirect_target(answer))
-        if get_redirect_target(answer) or is_outage(answer):
-            return Entrance(url, answer, portal)
-        page = offers.parse_outline(answer.text, answer.url)
-        entrance = Entrance(url, answer, portal, needs_browser=_needs_browser(page, answer.host))
-        visited.add(strip_query(answer.url))
-        for offer in _links(page, answer.host)[:_MAX_LINKS_PER_PAGE] if clicks else ():
+        response, portal = self._follow_redirects(walker, url)
+        if isinstance(response, NetworkFailure):
+            return Entrance(url, response, portal)
+        if is_authorization_request(get_redirect_target(response)):
+            return Entrance(url, response, get_redirect_target(response))
+        if get_redirect_target(response) or is_outage(response):
+            return Entrance(url, response, portal)
+        page = offers.parse_outline(response.text, response.url)
+        entrance = Entrance(url, response, portal, needs_browser=_needs_browser(page, response.host))
+        visited.add(strip_query(response.url))
+        for offer in _list_login_links(page, response.host)[:_MAX_LINKS_PER_PAGE] if clicks else ():
             if is_authorization_request(offer.url):
                 return replace(entrance, login=offer.url)
             if strip_query(offer.url) in visited:
@@ -176,11 +176,13 @@ class Stranger:
 
         Other redirects to a different host, such as from an old hostname to a new one, are not followed.
         """
-        answer = _follow_within_host(walker, url, {})
-        portal = get_redirect_target(answer) if isinstance(answer, Page) else ""
+        response = _follow_within_host(walker, url, {})
+        portal = get_redirect_target(response) if isinstance(response, Page) else ""
         if is_authorization_request(portal) or not is_portal(portal, host_of(url)):
-            return answer, ""
-        return (_follow_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else answer), portal
+            return response, ""
+        return (
+            _follow_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else response
+        ), portal
 
 
 def get_redirect_target(page: Page) -> str:
@@ -229,7 +231,7 @@ def _follow_within_host(walker: LoginSession, url: str, headers: Mapping[str, st
     return last if isinstance(last, NetworkFailure) else last.answer
 
 
-def _links(page: Outline, host: str) -> list[Offer]:
+def _list_login_links(page: Outline, host: str) -> list[Offer]:
     """Return the login links that stay on the host or go straight to a provider.
 
     Any other link is another website's login.

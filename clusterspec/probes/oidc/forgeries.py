@@ -51,10 +51,8 @@ _INCONCLUSIVE_STATUSES = frozenset({HTTPStatus.TOO_MANY_REQUESTS, *range(HTTPSta
 class Tried:
     """The result of requesting a page with an identity.
 
-    Attributes:
-        identity: A description of the credential that was sent, such as `COOKIE`.
-        opens: Whether the response has content that anonymous users cannot see.
-
+    `identity` describes the credential, such as `COOKIE`. `opens` is true if the response has content that anonymous
+    users cannot see.
     """
 
     url: str
@@ -130,7 +128,7 @@ def try_identity(stranger: Stranger, url: str, identity: str, headers: Mapping[s
 
 
 def _demands_login(response: Page) -> bool:
-    """Return whether a visitor gets a demand for a login instead of a page."""
+    """Return whether a response asks for a login instead of serving the page."""
     if redirect_target := entrances.get_redirect_target(response):
         return entrances.is_authorization_request(redirect_target) or entrances.is_portal(
             redirect_target, response.host
@@ -138,14 +136,14 @@ def _demands_login(response: Page) -> bool:
     return response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} or _is_login_page(response)
 
 
-def _fetch_page(stranger: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
+def _fetch_page(visitor: Stranger, url: str, headers: Mapping[str, str]) -> Page | Malformed:
     """Fetch a page. A redirect loop or HTTP 500 can be a rejection; a higher status is a proxy failure."""
-    response = stranger.page(url, headers)
+    response = visitor.page(url, headers)
     if isinstance(response, Malformed) and headers:
         return response
     if isinstance(response, Page) and response.status not in _INCONCLUSIVE_STATUSES:
         return response
-    raise CannotObserve(f"who may open {strip_query(url)}", stranger.vantage.name, str(response))
+    raise CannotObserve(f"who may open {strip_query(url)}", visitor.vantage.name, str(response))
 
 
 def _is_success(page: Page) -> bool:

@@ -153,12 +153,12 @@ def find_provider(stranger: Stranger, entrance: Entrance, likely: str = "") -> P
 
     `likely` is an issuer URL to try first. If the provider is down, the search stops and returns that result.
     """
-    for issuer in _candidates(entrance, likely):
+    for issuer in _list_candidate_issuers(entrance, likely):
         provider = fetch_provider(stranger, issuer)
         response = provider.document
         if isinstance(response, Discovery) and response.issuer and provider.serves(entrance):
             return _fetch_keys(stranger, provider)
-        # Some providers answer 500 at a path that they do not have.
+        # Some providers return HTTP 500 for unknown paths.
         if _is_outage(response) and getattr(response, "status", 0) != HTTPStatus.INTERNAL_SERVER_ERROR:
             return provider
     return None
@@ -178,7 +178,7 @@ def document_findings(provider: Provider) -> Iterator[Finding]:
     if endpoint and (not endpoint.startswith("https://") or is_cluster_internal(_host(endpoint))):
         message = f"the provider sends browsers to {endpoint!r}, which is not a public HTTPS address"
         yield Finding.of(PROVIDER_ADDRESS_INTERNAL, provider.object, message, *evidence)
-    # A document that was searched for may be a copy, or be shared by many issuers.
+    # The document of a discovered issuer may be a copy, or be shared by many issuers.
     elif provider.named and document.issuer.rstrip("/") != provider.issuer.rstrip("/"):
         message = f"the provider's issuer is {document.issuer!r}; the inventory expects {provider.issuer!r}"
         yield Finding.of(ISSUER_DIFFERS, provider.object, message, *evidence)
@@ -202,7 +202,7 @@ def key_findings(provider: Provider) -> Iterator[Finding]:
         yield Finding.of(KEYS_NOT_SERVED, provider.object, message, *evidence)
 
 
-def _candidates(entrance: Entrance, likely: str) -> list[str]:
+def _list_candidate_issuers(entrance: Entrance, likely: str) -> list[str]:
     parent_urls, request = list_parent_urls(entrance.login), entrance.request
     if request is None:
         return parent_urls[-1:]
@@ -214,14 +214,14 @@ def _candidates(entrance: Entrance, likely: str) -> list[str]:
     return list(dict.fromkeys((*first, *parent_urls[1:], *client_issuers)))
 
 
-def _fetch_keys(stranger: Stranger, provider: Provider) -> Provider:
+def _fetch_keys(visitor: Stranger, provider: Provider) -> Provider:
     """Fetch the provider's keys, unless their URL is cluster-internal."""
     uri = provider.document.url("jwks_uri") if isinstance(provider.document, Discovery) else ""
     if not uri.startswith(("https://", "http://")) or is_cluster_internal(_host(uri)):
         return provider
     return replace(
         provider,
-        keys=keys.fetch_signing_keys(stranger.vantage, uri, stranger.roots, timeout=stranger.timeout),
+        keys=keys.fetch_signing_keys(visitor.vantage, uri, visitor.roots, timeout=visitor.timeout),
     )
 
 

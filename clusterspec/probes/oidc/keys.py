@@ -71,10 +71,7 @@ class Keys:
 class Signed:
     """A parsed JWT and the result of verifying its signature.
 
-    Attributes:
-        claims: The token's claims. Only their names are ever printed.
-        why_not: Why the signature is invalid, or "" if it is valid.
-
+    Only the names of the `claims` are ever printed. `why_not` is the verification error, or "" for a valid signature.
     """
 
     alg: str
@@ -111,7 +108,7 @@ def fetch_signing_keys(
 
 
 def verify(token: str, published: Keys) -> Signed:
-    """Verify a token's signature by the published keys; only asymmetric algorithms are accepted."""
+    """Verify a token's signature against the published keys; only asymmetric algorithms are accepted."""
     header, claims = (_decode_segment(segment) for segment in (*token.split("."), "", "")[:2])
     signed = Signed(str(header.get("alg") or ""), str(header.get("kid") or ""), claims)
     try:

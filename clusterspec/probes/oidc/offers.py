@@ -96,7 +96,7 @@ def path_of(url: str) -> str:
 
 def parse_outline(html: str, url: str) -> Outline:
     """Parse the HTML of the page at `url`. Broken HTML is parsed as far as possible."""
-    reader = _Reader(url)
+    reader = _OutlineParser(url)
     # The parser of Python 3.11 raises an error at a marked section that it does not know.
     reader.feed(html[:_MAX_CHARACTERS].replace("<![", "<! ["))
     reader.close()
@@ -113,7 +113,7 @@ class _Form:
     has_field: bool = False
 
 
-class _Reader(HTMLParser):
+class _OutlineParser(HTMLParser):
     def __init__(self, url: str) -> None:
         super().__init__(convert_charrefs=True)
         self.outline = Outline()
@@ -128,16 +128,16 @@ class _Reader(HTMLParser):
             self._control, self._words = (tag, attributes), []
         elif tag == "form":
             by_get = attributes.get("method", "get").lower() == "get"
-            self._form = _Form(self._absolute(attributes.get("action", "")) if by_get else "")
+            self._form = _Form(self._resolve_link(attributes.get("action", "")) if by_get else "")
         elif tag == "input":
-            self._input(attributes)
+            self._handle_input(attributes)
         elif tag == "script":
             self.outline.has_script = True
         elif tag == "base" and attributes.get("href"):
-            self._url = self._absolute(attributes["href"]) or self._url
+            self._url = self._resolve_link(attributes["href"]) or self._url
         elif tag == "meta" and attributes.get("http-equiv", "").lower() == "refresh":
             target = _REFRESH.search(attributes.get("content", ""))
-            self.outline.refresh = self._absolute(target[1]) if target else ""
+            self.outline.refresh = self._resolve_link(target[1]) if target else ""
 
     def handle_data(self, data: str) -> None:
         if self._control is not None:
@@ -151,7 +151,7 @@ class _Reader(HTMLParser):
                 self._form.labels.append(label)
             else:
                 link = attributes.get("href", "#")
-                url = "" if link.startswith("#") else self._absolute(link)
+                url = "" if link.startswith("#") else self._resolve_link(link)
                 self.outline.controls.append(Offer(label, url))
         elif tag == "form" and self._form is not None:
             form, self._form = self._form, None
@@ -160,7 +160,7 @@ class _Reader(HTMLParser):
             # Skip forms with input fields: their button submits the website's local login, not SSO.
             self.outline.controls += [Offer(label, url) for label in form.labels if not form.has_field]
 
-    def _input(self, attributes: dict[str, str]) -> None:
+    def _handle_input(self, attributes: dict[str, str]) -> None:
         kind, form = attributes.get("type", "text").lower(), self._form or _Form("")
         if kind == "hidden" and attributes.get("name"):
             form.hidden[attributes["name"]] = attributes.get("value", "")
@@ -170,7 +170,7 @@ class _Reader(HTMLParser):
             form.has_field = self.outline.has_field = True
             self.outline.has_password |= kind == "password"
 
-    def _absolute(self, link: str) -> str:
+    def _resolve_link(self, link: str) -> str:
         """Resolve a link to an absolute HTTP(S) URL; "" for other schemes, such as `javascript:`."""
         with suppress(ValueError):
             url = urljoin(self._url, link.strip())

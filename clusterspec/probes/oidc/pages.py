@@ -1,4 +1,4 @@
-"""The forms and texts of an HTML page."""
+"""Extract elements, forms and text from an HTML page."""
 
 from __future__ import annotations
 

@@ -75,11 +75,7 @@ class Callback:
 class Denied:
     """The provider denied a login and did not redirect back to the application.
 
-    Attributes:
-        why: `REASON_CREDENTIALS`, `REASON_DISABLED`, `REASON_FORBIDDEN` or `REASON_REDIRECT_URI`, or "" for any other
-            reason.
-        message: The provider's error message.
-
+    `why` is one of the `REASON_*` constants, or "" for any other reason.
     """
 
     why: str

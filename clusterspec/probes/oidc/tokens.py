@@ -1,4 +1,4 @@
-"""The token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server uses them."""
+"""Call the token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server does."""
 
 from __future__ import annotations
 
@@ -139,7 +139,7 @@ def parse_token_error(status: int, body: JsonObject | None, text: str = "") -> R
 def fetch_userinfo(
     vantage: Vantage, endpoint: str, access_token: str, roots: Path | None, *, timeout: float = 10.0
 ) -> JsonObject | Response | NetworkFailure:
-    """Request the token's user (OpenID Connect Core 5.3); an answer without a subject is returned as it is."""
+    """Request the token's user (OpenID Connect Core 5.3); return the raw response if it has no subject."""
     headers = {"Authorization": f"Bearer {access_token}"}
     response = http.get(vantage, endpoint, verify=roots, headers=headers, timeout=timeout)
     if isinstance(response, NetworkFailure):

@@ -73,7 +73,6 @@ class LoginSession:
     """An HTTP session with its own cookies. Each request may take `timeout` seconds."""
 
     def __init__(self, vantage: Vantage, roots: Path | None, *, timeout: float = 15.0) -> None:
-        """Start without cookies."""
         self.vantage = vantage
         self.jar = RequestsCookieJar()
         self._roots, self._timeout = roots, timeout

@@ -1,4 +1,4 @@
-"""The ACME settings and the account of a ClusterIssuer of cert-manager."""
+"""Read the ACME settings of a cert-manager ClusterIssuer, and check its account registration."""
 
 from __future__ import annotations
 

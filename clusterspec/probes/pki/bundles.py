@@ -1,4 +1,4 @@
-"""CA bundle files."""
+"""Merge a CA bundle with the system's CAs."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from clusterspec.probes.pki import authorities
 
 @contextlib.contextmanager
 def merge_with_system_cas(file: Path) -> Generator[Path]:
-    """Yield a PEM file with the certificates of a file and the machine's. Raises OSError or ValueError."""
+    """Yield a PEM file with the CAs in `file` and the system's CAs. Raises OSError or ValueError."""
     try:
         extra_cas = x509.load_pem_x509_certificates(file.read_bytes())
     except ValueError:

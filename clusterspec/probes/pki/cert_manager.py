@@ -1,4 +1,4 @@
-"""cert-manager's objects (API v1), and the certificates that it stores."""
+"""Read cert-manager's resources (API v1) and the certificates that it stores in Secrets."""
 
 from __future__ import annotations
 
@@ -57,10 +57,7 @@ class Solver:
 class Issuer:
     """A ClusterIssuer, or an Issuer if `namespace` is set.
 
-    Attributes:
-        reason: The reason and message of its Ready condition.
-        directory: The ACME directory URL, or "" if it is not an ACME issuer.
-
+    `reason` comes from the Ready condition. `directory` is the ACME directory URL, or "" for other issuers.
     """
 
     name: str
@@ -80,14 +77,8 @@ class Issuer:
 class CertificateResource:
     """A cert-manager Certificate resource. The X.509 certificate itself is `probes.pki.certificates.Certificate`.
 
-    Attributes:
-        secret: The name of the Secret that stores the certificate.
-        names: The requested DNS names and IP addresses.
-        issuer: The issuer, as "KIND/NAME".
-        revision: How many times the certificate has been issued.
-        not_after: When the current certificate expires, in UTC. None before the first issuance.
-        renewal: When renewal is due, in UTC. None before the first issuance.
-
+    `names` are the requested DNS names and IP addresses, and `issuer` is "KIND/NAME". `revision` counts the
+    issuances. `not_after` and `renewal` are in UTC, and None before the first issuance.
     """
 
     namespace: str

@@ -1,4 +1,4 @@
-"""X.509 certificates in PEM, and whether a private key belongs to one."""
+"""Parse PEM certificates, and check whether a private key belongs to a certificate."""
 
 from __future__ import annotations
 
@@ -21,17 +21,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Certificate:
-    """An X.509 certificate. Times are in UTC.
+    """An X.509 certificate. Times are in UTC, names are RFC 4514 strings, and digests and `serial` are lower-case hex.
 
-    Attributes:
-        subject: The subject, as an RFC 4514 string.
-        key: The type and size of the public key, such as "RSA 4096" or "EC 256".
-        fingerprint: The SHA-256 digest of the whole certificate, in lower-case hex.
-        public_key: The SHA-256 digest of the public key (SubjectPublicKeyInfo), in lower-case hex.
-        issuer: The issuer, as an RFC 4514 string.
-        serial: The serial number, in lower-case hex.
-        sans: The sorted subject alternative names.
-
+    `key` is the key type and size, such as "RSA 4096" or "EC 256". `fingerprint` is the SHA-256 digest of the whole
+    certificate, and `public_key` the digest of its SubjectPublicKeyInfo. `sans` are sorted.
     """
 
     subject: str
@@ -56,10 +49,7 @@ class Certificate:
 class Pair:
     """A certificate and the private key that is expected to match it.
 
-    Attributes:
-        private: Identifies the private key without revealing it: the SHA-256 digest of the public key derived from
-            it. If the key matches the certificate, this equals `certificate.public_key`.
-
+    `private` is the SHA-256 digest of the public key derived from the private key, so it does not reveal the key.
     """
 
     certificate: Certificate
@@ -103,7 +93,7 @@ def read_all(pem: bytes, origin: str) -> tuple[Certificate, ...]:
 
 
 def alternative_names(certificate: x509.Certificate) -> tuple[str, ...]:
-    """Return the DNS names and addresses of a certificate, as plain texts, sorted."""
+    """Return the DNS names and addresses of a certificate, as sorted strings."""
     try:
         names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
     except x509.ExtensionNotFound:

@@ -28,13 +28,7 @@ _API_SERVICES_PATH = "/apis/apiregistration.k8s.io/v1/apiservices"
 
 @dataclass(frozen=True, slots=True)
 class Validity:
-    """The remaining validity of a certificate.
-
-    Attributes:
-        owner: The name of the server or configuration that presents or trusts the certificate.
-        days: The number of whole days until the certificate expires.
-
-    """
+    """The whole days until a certificate expires. `owner` names the server or configuration that uses it."""
 
     owner: str
     days: int

@@ -1,4 +1,4 @@
-"""A scan of a website's TLS by testssl.sh (3.0, https://testssl.sh), run at the vantage point."""
+"""Scan a website's TLS configuration from a vantage point with testssl.sh (3.0, https://testssl.sh)."""
 
 from __future__ import annotations
 

@@ -26,18 +26,14 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Handshake:
-    """A completed TLS handshake and the certificates that the server sent. Times are in UTC.
+    """A completed TLS handshake and the certificates that the server sent.
+
+    The names, times and `serial` describe the leaf certificate, in the formats of `certificates.Certificate`.
 
     Attributes:
         fingerprints: The SHA-256 digest of each certificate, leaf first, in lower-case hex.
-        subject: The leaf certificate's subject, as an RFC 4514 string.
-        issuer: The leaf certificate's issuer, as an RFC 4514 string.
-        sans: The leaf certificate's subject alternative names (DNS names and IP addresses), sorted.
-        not_before: When the leaf certificate becomes valid.
-        not_after: When the leaf certificate expires.
         verified: Whether the chain leads to a trusted CA, is currently valid and matches the requested server name.
         why_not: The verification error, or "" if `verified` is true.
-        serial: The leaf certificate's serial number, in lower-case hex.
         version: The protocol version, such as "TLSv1.3".
         chain: The certificates in DER format.
 
@@ -81,14 +77,8 @@ def handshake(
     For an untrusted certificate a second handshake, without verification, retrieves the chain, and `verified` is
     False. (Behind a load balancer the two may reach different servers.)
 
-    Args:
-        vantage: the machine, network namespace or pod to connect from.
-        host: address to connect to.
-        port: port to connect to.
-        server_name: sent as SNI, and verified; None for neither.
-        ca: PEM file of trusted roots; None: see `authorities.trusted_ca_file`.
-        timeout: seconds for the connection, and again for the handshake.
-
+    `server_name` is sent as SNI and verified, unless it is None. `ca` is a PEM file of trusted CAs, or None for
+    `authorities.trusted_ca_file`. `timeout` applies to the connection, and again to the handshake.
     """
     verifying = trusting(ca, named=server_name is not None)
 
@@ -136,7 +126,7 @@ def _create_context(file: Path, _content: bytes, *, named: bool) -> ssl.SSLConte
 
 
 _ca_load_lock = threading.Lock()
-"""To load the system's roots takes about 0.1 s, so other threads wait for the first one."""
+"""Loading the system's CAs takes about 0.1 s, so other threads wait for the first one."""
 
 
 def _get_chain(secure: ssl.SSLSocket) -> list[bytes]:

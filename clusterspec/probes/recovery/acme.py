@@ -36,10 +36,8 @@ _KNOWN_CAA_TAGS = frozenset(
 class Account:
     """The result of looking up an ACME account.
 
-    Attributes:
-        refusal: The reason why the account is unusable, or "" if it is valid.
-        identities: The domain names that identify this CA in CAA records, such as "letsencrypt.org".
-
+    `refusal` says why the account is unusable, or is "". `identities` are the CA's domain names in CAA records, such
+    as "letsencrypt.org".
     """
 
     refusal: str = ""

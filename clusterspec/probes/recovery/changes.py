@@ -54,19 +54,10 @@ _TIMESTAMPED_DIRECTORY = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\
 
 @dataclass(frozen=True, slots=True)
 class Value:
-    """One key of a Secret or ConfigMap, as used by one started container.
+    """One key of a Secret or ConfigMap (`source`), as used by one started container.
 
-    Attributes:
-        workload: The workload that owns the container's pod.
-        node: The name of the pod's node.
-        container_id: The container's ID, without the runtime prefix.
-        started: When the container started, as an RFC 3339 timestamp.
-        reading: How the container uses the value: as an environment variable, a file or a mounted directory.
-        source: The Secret or ConfigMap.
-        key: The key within `source`.
-        written: When `source` was last written, as an RFC 3339 timestamp.
-        content: The current value in the API.
-
+    `container_id` has no runtime prefix. `started` and `written` are the RFC 3339 times of the container's start and
+    of the last write to `source`. `content` is the current value in the API.
     """
 
     workload: Ref
@@ -151,15 +142,11 @@ def find_untested_changes(
 ) -> list[Finding]:
     """Return findings for values that changed after their container started. May raise CannotObserve.
 
-    Args:
-        found: The current values, from `read_startup_values`.
-        known: The fingerprints at container start, from `get_startup_fingerprints`.
-        at_node: Takes a node name and returns a `Vantage` that runs commands on that node.
-
+    `found` comes from `read_startup_values`, and `known` from `get_startup_fingerprints`. `at_node` returns a
+    `Vantage` that runs commands on the named node.
     """
-    rights.record_exec_permissions(
-        "that of the probe"
-    )  # always declare this RBAC permission, though few runs use it
+    # Always declare this RBAC permission, though few runs use it.
+    rights.record_exec_permissions("that of the probe")
     outputs: dict[tuple[str, ...], str] = {}
 
     def on_node(value: Value, *path_arguments: str) -> str:

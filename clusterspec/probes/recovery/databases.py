@@ -51,12 +51,7 @@ _WRONG_PASSWORD_ERROR = re.compile(r".*(Access denied|password authentication fa
 class Login:
     """A database password from a Secret, and the database container in which to test it.
 
-    Attributes:
-        address: The IP address of the database pod.
-        secret: The Secret that holds the password.
-        key: The key of the password in that Secret.
-        script: The shell command that logs in. It takes the address as `$1` and the password on stdin.
-
+    `address` is the pod's IP. The login `script` takes the address as `$1` and the password on stdin.
     """
 
     namespace: str
@@ -73,7 +68,7 @@ class Login:
 
 
 def list_logins(api: Api) -> list[Login]:
-    """Return the logins of the running databases that have their password from a Secret."""
+    """Return the logins of the running databases whose password comes from a Secret."""
     objects = snapshots.take_snapshot(api, "Pod", "Secret")
     return [login for pod in running_pods(objects) for login in _list_pod_logins(objects, pod)]
 

@@ -1,7 +1,7 @@
 """Check that workload images can still be pulled. A node's cache can hide a missing image.
 
-The registry itself is asked for the manifest (HEAD, which Docker Hub does not count as a pull), with the workload's
-pull secrets. A mirror is not asked, because it is a cache.
+The manifest is requested from the registry itself (HEAD, which Docker Hub does not count as a pull), with the
+workload's pull secrets. Mirrors are not queried, because they are caches.
 """
 
 from __future__ import annotations
@@ -106,10 +106,8 @@ class Pull:
 class Registries:
     """A client that requests image manifests from their registries.
 
-    Attributes:
-        places: The machines to send requests from. They are tried in order until one gets an HTTP response.
-        roots: Takes a hostname and returns the file of CAs to trust for it, or None for the default CAs.
-
+    The machines in `places` are tried in order until one gets an HTTP response. `roots` returns the CA file to trust
+    for a hostname, or None for the default CAs.
     """
 
     places: Sequence[Vantage]
@@ -120,14 +118,14 @@ class Registries:
         replies: list[http.Response | NetworkFailure] = []
         for vantage in self.places:
             for login in (*pull.logins, ""):
-                replies.append(self._manifest(vantage, pull.image, login))
+                replies.append(self._request_manifest(vantage, pull.image, login))
                 if isinstance(last := replies[-1], http.Response) and last.status == HTTPStatus.OK:
                     return last
-            if answers := [reply for reply in replies if isinstance(reply, http.Response)]:
-                return answers[0]
+            if responses := [reply for reply in replies if isinstance(reply, http.Response)]:
+                return responses[0]
         return replies[0]
 
-    def _manifest(self, vantage: Vantage, image: Image, login: str) -> http.Response | NetworkFailure:
+    def _request_manifest(self, vantage: Vantage, image: Image, login: str) -> http.Response | NetworkFailure:
         def send(
             method: str, url: str, authorization: str = "", server: str = ""
         ) -> http.Response | NetworkFailure:
@@ -192,12 +190,8 @@ def find_unpullable(
 ) -> list[Finding]:
     """Return findings for images that a newly created pod could not pull.
 
-    Args:
-        api: The Kubernetes API client.
-        templates: The pod templates whose images are checked.
-        registries: The client that requests the manifests.
-        preloaded: Glob patterns of images that are loaded directly onto the nodes and exist in no registry.
-        judged: Takes all registry responses and returns those to evaluate. The default keeps all of them.
+    `preloaded` has glob patterns of images that are loaded directly onto the nodes and exist in no registry. `judged`
+    selects the registry responses to evaluate, by default all.
 
     Raises:
         CannotObserve: there is no finding, and a registry is busy or limits the rate.
@@ -267,10 +261,12 @@ def _check_preloaded(
 def _list_pull_credentials(
     list_objects: Callable[[str], Objects], template: Template, registry: str
 ) -> Iterator[str]:
-    account = list_objects("ServiceAccount").get(
+    service_account = list_objects("ServiceAccount").get(
         Ref("ServiceAccount", template.namespace, template.spec.get("serviceAccountName", "default"))
     )
-    for reference in get_list(template.spec, "imagePullSecrets") or get_list(account, "imagePullSecrets"):
+    for reference in get_list(template.spec, "imagePullSecrets") or get_list(
+        service_account, "imagePullSecrets"
+    ):
         secret = list_objects("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
         values = decode_data(secret) if secret else {}
         auths = get_mapping(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")

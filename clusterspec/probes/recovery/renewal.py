@@ -133,7 +133,7 @@ def find_blockers(objects: Objects, around: Surroundings) -> list[Finding]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Issuer:  # the renewal checks for one Issuer or ClusterIssuer
+class _Issuer:
     objects: Objects
     surroundings: Surroundings
     issuer: JsonObject
@@ -313,7 +313,7 @@ def _list_parent_domains(name: str) -> tuple[str, ...]:
 
 
 def _select_solver(solvers: list[JsonObject], certificate: JsonObject, name: str) -> JsonObject | None:
-    """The solver that cert-manager chooses: the one whose selector matches most exactly."""
+    """Return the solver that cert-manager chooses: the one with the most specific selector."""
     ranked: list[tuple[tuple[int, int, int], JsonObject]] = []
     for solver in solvers:
         selector = get_mapping(solver, "selector")

@@ -104,11 +104,16 @@ class SimulatedCluster:
         """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
         anti_affinity_terms, affinity_terms = (
-            [(term, self._domains(pod, term)) for term in get_list(pod.spec, "affinity", kind, _REQUIRED)]
+            [
+                (term, self._list_topology_domains(pod, term))
+                for term in get_list(pod.spec, "affinity", kind, _REQUIRED)
+            ]
             for kind in ("podAntiAffinity", "podAffinity")
         )
         for _, node in self._emptiest_first:
-            reasons[node] = next(self._objections(pod, node, anti_affinity_terms, affinity_terms), "")
+            reasons[node] = next(
+                self._list_rejection_reasons(pod, node, anti_affinity_terms, affinity_terms), ""
+            )
             if not reasons[node]:
                 self._add(pod, node)
                 self._rank(node)
@@ -126,19 +131,19 @@ class SimulatedCluster:
         if previous_rank := self._rank_of.pop(node, None):
             del self._emptiest_first[bisect.bisect_left(self._emptiest_first, previous_rank)]
         if node in self.pods:
-            self._rank_of[node] = (-self._free(node, "memory"), node)
+            self._rank_of[node] = (-self._get_free_amount(node, "memory"), node)
             bisect.insort(self._emptiest_first, self._rank_of[node])
 
-    def _free(self, node: str, resource: str) -> float:
+    def _get_free_amount(self, node: str, resource: str) -> float:
         return self.room[node].get(resource, 0) - self._requested[node][resource]
 
-    def _objections(
+    def _list_rejection_reasons(
         self, pod: Pod, name: str, anti_affinity_terms: _Terms, affinity_terms: _Terms
     ) -> Iterator[str]:
         node = self.nodes[name]
         yield from explain_node_mismatch(pod.spec, node)
-        for claim in pod.claims:
-            yield from self._check_volume(pod.namespace, claim, node)
+        for pvc_name in pod.claims:
+            yield from self._check_volume(pod.namespace, pvc_name, node)
         ports = list_host_ports(pod.spec)
         if ports and (
             taken := ports & {port for other in self.pods[name] for port in list_host_ports(other.spec)}
@@ -146,21 +151,21 @@ class SimulatedCluster:
             yield f"the host port {min(taken)} is taken"
         for term, domains in anti_affinity_terms:
             # With matchLabelKeys, a pod avoids only pods of its own revision.
-            if "matchLabelKeys" not in term and self._domain(name, term) in domains - {None}:
+            if "matchLabelKeys" not in term and self._get_topology_domain(name, term) in domains - {None}:
                 yield "pod anti-affinity conflicts with an existing pod"
         for term, domains in affinity_terms:
             is_first = not domains and selector_matches(term.get("labelSelector"), pod.labels)
-            if not is_first and self._domain(name, term) not in domains:
+            if not is_first and self._get_topology_domain(name, term) not in domains:
                 yield "no existing pod satisfies the pod affinity"
         # A node that has reported no resources is not known to lack any.
         if self.room[name] and not pod.spec.get("priorityClassName"):
             for resource, amount in pod.requests.items():
-                if amount > max(self._free(name, resource), 0) + _ROUNDING_TOLERANCE:
+                if amount > max(self._get_free_amount(name, resource), 0) + _ROUNDING_TOLERANCE:
                     yield f"{INSUFFICIENT}{resource}"
 
-    def _check_volume(self, namespace: str, claim: str, node: JsonObject) -> Iterator[str]:
+    def _check_volume(self, namespace: str, pvc_name: str, node: JsonObject) -> Iterator[str]:
         volume_name = get_mapping(
-            self.objects.get(Ref("PersistentVolumeClaim", namespace, claim)), "spec"
+            self.objects.get(Ref("PersistentVolumeClaim", namespace, pvc_name)), "spec"
         ).get("volumeName")
         volume = (
             get_mapping(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec")
@@ -168,7 +173,7 @@ class SimulatedCluster:
             else {}
         )
         if not _matches_node_selector(node, get_mapping(volume, "nodeAffinity", "required")):
-            yield f"the volume of PVC {claim} is on another node"
+            yield f"the volume of PVC {pvc_name} is on another node"
         if driver := get_mapping(volume, "csi").get("driver"):
             registered = get_list(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
             if self.objects.all("CSINode") and driver not in {
@@ -176,14 +181,14 @@ class SimulatedCluster:
             }:
                 yield f"the CSI driver {driver} is not registered"
 
-    def _domain(self, node: str, term: JsonObject) -> str | None:
+    def _get_topology_domain(self, node: str, term: JsonObject) -> str | None:
         return labels_of(self.nodes[node]).get(term["topologyKey"])
 
-    def _domains(self, pod: Pod, term: JsonObject) -> set[str | None]:
-        """The topology domains of the pods that a term of an affinity selects."""
+    def _list_topology_domains(self, pod: Pod, term: JsonObject) -> set[str | None]:
+        """Return the topology domains of the pods that an affinity term selects."""
         anywhere, namespaces = "namespaceSelector" in term, term.get("namespaces") or [pod.namespace]
         return {
-            self._domain(node, term)
+            self._get_topology_domain(node, term)
             for node, pods in self.pods.items()
             for other in pods
             if (anywhere or other.namespace in namespaces)
@@ -201,11 +206,8 @@ def apply_admission_defaults(
 ) -> JsonObject:
     """Return a pod template with the scheduling fields that admission control would add to its pods.
 
-    Args:
-        template: The pod template.
-        runtime_class: The template's RuntimeClass, which can add a node selector, tolerations and overhead.
-        own: Existing pods of this template. Their tolerations show what other admission plugins and webhooks add.
-
+    The RuntimeClass can add a node selector, tolerations and overhead. `own` has the template's existing pods, whose
+    tolerations show what other admission plugins and webhooks add.
     """
     spec, scheduling = get_mapping(template, "spec"), get_mapping(runtime_class, "scheduling")
     added = {

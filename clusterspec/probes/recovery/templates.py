@@ -22,11 +22,8 @@ _SOURCES = {"secret": "Secret", "configMap": "ConfigMap"}
 class Template:
     """The pod template from which a workload would create its next pod.
 
-    Attributes:
-        replicas: The desired number of pods. It is 1 for a CronJob and 0 for a DaemonSet.
-        item: The workload object as the API returns it.
-        pod: The pod template, with its `metadata` and `spec`.
-
+    `replicas` is 1 for a CronJob and 0 for a DaemonSet. `item` is the workload's manifest, and `pod` its pod
+    template.
     """
 
     workload: Ref
@@ -50,7 +47,7 @@ class Template:
         return get_mapping(self.pod, "spec")
 
     def owns(self, pod: JsonObject) -> bool:
-        """Whether a pod is one of the workload's; those of a CronJob are not recognised."""
+        """Return whether a pod belongs to the workload. CronJob pods are not recognised."""
         owners = {owner.get("kind") for owner in get_list(pod, "metadata", "ownerReferences")}
         return (
             namespace_of(pod) == self.namespace
@@ -99,7 +96,7 @@ class Reading:
 
 
 def list_pod_templates(objects: Objects) -> tuple[Template, ...]:
-    """Return the templates of all workloads that will start a pod again: not those at 0 replicas, or suspended."""
+    """Return the pod templates of all workloads that are neither scaled to zero nor suspended."""
     pod_templates: list[Template] = []
     for kind in WORKLOAD_KINDS:
         for item in objects.all(kind):

@@ -53,12 +53,8 @@ _VARINT_LOW_BITS = 0x7F
 class Sealed:
     """A known plaintext and its ciphertext, against which unseal keys can be tested.
 
-    Attributes:
-        kind: Vault's seal type, such as "shamir".
-        threshold: The number of key shares required to unseal.
-        plain: The snapshot's SHA256SUMS file.
-        blob: The same file, encrypted by the seal.
-
+    `plain` is the snapshot's SHA256SUMS file, and `blob` the same file encrypted by the seal. `kind` is the seal
+    type, such as "shamir", and `threshold` the number of key shares required to unseal.
     """
 
     kind: str

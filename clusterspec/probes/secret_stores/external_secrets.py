@@ -31,10 +31,9 @@ class Store:
     """A SecretStore or ClusterSecretStore.
 
     Attributes:
-        kind: "SecretStore" or "ClusterSecretStore".
         provider: The name of the backend, such as "vault".
         mount: The mount path of Vault's KV engine, such as "kv". It is "" if unset or for other providers.
-        reason: The reason and message of the Ready condition. Equality comparisons ignore it.
+        reason: The reason and message of the Ready condition.
         login: The mount path of the Vault auth method that the operator uses, such as "kubernetes".
         role: The Vault role with which the operator logs in.
         version: The KV engine version that the store is configured for, "v1" or "v2".
@@ -70,13 +69,9 @@ class Store:
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """The location in a store from which one key of a Secret is copied.
+    """The origin of one key of a Secret: a property of the secret at `path` in the store.
 
-    Attributes:
-        key: The key in the Kubernetes Secret, or "" if all properties at `path` are copied.
-        path: The path of the secret in the store.
-        property: The property of the stored secret that holds the value.
-
+    `key` is "" if all properties are copied.
     """
 
     key: str
@@ -90,7 +85,7 @@ class ExternalSecret:
 
     Attributes:
         target: The name of the Secret that the operator writes.
-        reason: The reason and message of the Ready condition. Equality comparisons ignore it.
+        reason: The reason and message of the Ready condition.
         store: The store as "KIND/NAME", or "" if the ExternalSecret names none and uses only generators.
         sources: The origin of each key whose value is copied unchanged, directly or through a template.
         generators: The generators that it uses, each as "KIND/NAME".
@@ -194,24 +189,26 @@ def _parse_external_secret(item: JsonObject) -> ExternalSecret:
         reason=reason,
         store=f"{store.get('kind') or 'SecretStore'}/{store['name']}" if store.get("name") else "",
         sources=tuple(_resolve_template_sources(get_mapping(spec, "target", "template"), spec)),
-        generators=tuple(_generators(spec)),
+        generators=tuple(_list_generators(spec)),
         refresh=_parse_refresh_interval(spec),
         synced=parse_timestamp(get_mapping(item, "status").get("refreshTime")),
-        reads_store=any({"remoteRef", "extract", "find"} & entry.keys() for entry in _entries(spec)),
+        reads_store=any(
+            {"remoteRef", "extract", "find"} & entry.keys() for entry in _list_data_entries(spec)
+        ),
     )
 
 
-def _entries(spec: JsonObject) -> list[JsonObject]:
+def _list_data_entries(spec: JsonObject) -> list[JsonObject]:
     return [*get_list(spec, "dataFrom"), *get_list(spec, "data")]
 
 
 def _is_unchanged(entry: JsonObject, remote: JsonObject) -> bool:
-    """Tell whether an entry takes the latest values of its ExternalSecret's store as they are."""
+    """Return whether an entry copies the latest values from the ExternalSecret's store unchanged."""
     changed = any(remote.get(option) not in {None, "", "None"} for option in _VALUE_CHANGING_OPTIONS)
     return bool(remote.get("key")) and not (changed or entry.get("rewrite") or entry.get("sourceRef"))
 
 
-def _sources(spec: JsonObject) -> Iterator[Source]:
+def _list_sources(spec: JsonObject) -> Iterator[Source]:
     """Yield the origin of each value that is fetched unchanged, before any template is applied."""
     for entry in get_list(spec, "data"):
         if _is_unchanged(entry, remote := get_mapping(entry, "remoteRef")) and remote.get("property"):
@@ -224,7 +221,7 @@ def _sources(spec: JsonObject) -> Iterator[Source]:
 
 def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
     """Yield the origin of each key of the Secret. A templated key counts only if it is just `{{ .value }}`."""
-    sources, texts = list(_sources(spec)), get_mapping(template, "data")
+    sources, texts = list(_list_sources(spec)), get_mapping(template, "data")
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))
     secret_keys = {entry.get("secretKey") for entry in get_list(spec, "data")}
@@ -236,8 +233,8 @@ def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterato
             yield from (Source(key, source.path, source.property or name) for source in wanted)
 
 
-def _generators(spec: JsonObject) -> list[str]:
-    references = (get_mapping(entry, "sourceRef", "generatorRef") for entry in _entries(spec))
+def _list_generators(spec: JsonObject) -> list[str]:
+    references = (get_mapping(entry, "sourceRef", "generatorRef") for entry in _list_data_entries(spec))
     return [f"{entry.get('kind', '')}/{entry['name']}" for entry in references if entry.get("name")]
 
 

@@ -55,7 +55,6 @@ _NON_SECRET_NAMES = re.compile(
 )
 """Names of settings that describe a secret without holding it, in UPPER_SNAKE_CASE."""
 _SECRET_DATA_FIELDS = frozenset({"data", "stringData"})
-"""The fields with the values of a Secret."""
 _POD_SPEC_PATHS = {
     "pods": ("spec",),
     "cronjobs.batch": ("spec", "jobTemplate", "spec", "template", "spec"),
@@ -64,17 +63,14 @@ _POD_SPEC_PATHS = {
         ("spec", "template", "spec"),
     ),
 }
-"""The path of the pod specification in each kind."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Literal:
     """One occurrence of a secret in plain text. The value itself is not stored.
 
-    Attributes:
-        where: The object and the field or container, as "KIND NAMESPACE/NAME: path".
-        what: The Secret and key that the value belongs to, or the environment variable that holds it.
-
+    `where` is "KIND NAMESPACE/NAME: path". `what` names the Secret key that the value belongs to, or the environment
+    variable that holds it.
     """
 
     where: str
@@ -88,11 +84,7 @@ class Literal:
 class Search:
     """The result of a search for plaintext secrets.
 
-    Attributes:
-        values: The number of Secret values searched for, or of environment variables that are named like secrets.
-        objects: The number of objects searched.
-        found: The plaintext occurrences.
-
+    `values` counts the Secret values searched for, or the environment variables that are named like secrets.
     """
 
     values: int
@@ -228,8 +220,8 @@ def _find_literals(
 ) -> Iterator[Literal]:
     metadata = {key: value for key, value in get_mapping(item, "metadata").items() if key != "managedFields"}
     texts = list(walk_strings({**item, "metadata": metadata}))
-    whole = "\n".join(text for _path, text in texts)
-    for search_value in index.within(whole):
+    all_text = "\n".join(text for _path, text in texts)
+    for search_value in index.within(all_text):
         path = next((path for path, text in texts if search_value in text), ("?",))
         field = "".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in path)[1:]
         yield Literal(f"{_format_name(kind, item)}: {field}", origin_by_value[search_value])

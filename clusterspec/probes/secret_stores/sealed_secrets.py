@@ -70,12 +70,8 @@ class SealedSecret:
 class Key:
     """A sealing key pair of the controller.
 
-    Attributes:
-        name: The name of the Secret that stores the pair.
-        certificate: The certificate from `tls.crt`.
-        private: Identifies the private key in `tls.key` by the public key derived from it. This allows a comparison
-            with the certificate without keeping the private key.
-
+    `name` is the name of its Secret. `private` is the digest of the public key derived from `tls.key`, which can be
+    compared with the certificate without keeping the private key.
     """
 
     name: str

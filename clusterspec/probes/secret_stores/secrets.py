@@ -25,11 +25,7 @@ _RELOADER = "reloader.stakater.com"
 class SecretDigests:
     """A Secret whose values are replaced by digests, so that they can be compared without being exposed.
 
-    Attributes:
-        digests: The digest of each value, by key. An empty value has the digest "".
-        owner: The first owner reference as "KIND/NAME", or "" if there is none.
-        created: The creation time, in UTC.
-
+    An empty value has the digest "". `owner` is the first owner reference as "KIND/NAME", or "". `created` is in UTC.
     """
 
     namespace: str
@@ -62,14 +58,7 @@ class SecretUse:
 
 @dataclass(frozen=True, slots=True)
 class Consumer:
-    """A workload whose pods use Secrets.
-
-    Attributes:
-        secrets: The names of the Secrets that the pods use.
-        not_reloaded: The Secrets among them that no Stakater Reloader annotation covers. Reloader does not restart
-            the pods when one of these changes.
-
-    """
+    """A workload whose pods use Secrets. No Stakater Reloader annotation covers the Secrets in `not_reloaded`."""
 
     kind: str
     namespace: str
@@ -107,10 +96,7 @@ def read_all(api: Api, namespace: str = "", selector: str = "") -> tuple[SecretD
 
 
 def list_keys(api: Api) -> Mapping[tuple[str, str], frozenset[str]]:
-    """Return the keys of all Secrets, by namespace and name. The server sends no value.
-
-    The keys are those in the record of which client wrote which field (managedFields).
-    """
+    """Return the keys of all Secrets, by namespace and name. They come from managedFields, so no value is sent."""
     return {
         (secret["metadata"]["namespace"], secret["metadata"]["name"]): frozenset(
             key.removeprefix("f:")

@@ -56,11 +56,7 @@ _STATUS: dict[Any, int] = {
 class VaultClient:
     """The settings for connecting to Vault.
 
-    Attributes:
-        url: The server's address, as "https://HOST:PORT".
-        token: The file that contains the Vault token, or None for anonymous requests.
-        timeout: The request timeout in seconds.
-
+    `url` is "https://HOST:PORT". `token` is the token file, or None for anonymous requests. `timeout` is in seconds.
     """
 
     vantage: Vantage
@@ -135,13 +131,7 @@ class Logins:
 
 @dataclass(frozen=True, slots=True)
 class KvSecret:
-    """One version of a secret in a KV v2 engine.
-
-    Attributes:
-        digests: The digest of each value, by key.
-        created: When this version was written, in UTC.
-
-    """
+    """One version of a secret in a KV v2 engine, with the digest of each value by key. `created` is in UTC."""
 
     version: int
     digests: Mapping[str, str] = field(repr=False)
@@ -248,7 +238,7 @@ def accepts_role(client: VaultClient, kind: str, path: str, role: str) -> bool |
     """Tell whether an auth method ("kubernetes", "oidc") at this path has a role.
 
     The login itself cannot succeed: it has no valid token or redirect URI. Vault names an unknown role in its error;
-    where the auth method is not enabled, it answers only "permission denied".
+    where the auth method is not enabled, it returns only "permission denied".
     """
     mount = path.strip("/")
     reply = _request_data(

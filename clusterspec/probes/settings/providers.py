@@ -207,7 +207,7 @@ def _resolve_references(item: JsonObject, names: dict[str, str]) -> JsonObject:
 
 
 def list_authentik_expiries(listed: AuthentikLister) -> Iterator[Expiry]:
-    """Yield the expiry of API tokens and app passwords, and of the certificates by which providers sign."""
+    """Yield the expiry of API tokens and app passwords, and of the certificates that providers sign with."""
     for resource in listed("/core/tokens/"):
         if (
             resource.get("expiring")

@@ -17,7 +17,7 @@ from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
 Settings = Mapping[str, Mapping[str, str]]
 """Setting values by object name, then by key. Nested keys are joined with dots."""
 CANARY_PREFIX = "canary-clusterspec-"
-"""Begins the name of the data of each built-in canary."""
+"""The name prefix of the data that built-in canaries create."""
 DECLARED_BY_KEY = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 SECRET_PLACEHOLDER = "(a secret)"  # noqa: S105 - not a secret

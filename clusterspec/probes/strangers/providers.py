@@ -77,5 +77,5 @@ def _setup_page_is_open(visitor: Visitor) -> bool:
     """
     if visitor.status_of("/setup") != HTTPStatus.OK:
         return False
-    # A proxy may answer every path with a page of its own.
+    # A proxy may return its own page for every path.
     return visitor.status_of("/clusterspec-no-such-page") != HTTPStatus.OK

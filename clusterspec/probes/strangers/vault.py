@@ -33,7 +33,7 @@ _DEFAULT_POLICY_PATHS = re.compile(
     r"auth/token/\w+-self|cubbyhole/|identity/(entity/\w+/\{\{|oidc/provider/)"
     r"|sys/(capabilities-self|control-group/request|internal/ui/|leases/(renew|lookup)|renew|tools/hash|wrapping/)"
 )
-"""The paths of the policy "default" as it is shipped."""
+"""The paths in Vault's stock "default" policy."""
 _JWT_RESTRICTION_FIELDS = ("bound_claims", "bound_subject")
 
 

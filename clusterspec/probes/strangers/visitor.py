@@ -83,11 +83,7 @@ def no_password(_account: str) -> str:
 class Visitor:
     """An anonymous HTTP client for one website. Only `has_password` uses the operator's credentials.
 
-    Attributes:
-        object: The object that findings about this website are reported on.
-        host: The website's hostname.
-        password_of: Takes a username and returns the password configured for it in the inventory, or "".
-
+    Findings are reported on `object`. `password_of` returns the inventory's password for a username, or "".
     """
 
     object: Ref
@@ -107,10 +103,8 @@ class Visitor:
     def ask(self, path: str, body: object = None, *, login: tuple[str, str] | None = None) -> http.Response:
         """Send a GET request, following redirects within the host, or a POST request if there is a body.
 
-        Args:
-            path: The URL path, with any query string.
-            body: Bytes to send as a URL-encoded form, or another value to send as JSON.
-            login: The username and password for Basic authentication.
+        A `body` of bytes is sent as a URL-encoded form, and any other value as JSON. `login` is the username and
+        password for Basic authentication.
 
         Raises:
             CannotObserve: the website does not answer, which says nothing about what it would permit.

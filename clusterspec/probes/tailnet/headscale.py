@@ -67,14 +67,7 @@ class ApiKey:
 
 @dataclass(frozen=True, slots=True)
 class Headscale:
-    """A client for one Headscale server.
-
-    Attributes:
-        url: The server's base URL.
-        key: Returns the API key.
-        ca: A PEM file of trusted CAs, or None for the default CAs.
-
-    """
+    """A client for the Headscale server at `url`. `key` returns the API key; `ca` overrides the default CAs."""
 
     vantage: Vantage
     url: str

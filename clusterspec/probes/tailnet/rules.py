@@ -212,7 +212,7 @@ class Plan:
     days_left: int = 30
 
     def entries(self, members: Members) -> dict[str, list[Member]]:
-        """Return the nodes of the tailnet for each machine; the last is the one in use."""
+        """Return each machine's tailnet nodes, with the active node last."""
         # A machine that joined again has several nodes. Only one node of the VPS has its address, so the others are
         # found by hostname.
         vps_names = {member.name for member in members if self.vps in member.addresses}
@@ -225,7 +225,7 @@ class Plan:
         }
 
     def current(self, members: Members) -> dict[str, Member]:
-        """Return the node in use of each machine that has one."""
+        """Return the active node of each machine that has joined."""
         return {machine: nodes[-1] for machine, nodes in self.entries(members).items() if nodes}
 
     def holder(self, members: Members) -> Member | None:
@@ -239,7 +239,7 @@ def node_ref(name: str) -> Ref:
 
 
 def report_unreachable(failure: NetworkFailure) -> Finding:
-    """Return the finding for a control server that does not answer."""
+    """Return the finding for a control server that does not respond."""
     if isinstance(failure, Untrusted):
         return Finding.of(CERTIFICATE_NOT_TRUSTED, CONTROL_SERVER, failure.reason)
     return Finding.of(CONTROL_UNREACHABLE, CONTROL_SERVER, str(failure))
@@ -277,7 +277,7 @@ def _advise_on_duplicates(plan: Plan, duplicates: Members) -> str:
 
 
 def check_connections(plan: Plan, members: Members, vps: Status) -> Iterator[Finding]:
-    """Yield the machines that are not connected to the control server; or that server, if no node is."""
+    """Yield a finding for each disconnected machine, or one for the control server if no node is connected."""
     if members and not any(member.online for member in members) and vps.state == RUNNING:
         message = "the Headscale API responds and Tailscale is running on the VPS, but no node is connected"
         yield Finding.of(NO_NODE_CONNECTED, CONTROL_SERVER, message, *vps.health)
@@ -308,9 +308,8 @@ def check_routers(plan: Plan, members: Members) -> Iterator[Finding]:
             message = (
                 f"{plan.route} is advertised but not approved; its tags: {', '.join(member.tags) or 'none'}"
             )
-            routes = ",".join(
-                (*member.approved, plan.route)
-            )  # the command withdraws every route that it omits
+            # The command withdraws every route that it omits.
+            routes = ",".join((*member.approved, plan.route))
             advice = (
                 f"Run `headscale nodes approve-routes --identifier {member.id} --routes {routes}`. For the next"
                 " rebuild, give the router's pre-auth key a tag listed in the policy's autoApprovers."
@@ -446,7 +445,7 @@ def check_forwarding(
 
 
 def check_direct_paths(pongs: Mapping[str, Pong | None]) -> Iterator[Finding]:
-    """Yield the routers to which the VPS has no direct path; or the VPS, if all are relayed."""
+    """Yield a finding for each router without a direct path from the VPS, or one for the VPS if all are relayed."""
     relayed = {name: pong.via for name, pong in pongs.items() if pong and not pong.direct}
     if relayed and len(relayed) == len(pongs):
         yield Finding.of(RELAYED, node_ref(VPS), f"the VPS reaches {', '.join(relayed)} only by a relay")

@@ -25,14 +25,7 @@ _RETRY_PINGS = 12
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """The tailnet checks. Each returns its findings and may raise CannotObserve.
-
-    Attributes:
-        plan: The expected state of the tailnet.
-        control: The API client for Headscale, the control server.
-        vps: The Tailscale client on the VPS.
-
-    """
+    """The tailnet checks. Each returns its findings and may raise CannotObserve."""
 
     plan: Plan
     control: Headscale

@@ -88,7 +88,6 @@ class Mounted:
     """A PVC mount as the kernel reports it.
 
     Attributes:
-        mount: The mount as the pod spec declares it.
         root: The directory within the source file system that is mounted.
         options: The mount options together with the file system's options.
         statfs: "ok" if statfs(2) succeeded on the mount point, and otherwise the error message.
@@ -165,8 +164,8 @@ def read_mounts(node: Vantage, mounts: Sequence[Mount]) -> list[Mounted]:
         )
     return [
         actual
-        for mount, answer in zip(mounts, container_outputs, strict=True)
-        if (actual := parse_mountinfo(mount, answer))
+        for mount, output in zip(mounts, container_outputs, strict=True)
+        if (actual := parse_mountinfo(mount, output))
     ]
 
 

@@ -41,11 +41,8 @@ class LimitExceeded(CannotObserve):
 class Truncation:
     """Why a body was not read in full.
 
-    Attributes:
-        reason: A clause that names the limit.
-        start: The part that was read, after decompression.
-        timeout: The time limit in seconds, if that ended the reading.
-
+    `reason` is a clause that names the limit, and `start` is the part that was read, after decompression. `timeout`
+    is the time limit in seconds, if that ended the reading.
     """
 
     reason: str

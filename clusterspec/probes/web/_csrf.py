@@ -57,7 +57,7 @@ def is_csrf_rejection(response: Response) -> bool:
 def is_csrf_message(status: int | None, text: str) -> bool:
     """Return whether a body or a page's text states a CSRF rejection. `status` is None if it is unknown.
 
-    Only text that a reader gets counts, so a token in a form field, a meta tag or a script does not.
+    Only visible text counts, so a token in a form field, a meta tag or a script does not.
     """
     if status == _PAGE_EXPIRED:
         return True

@@ -1,4 +1,4 @@
-"""Extract the message for a reader from the body of an error response."""
+"""Extract the human-readable message from the body of an error response."""
 
 from __future__ import annotations
 

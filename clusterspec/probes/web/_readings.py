@@ -1,4 +1,4 @@
-"""Compare texts as a reader gets them, rather than as a server spells them.
+"""Compare texts regardless of their escapes, markup and typography.
 
 A "reading" is a text after some of its escapes or markup have been decoded. A negative check must find its text in
 no reading, so `has_reading`, `equals_reading` and `search_readings` try all of them. A positive check only uses
