@@ -123,15 +123,9 @@ class Seen:
 class WaitReport:
     """The record of a failed wait.
 
-    Attributes:
-        expected: A description of the condition.
-        history: Each observation that differed from the previous one.
-        looks: The total number of observations.
-        elapsed: The duration of the wait, in seconds.
-        held: The longest time for which the condition stayed true, in seconds.
-        gave_up: The reason why the wait stopped before its timeout, or None.
-        overload: Evidence that this machine was overloaded during the wait, if any.
-
+    `history` has each observation that differed from the previous one, and `looks` counts all observations. `elapsed`
+    is the duration of the wait and `held` the longest time for which the condition stayed true, in seconds. `gave_up`
+    is the reason why the wait stopped early, or None. `overload` is any evidence that this machine was overloaded.
     """
 
     expected: str

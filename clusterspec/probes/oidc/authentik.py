@@ -31,7 +31,6 @@ if TYPE_CHECKING:
 _FLOW_PATH = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
 _MAX_STAGES = 12
 _IDENTIFICATION, _PASSWORD = "ak-stage-identification", "ak-stage-password"
-_CONSENT, _LOGIN = "ak-stage-consent", "ak-stage-user-login"
 _REDIRECT, _DENIED = "xak-flow-redirect", "ak-stage-access-denied"
 _CSRF_COOKIE, _CSRF_HEADER = "authentik_csrf", "X-authentik-CSRF"
 _MESSAGE_ELEMENTS = ("pf-c-login__main-body", "pf-c-form", "title")

@@ -38,13 +38,7 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class Endpoint:
-    """The destination of a request.
-
-    Attributes:
-        name: The hostname for SNI and the Host header.
-        address: The address to connect to, regardless of what `name` resolves to.
-
-    """
+    """The destination of a request: connect to `address`, and send `name` as SNI and in the Host header."""
 
     vantage: Vantage
     name: str
@@ -85,7 +79,7 @@ def send_request(
                 connection.sendall(
                     _build_request_head("GET" if body is None else "POST", endpoint, path, headers)
                 )
-                # A server may answer, and close the connection, before it has the whole body.
+                # A server may respond, and close the connection, before it has the whole body.
                 with contextlib.suppress(OSError):
                     connection.sendall(body or b"")
                 return _read_response(connection, endpoint)

@@ -22,7 +22,6 @@ class Visit:
     """The outcome of an anonymous request.
 
     Attributes:
-        host: The requested hostname.
         status: The status of the final response, after following redirects within the host.
         asks: How the website required a login or denied access, such as "a login page", or "" if it did not.
         doubt: Why the response could be either a login page or the content, or "" if there is no ambiguity.
@@ -42,8 +41,8 @@ class Visit:
 
     def __str__(self) -> str:
         barrier = self.asks or self.doubt
-        answer = f"HTTP {self.status}" + (f", {barrier}" if barrier else " without a login")
-        return f"{self.host}{self.path}: {answer}"
+        outcome = f"HTTP {self.status}" + (f", {barrier}" if barrier else " without a login")
+        return f"{self.host}{self.path}: {outcome}"
 
 
 def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
@@ -69,5 +68,5 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
 
 
 def describe_login_barrier(url: str, answer: Response) -> str:
-    """Return how the answer to a request for this URL asks for a login; "" if it does not."""
+    """Return how the response to a request for this URL asks for a login; "" if it does not."""
     return barriers.detect_barrier(url, (), answer).evidence

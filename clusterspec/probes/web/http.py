@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 _NO_HEADERS: Mapping[str, str] = {}
 REDIRECTS = frozenset({301, 302, 303, 307, 308})
-"""The HTTP redirect status codes."""
 _LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
 
 
@@ -41,7 +40,6 @@ class Response:
     Attributes:
         headers: The headers, with lower-case names. Equality comparisons ignore them, because Date keeps changing.
         body: The body, after decompression. Reading it raises CannotObserve if it was truncated.
-        seconds: The duration of the request.
         peer: The server's "address:port", or None if the connection was tunnelled through SSH or `kubectl exec`.
         truncation: None if the body is complete. Otherwise `reason` names the limit, and `start` is the part read.
 
@@ -76,7 +74,7 @@ class Response:
         )
 
 
-def _refuse_body(response: Response) -> bytes:
+def _raise_truncated(response: Response) -> bytes:
     reason = response.truncation.reason if response.truncation else "its body is incomplete"
     raise _bodies.LimitExceeded(f"the response with HTTP {response.status}", because=reason)
 
@@ -85,10 +83,10 @@ def _refuse_body(response: Response) -> bytes:
 class _TruncatedResponse(Response):
     """A response whose body cannot be read, so that no check passes on a part of it.
 
-    `body` is no field here. Code that compares, copies or records all fields therefore keeps working.
+    `body` is not a field here. Code that compares, copies or records all fields therefore keeps working.
     """
 
-    body: ClassVar[Any] = property(_refuse_body, lambda _self, _body: None)  # pyright: ignore[reportIncompatibleVariableOverride]
+    body: ClassVar[Any] = property(_raise_truncated, lambda _self, _body: None)  # pyright: ignore[reportIncompatibleVariableOverride]
     truncation: _bodies.Truncation | None = None
 
 
@@ -124,7 +122,7 @@ class _Adapter(HTTPAdapter):
 
         def send_and_load() -> requests.Response:
             reply = send_request()
-            # Later is too late: requests reads the whole body of a redirect, even one that it does not follow.
+            # Load it now: requests reads the whole body of a redirect, even one that it does not follow.
             if not kwargs.get("stream") or reply.status_code >= HTTPStatus.MULTIPLE_CHOICES:
                 self._load_body(reply)
             return reply

@@ -141,7 +141,7 @@ def _parse_ingress(item: JsonObject) -> Ingress:
 
 
 def _is_auth_middleware(key: str, value: str) -> bool:
-    """Return whether an annotation names a middleware of Traefik with "auth" in its name."""
+    """Return whether an annotation names a Traefik middleware with "auth" in its name."""
     return key.endswith("/router.middlewares") and "auth" in value.lower()
 
 

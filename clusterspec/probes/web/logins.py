@@ -22,11 +22,11 @@ from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
 _CREDENTIAL_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
 """Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
 _OTHER_REFUSALS = (
-    # authentik answers {"detail": "Token invalid/expired"}.
+    # authentik returns {"detail": "Token invalid/expired"}.
     (HTTPStatus.FORBIDDEN, re.compile(r"Token invalid/expired")),
-    # Vault answers "2 errors occurred:\n\t* permission denied\n\t* invalid token".
+    # Vault returns "2 errors occurred:\n\t* permission denied\n\t* invalid token".
     (HTTPStatus.FORBIDDEN, re.compile(r"\* invalid token\b")),
-    # Headscale 0.26 answers with this word alone.
+    # Headscale 0.26 returns only this word.
     (HTTPStatus.INTERNAL_SERVER_ERROR, re.compile(r"\AUnauthorized\s*\Z")),
 )
 """Credential rejections by products that do not use 401. Any other 403 only denies the request."""
@@ -35,7 +35,7 @@ _FORM_CONTENT_TYPE = "application/x-www-form-urlencoded"
 
 
 def is_credential_rejected(status: int, text: str) -> bool:
-    """Return whether an answer says that the credential of its request is not valid."""
+    """Return whether a response says that the request's credential is invalid."""
     return (
         status == HTTPStatus.UNAUTHORIZED
         or NOT_SENT_AGAIN in text

@@ -27,11 +27,8 @@ MAX_REDIRECTS = 10
 class Page:
     """The final response of a redirect chain, and its URL.
 
-    Attributes:
-        redirects: Every redirect target, including a last one that was not followed.
-        repeats: Whether a redirect loop was detected.
-        requested_url: The URL of the first request.
-
+    `redirects` has every redirect target, including a last one that was not followed. `repeats` means that a redirect
+    loop was detected.
     """
 
     url: str

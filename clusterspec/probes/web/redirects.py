@@ -15,14 +15,14 @@ from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web.http import REDIRECTS
 
 
-class _Answer(Protocol):
+class _HttpResponse(Protocol):
     @property
     def status(self) -> int: ...
     @property
     def headers(self) -> Mapping[str, str]: ...
 
 
-A = TypeVar("A", bound=_Answer)
+A = TypeVar("A", bound=_HttpResponse)
 INVALID_REDIRECT = Malformed("it redirects to an invalid URL")
 
 
@@ -45,8 +45,8 @@ class Hop(Generic[A]):
     first_url: str = field(default="", repr=False)
 
 
-def resolve_location(url: str, answer: _Answer) -> str:
-    """Return the absolute URL to which the answer for a URL redirects; "" if it does not. Raises ValueError."""
+def resolve_location(url: str, answer: _HttpResponse) -> str:
+    """Return a response's absolute redirect target, or "" if it is not a redirect. Raises ValueError."""
     is_redirect = answer.status in REDIRECTS and "location" in answer.headers
     return urljoin(url, answer.headers["location"]) if is_redirect else ""
 
@@ -61,29 +61,24 @@ def last_hop(
 ) -> Hop[A] | NetworkFailure:
     """Request a URL, follow its redirects, and return the last hop.
 
-    Args:
-        url: The URL of the first request.
-        ask: Sends a request to a URL and returns the response.
-        may_follow: Returns whether to follow the redirect of a hop.
-        requests: The maximum number of requests.
-        target: Returns a response's redirect target, or "". Override it to recognise more than HTTP redirects.
-
+    `ask` sends a request to a URL, at most `requests` times. `target` returns a response's redirect target, or "";
+    override it to recognise more than HTTP redirects.
     """
     locations: tuple[str, ...] = ()
     first_url = url
     while True:
-        answer = ask(url)
-        if isinstance(answer, NetworkFailure):
-            return answer
+        response = ask(url)
+        if isinstance(response, NetworkFailure):
+            return response
         try:
-            next_url = target(url, answer)
+            next_url = target(url, response)
             _ = urlsplit(next_url).port
         except ValueError:
             return INVALID_REDIRECT
         if not next_url:
-            return Hop(url, answer, "", locations, first_url=first_url)
+            return Hop(url, response, "", locations, first_url=first_url)
         locations = (*locations, next_url)
-        hop = Hop(url, answer, next_url, locations, first_url=first_url)
+        hop = Hop(url, response, next_url, locations, first_url=first_url)
         if not may_follow(hop):
             return hop
         if len(locations) >= requests:

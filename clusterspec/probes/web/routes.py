@@ -32,13 +32,7 @@ PLURALS: Mapping[str, Mapping[str, str]] = {
 
 @dataclass(frozen=True, slots=True)
 class Routing:
-    """A cluster's routing objects.
-
-    Attributes:
-        items: The objects, except temporary ones that test scenarios created.
-        forbidden: The kinds that RBAC did not allow listing.
-
-    """
+    """A cluster's routing objects, except those of test scenarios, and the kinds that RBAC did not allow listing."""
 
     items: tuple[JsonObject, ...]
     forbidden: tuple[str, ...] = ()

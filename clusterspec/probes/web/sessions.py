@@ -33,7 +33,7 @@ _RESPONSE_SECONDS = 10.0
 
 @dataclass(frozen=True, slots=True)
 class Announced:
-    """The first answer to a request with `Expect: 100-continue`, which a proxy sends before it reads the body."""
+    """The first response to a request with `Expect: 100-continue`, which a proxy sends before it reads the body."""
 
     status: int
 
@@ -91,7 +91,7 @@ class Session:
         return status if isinstance(status, NetworkFailure) else Announced(status)
 
     def status(self, timeout: float = 10.0) -> int | NetworkFailure:
-        """Send a GET for "/" on this connection, and return the status of the answer."""
+        """Send a GET for "/" on this connection, and return the response status."""
         self.secure.settimeout(deadlines.scale_timeout(timeout))
         try:
             self.secure.sendall(_build_request("GET", self.host, "Connection: close"))

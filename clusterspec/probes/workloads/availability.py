@@ -27,13 +27,9 @@ _KINDS: Mapping[str, Kind] = {
 
 @dataclass(frozen=True, slots=True)
 class Trouble:
-    """One reason why a workload's pod is unavailable.
+    """One reason that Kubernetes reports for an unavailable pod, such as "CrashLoopBackOff".
 
-    Attributes:
-        reason: The reason that Kubernetes reports, such as "CrashLoopBackOff".
-        pod: The pod's name, or "" if the reason applies to the workload itself.
-        message: The message that Kubernetes reports.
-
+    `pod` is "" if the reason applies to the workload itself.
     """
 
     kind: Kind
@@ -52,12 +48,8 @@ class Trouble:
 class Unhealthy:
     """An unavailable workload or standalone pod.
 
-    Attributes:
-        ready: The number of ready pods.
-        desired: The desired number of pods.
-        troubles: The problems, one for each combination of reason and container.
-        rolling: Whether a rollout is in progress, so that pods of two revisions exist.
-
+    `troubles` has one entry for each combination of reason and container. `rolling` means that a rollout is in
+    progress, so that pods of two revisions exist.
     """
 
     kind: str

@@ -1,4 +1,4 @@
-"""The pods of a product, found by the name of its image, with their devices and volumes."""
+"""Find a product's pods by their image name, with their devices and volumes."""
 
 from __future__ import annotations
 
@@ -44,10 +44,8 @@ _WEB_PORT_NAMES = ("http", "web", "webui", "main")
 class Container:
     """A container of a product's pod.
 
-    Attributes:
-        port: The port of its web UI, or None if no port has one of the usual names.
-        routes: Whether it can change the pod's network routes, because it is privileged or has NET_ADMIN.
-
+    `port` is the port of its web UI, or None if no port has one of the usual names. `routes` means that it can change
+    the pod's network routes, because it is privileged or has NET_ADMIN.
     """
 
     name: str
@@ -64,10 +62,7 @@ class Container:
 class Running:
     """A ready pod.
 
-    Attributes:
-        graphics: Whether the pod has access to a GPU.
-        volumes: Its persistent storage, as "claim NAMESPACE/NAME" for a PVC or "nfs SERVER:PATH" for an NFS export.
-
+    `graphics` means that it has a GPU. `volumes` are "claim NAMESPACE/NAME" for a PVC or "nfs SERVER:PATH" for NFS.
     """
 
     namespace: str
@@ -78,11 +73,11 @@ class Running:
     containers: tuple[Container, ...] = ()
 
     def runs(self, product: str) -> bool:
-        """Whether one of its containers is of a product in `IMAGES`."""
+        """Whether one of its containers runs this product from `IMAGES`."""
         return any(_is_product_image(image, product) for image in self.images)
 
     def container(self, product: str) -> Container:
-        """Return the container of a product that it runs."""
+        """Return the container that runs this product."""
         return next(container for container in self.containers if container.runs(product))
 
     def __str__(self) -> str:

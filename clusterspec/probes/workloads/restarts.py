@@ -37,10 +37,7 @@ _MISSING_REASONS = ("Failed", "FailedMount")
 class Missing:
     """A Secret or ConfigMap that a pod needs, and that does not exist or lacks a key.
 
-    Attributes:
-        of: The kind of the object.
-        name: The name of the object, or "" if the kubelet's message does not include it.
-
+    `of` is the kind. `name` is "" if the kubelet's message does not include it.
     """
 
     of: Literal["Secret", "ConfigMap"]
@@ -66,11 +63,7 @@ class WaitedFor:
 class Waiting:
     """A container that cannot start, or a pod that cannot be scheduled.
 
-    Attributes:
-        container: The container's name, or "" for an unschedulable pod.
-        reason: The reason that Kubernetes reports, such as "CreateContainerConfigError" or "Unschedulable".
-        missing: The Secret or ConfigMap that the container is waiting for, if any.
-
+    `container` is "" for an unschedulable pod. `missing` is the Secret or ConfigMap that it waits for, if any.
     """
 
     namespace: str

@@ -29,11 +29,7 @@ _WEBHOOK = re.compile(r'(?:failed calling webhook|admission webhook) "([^"]+)"')
 class Rollout:
     """The rollout state of a workload.
 
-    Attributes:
-        desired: The desired number of pods. For a DaemonSet, this is the number of eligible nodes.
-        old: The number of pods that still run an earlier revision.
-        paused: Whether the workload is a paused Deployment.
-
+    For a DaemonSet, `desired` is the number of eligible nodes. `old` counts the pods of an earlier revision.
     """
 
     kind: str
@@ -57,12 +53,8 @@ class Rollout:
 class NextPod:
     """The result of creating a pod from a workload's template in a server-side dry run.
 
-    Attributes:
-        workload: The workload, as "KIND NAMESPACE/NAME".
-        refused: The API server's rejection message, or "" if it accepts the pod.
-        quota: The name of the ResourceQuota that rejects the pod, or "".
-        webhook: The name of the admission webhook that rejects the pod, or "".
-
+    `workload` is "KIND NAMESPACE/NAME". `refused` is the API server's rejection message, and `quota` and `webhook`
+    name the ResourceQuota or admission webhook that rejected the pod. Each is "" if it does not apply.
     """
 
     workload: str
@@ -94,13 +86,7 @@ class Budget:
 
 @dataclass(frozen=True, slots=True)
 class ApiService:
-    """An aggregated API.
-
-    Attributes:
-        service: The Service that serves the API, as "NAMESPACE/NAME".
-        reason: The reason of the Available condition.
-
-    """
+    """An aggregated API. `service` is "NAMESPACE/NAME", and `reason` comes from the Available condition."""
 
     name: str
     service: str
@@ -127,7 +113,7 @@ def dry_run_pods(api: Api, selector: str = "") -> tuple[NextPod, ...]:
     """Dry-run the creation of a pod for every workload and active CronJob that matches a label selector.
 
     Raises:
-        CannotObserve: the API does not answer, or refuses dry runs.
+        CannotObserve: the API does not respond, or refuses dry runs.
 
     """
     jobs = api.list("the cronjobs", "/apis/batch/v1/cronjobs", labelSelector=selector)

@@ -1,4 +1,4 @@
-"""Images of workloads and nodes."""
+"""Read the container images of workloads and nodes."""
 
 from __future__ import annotations
 
