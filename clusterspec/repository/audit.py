@@ -47,7 +47,6 @@ class RuleResult:
         unread: The unreadable files that could hide a violation. They also turn a passing verdict into unknown.
         waived: Each accepted finding with its waiver.
         why: The reason why the rule does not apply, or a description of the exception that it raised.
-        seconds: The rule's run time.
         outside: References that were not checked, because their targets may be defined outside the repository.
         warns: Whether the findings are only warnings, which do not affect the verdict.
         notes: The findings that are only information.

@@ -27,12 +27,8 @@ _FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "w
 class AuditConfig:
     """The configuration of an audit.
 
-    Attributes:
-        root: The root directory of the checkout.
-        rules: All rules, including disabled ones.
-        waivers: The accepted findings: waivers, excluded paths and the baseline.
-        provided: The ``provided`` setting, which lists objects that are created outside the repository.
-
+    ``rules`` includes disabled rules, and ``waivers`` includes excluded paths and the baseline. ``provided`` lists
+    the objects that are created outside the repository.
     """
 
     root: Path

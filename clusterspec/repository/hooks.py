@@ -78,12 +78,8 @@ def find_template_kustomization(repository: Repository) -> FluxKustomization | N
 class ScratchCheckout:
     """A scratch copy of the repository. All methods may raise CannotObserve.
 
-    Attributes:
-        operator: Runs commands in the repository's own environment.
-        folder: The directory of the scratch copy.
-        beside: An existing Flux Kustomization. The two test Kustomizations are modelled on it and added to its
-            file.
-
+    ``operator`` runs commands in the repository's own environment. The two test Kustomizations are modelled on the
+    existing Flux Kustomization ``beside``, and are added to its file.
     """
 
     operator: CheckoutTools
@@ -108,7 +104,7 @@ class ScratchCheckout:
         file = self.beside.object.file
         files = {file: "\n".join([(self.folder / file).read_text(encoding="utf-8").rstrip(), ""])}
         for name in (FIRST, SECOND):
-            files[file] += f"---\n{self._kustomization(name)}"
+            files[file] += f"---\n{self._render_kustomization(name)}"
             files[f"{self._path(name)}/kustomization.yaml"] = _KUSTOMIZATION_YAML
             files[f"{self._path(name)}/settings.yaml"] = _CONFIG_MAP.format(name=name)
         return self._commit(files)
@@ -121,7 +117,7 @@ class ScratchCheckout:
     def _path(self, name: str) -> str:
         return posixpath.join(posixpath.dirname(self.beside.path or ""), name)
 
-    def _kustomization(self, name: str) -> str:
+    def _render_kustomization(self, name: str) -> str:
         template = self.beside.object
         spec = {
             "interval": "10m",

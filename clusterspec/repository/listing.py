@@ -55,7 +55,7 @@ def list_rule_findings(judgement: RuleResult, *, together: bool = True) -> Itera
 
 
 def list_unread_files(checked: Audit, *, together: bool = True) -> Iterator[model.Violation]:
-    """The files that were not read."""
+    """Yield a finding for each unreadable file that no violation already explains."""
     explained = {
         finding.unread for rule_result in checked.judgements.values() for finding in rule_result.findings
     }

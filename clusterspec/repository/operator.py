@@ -55,13 +55,7 @@ class TflintIssue:
 
 @dataclass(frozen=True, slots=True)
 class CheckoutTools:
-    """Runs commands in the checkout as a human operator would. Methods raise CannotObserve if a program fails to run.
-
-    Attributes:
-        workstation: The machine on which the commands run.
-        repository: The inventory's settings for the repository: its path, environment wrapper and tool commands.
-
-    """
+    """Runs commands in the checkout as its operator would. Methods raise CannotObserve if a program fails to run."""
 
     workstation: Vantage
     repository: Repository
@@ -72,9 +66,8 @@ class CheckoutTools:
         wrapper = (*_IN_FOLDER, str(root), *self.repository.environment, *_IN_FOLDER, str(folder or root))
         try:
             process = self.workstation.run([*wrapper, *command], timeout=_TIMEOUT_SECONDS)
-        except (
-            CannotObserve
-        ) as error:  # the original error quotes the whole command, which may contain secrets
+        except CannotObserve as error:
+            # The original error quotes the whole command, which may contain secrets.
             raise CannotObserve(self._format_command(command), error.vantage, error.because) from None
         return replace(process, argv=())
 

@@ -31,12 +31,8 @@ def read(
 ) -> Repository:
     """Parse and render a repository, which takes seconds. Raises ``NotADirectoryError`` for an invalid root.
 
-    Args:
-        root: The repository's root directory.
-        temporary: The directory to which files are copied for rendering.
-        kinds: The file types that the rules need. Markdown is read only if this contains "markdown".
-        names: The file names, if they are already known, as for an exported commit that is not a checkout.
-
+    Files are copied to ``temporary`` for rendering. Markdown is read only if ``kinds`` contains "markdown". ``names``
+    gives the file names if they are already known, as for an exported commit that is not a checkout.
     """
     started_at = time.perf_counter()
     repo_files = files.discover(root, names)

@@ -97,7 +97,7 @@ def _find_changed_fields(old: RenderedObject, new: RenderedObject) -> Iterator[s
     for field, default in _IMMUTABLE.get(f"{new.group}/{new.kind}", {}).items():
         old_value, new_value = (obj.get(*field.split("."), default=default) for obj in (old, new))
         if old_value is _ASSIGNED_BY_CLUSTER or new_value is _ASSIGNED_BY_CLUSTER:
-            # A Service that has got an address cannot become headless.
+            # A Service that already has an address cannot become headless.
             if new_value == "None" and old.get("spec", "type") != "ExternalName":
                 yield field
         elif _normalize_value(old_value) != _normalize_value(new_value) and not _is_indeterminate(

@@ -193,10 +193,10 @@ def index_before_and_after(repo: Repository) -> tuple[Ownership, Ownership]:
     If both commits have exactly one cluster, it counts as the same cluster even if its root folder moved.
     """
 
-    def both() -> tuple[Ownership, Ownership]:
+    def build_indexes() -> tuple[Ownership, Ownership]:
         earlier = repo.earlier or repo
         is_single = len(earlier.clusters) == len(repo.clusters) == 1
         names = {cluster.name: "" for cluster in (*earlier.clusters, *repo.clusters) if is_single}
         return Ownership(earlier, names), Ownership(repo, names)
 
-    return repo.once("ownership", both)
+    return repo.once("ownership", build_indexes)

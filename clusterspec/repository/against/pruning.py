@@ -21,10 +21,8 @@ _MAX_OWNER_DEPTH = 20
 class Deletion:
     """The cause of a deletion.
 
-    Attributes:
-        dropped: The object that is pruned: the deleted object itself, or one of its direct or indirect owners.
-        heir: The owner that applies the pruned object after the change, if it moved to another owner.
-
+    `dropped` is the pruned object: the deleted object itself, or one of its direct or indirect owners. `heir` is the
+    pruned object's new owner, if it moved.
     """
 
     dropped: OwnedObject

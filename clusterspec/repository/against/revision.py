@@ -20,13 +20,9 @@ class NoRevision(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Revision:
-    """The commit with which a change is compared.
+    """The commit with which a change is compared: its full hash, and the Git ref as ``given`` by the user.
 
-    Attributes:
-        given: The Git ref as the user wrote it.
-        commit: The full hash of the commit.
-        is_fork: Whether ``commit`` is the merge base of the ref and HEAD, and differs from the ref's own commit.
-
+    ``is_fork`` means that ``commit`` is the merge base of the ref and HEAD, and differs from the ref's own commit.
     """
 
     given: str

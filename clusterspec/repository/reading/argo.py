@@ -29,7 +29,6 @@ class Source:
         object: The Application or ApplicationSet manifest.
         steps: The field path of the source within that manifest, such as ("spec", "sources", 0).
         body: The source's fields, with generator parameters substituted.
-        name: The Application's name.
         namespace: The destination namespace, or "" if it is unset or unknown.
         application: The whole Application, with generator parameters substituted.
 

@@ -31,12 +31,8 @@ from clusterspec.repository.values import RenderedObject, UnreadFile, get
 class Build:
     """A Kustomize render in progress.
 
-    Attributes:
-        delivery: The content of the Kustomization's source artifact.
-        known: The file index of the checkout or artifact.
-        reach: The files that the render reads.
-        rendered: The pending result.
-
+    ``delivery`` is the content of the Kustomization's source artifact, ``known`` the file index of the checkout or
+    artifact, and ``reach`` the files that the render reads.
     """
 
     delivery: ArtifactContent

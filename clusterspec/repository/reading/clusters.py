@@ -42,12 +42,8 @@ Settings = dict[tuple[str, str, str], RenderedObject]
 class ClusterBuilder:
     """Builds the model of each cluster in a repository.
 
-    Attributes:
-        rendering: Runs Kustomize, and collects its output and failures.
-        written: The objects as they are written in the manifests, before rendering.
-        sources: The Flux sources that the repository defines.
-        supplies: The source artifacts of each cluster that has been built so far.
-
+    ``written`` has the objects as they are in the manifests, before rendering. ``supplies`` collects the source
+    artifacts of each cluster that has been built.
     """
 
     rendering: RenderTracker
@@ -72,7 +68,7 @@ class ClusterBuilder:
         pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
         unstarted: list[RenderedObject] = []
         while pending_builds:
-            # Flux retries a Kustomization until its variables and source exist, so take one whose variables exist
+            # Flux retries a Kustomization until its variables and source exist, so pick one whose variables exist
             # first.
             index = next(
                 (
@@ -240,5 +236,4 @@ def _decode_base64(text: str) -> str | None:
 
 
 def _to_text(value: Any) -> str:
-    """A value as text, as in a ConfigMap."""
     return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)

@@ -29,13 +29,8 @@ def plan_copy(
 ) -> dict[str, str] | None:
     """Map each destination path of a copy to its source. Return None if nothing matches, which fails in Flux.
 
-    Args:
-        names: The files in the source.
-        pattern: The operation's ``from`` path or glob, without the source alias.
-        to: The destination path in the artifact.
-        excluded: The operation's ``exclude`` patterns.
-        present: The files that are already in the artifact.
-
+    ``names`` are the files in the source, and ``present`` those already in the artifact. ``pattern``, ``to`` and
+    ``excluded`` are the operation's ``from`` (without the source alias), ``to`` and ``exclude``.
     """
     base_path, target = literal_prefix(pattern), join_path("", to)
     if not _GLOB.search(pattern):
@@ -48,7 +43,9 @@ def plan_copy(
         files_in_folder = [name for name in names if is_within(name, base_path)]
         depth = len(base_path.split("/")) + 1 if base_path else 1
         included_files = (
-            name for name in files_in_folder if not _is_left_out(name, depth, base_path, excluded)
+            name
+            for name in files_in_folder
+            if not _is_excluded_with_parents(name, depth, base_path, excluded)
         )
         return (
             {
@@ -65,7 +62,7 @@ def plan_copy(
         join_path(target, _relative(name, stripped_prefix)): name
         for name in names
         if is_within(name, base_path) and _begins_with(name.split("/"), segments)
-        if not _is_left_out(name, len(segments), base_path, excluded)
+        if not _is_excluded_with_parents(name, len(segments), base_path, excluded)
     } or None
 
 
@@ -95,7 +92,7 @@ def _matches_segment(segment: str, pattern: str) -> bool:
     return fnmatchcase(segment, pattern.replace("[^", "[!"))
 
 
-def _is_left_out(name: str, depth: int, base_path: str, excluded: Sequence[str]) -> bool:
+def _is_excluded_with_parents(name: str, depth: int, base_path: str, excluded: Sequence[str]) -> bool:
     """Whether a file, or a parent folder with at least ``depth`` path segments, is excluded."""
     segments = name.split("/")
     return any(

@@ -30,14 +30,9 @@ ARTIFACT_KIND, GENERATOR_KIND, GIT_KIND = "ExternalArtifact", "ArtifactGenerator
 
 @dataclass(frozen=True, slots=True)
 class MissingSourcePath:
-    """A path that an object needs but that its source artifact lacks.
+    """A path that ``object`` refers to at ``place``, but that its source artifact lacks.
 
-    Attributes:
-        place: The file and line that refer to the path.
-        object: The name of the object that needs the path.
-        found: The message that describes the problem.
-        unread: The render that fails as a result, if any.
-
+    ``found`` is the message, and ``unread`` is the render that fails as a result, if any.
     """
 
     place: FileLocation
@@ -51,7 +46,6 @@ class ArtifactContent:
     """The content of one source artifact.
 
     Attributes:
-        checkout: The files of the repository.
         ignored: Returns whether the source excludes a path.
         copies: Maps artifact paths to repository files. If None, all files that are not ignored keep their paths.
         open: The folders that also receive files from outside the repository, so their content is not fully known.
@@ -210,7 +204,7 @@ class ArtifactResolver:
         )
         if source is None:
             return delivery
-        delivery = replace(delivery, sure=self._follows_the_checkout(source))
+        delivery = replace(delivery, sure=self._tracks_root_branch(source))
         sparse = tuple(
             str(path).removeprefix("./") for path in source.get("spec", "sparseCheckout", default=[])
         )
@@ -240,10 +234,10 @@ class ArtifactResolver:
             )
         return self._with_includes(delivery, source) if source.get("spec", "include") else delivery
 
-    def _follows_the_checkout(self, source: RenderedObject) -> bool:
+    def _tracks_root_branch(self, source: RenderedObject) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
         root = self._sources.find_source({"kind": GIT_KIND, "name": FLUX_SYSTEM}, source)
-        branch, root_branches = _branch(source), {_branch(root)} if root else {"", "main", "master"}
+        branch, root_branches = _get_branch(source), {_get_branch(root)} if root else {"", "main", "master"}
         return branch is not None and (source.name == FLUX_SYSTEM or branch in root_branches)
 
     def _with_includes(self, base_delivery: ArtifactContent, source: RenderedObject) -> ArtifactContent:
@@ -289,7 +283,7 @@ class ArtifactResolver:
         return self._artifacts[id(generator)]
 
     def _resolve_alias(self, generator: RenderedObject, alias: str) -> ArtifactContent:
-        """The source that "@alias" stands for."""
+        """Return the content of the source that "@alias" refers to."""
         for reference in iter_mappings(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" == alias:
                 delivery = self.resolve_source(reference, generator) or self._external
@@ -354,8 +348,8 @@ class ArtifactResolver:
         )
 
 
-def _branch(source: RenderedObject) -> str | None:
-    """The branch of a GitRepository, "" if it names none; None if it is pinned."""
+def _get_branch(source: RenderedObject) -> str | None:
+    """Return a GitRepository's branch: "" if it is unset, or None if the source is pinned."""
     ref = source.get("spec", "ref", default={})
     name = str(ref.get("name") or f"refs/heads/{ref.get('branch') or ''}")
     is_pinned = not name.startswith("refs/heads/") or ref.keys() - {"branch", "name"}

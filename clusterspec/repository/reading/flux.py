@@ -64,12 +64,8 @@ class FluxKustomization:
 class UnsetVariables:
     """The undefined ``postBuild`` variables that one object uses without a default value.
 
-    Attributes:
-        object: The object before variable substitution.
-        names: The names of the undefined variables.
-        unread_sources: The ``substituteFrom`` ConfigMaps and Secrets for which no manifest was found.
-        defined: The names of the variables that are defined for the object's Kustomization.
-
+    ``object`` is the object before substitution. ``unread_sources`` are the ``substituteFrom`` ConfigMaps and Secrets
+    without a manifest. ``defined`` names the variables that the object's Kustomization does define.
     """
 
     object: RenderedObject

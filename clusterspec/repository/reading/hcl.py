@@ -32,8 +32,6 @@ class Block:
     """An HCL block, such as ``resource "type" "name" { … }``.
 
     Attributes:
-        kind: The block type, such as "resource".
-        labels: The block's labels, such as ("type", "name").
         body: The attributes, as strings, numbers, booleans, mappings (``Map``) and lists (``Seq``). Variable
             defaults, module arguments and locals are substituted, and ``jsonencode(x)`` and ``yamlencode(x)``
             evaluate to x. A value that cannot be determined is an ``Expression`` that holds its source text.
@@ -61,15 +59,15 @@ class Block:
 
 @dataclass(frozen=True, slots=True)
 class Terraform:
-    """All blocks of all files, and what could not be read."""
+    """The blocks of all Terraform files, and the files that could not be read."""
 
     blocks: tuple[Block, ...] = ()
     unread: tuple[UnreadFile, ...] = ()
 
 
 def read(files: CheckoutFiles) -> Terraform:
-    """Read all files of Terraform and OpenTofu, and the values that ``.tfvars`` files give to variables."""
-    folders: dict[str, ModuleScope] = {}
+    """Read all Terraform and OpenTofu files, including the variable values in ``.tfvars`` files."""
+    modules: dict[str, ModuleScope] = {}
     roots: list[tuple[str, ModuleScope, Node]] = []
     unread: list[UnreadFile] = []
     for name in files.with_suffixes(*SUFFIXES, "terraform.tfvars", ".auto.tfvars"):
@@ -86,19 +84,19 @@ def read(files: CheckoutFiles) -> Terraform:
             unread.append(
                 UnreadFile(FileLocation(name, _find_error_line(root)), "hcl", reason, source.decode())
             )
-        folder = folders.setdefault(folder_of(name), ModuleScope(folder_of(name), folders))
+        module = modules.setdefault(folder_of(name), ModuleScope(folder_of(name), modules))
         if name.endswith(".tfvars"):
-            folder.given.update(
-                {key: ScopedExpression(node, folder) for key, node in _attributes(_body(root))}
+            module.given.update(
+                {key: ScopedExpression(node, module) for key, node in _attributes(_body(root))}
             )
             continue
-        roots.append((name, folder, root))
-        with _within_limits(files, name, folders, unread):
-            _record_declarations(folder, root)
+        roots.append((name, module, root))
+        with _within_limits(files, name, modules, unread):
+            _record_declarations(module, root)
     blocks: list[Block] = []
-    for name, folder, root in roots:
-        with _within_limits(files, name, folders, unread):
-            blocks += _parse_blocks(name, folder, _body(root), 0)
+    for name, module, root in roots:
+        with _within_limits(files, name, modules, unread):
+            blocks += _parse_blocks(name, module, _body(root), 0)
     return Terraform(tuple(blocks), tuple(unread))
 
 
@@ -127,30 +125,30 @@ def _find_error_line(node: Node) -> int:
     return node.start_point.row + 1
 
 
-def _record_declarations(folder: ModuleScope, root: Node) -> None:
+def _record_declarations(module: ModuleScope, root: Node) -> None:
     """Record the variables, locals and module calls of a file."""
     for block in _children_of_type(_body(root), "block"):
         kind, labels, body = _split_block(block)
         attributes = dict(_attributes(body))
         if kind == "locals":
-            folder.local.update({key: ScopedExpression(node, folder) for key, node in attributes.items()})
+            module.local.update({key: ScopedExpression(node, module) for key, node in attributes.items()})
         elif kind == "variable" and labels and "default" in attributes:
-            folder.default[labels[0]] = ScopedExpression(attributes["default"], folder)
+            module.default[labels[0]] = ScopedExpression(attributes["default"], module)
         elif kind == "module" and "source" in attributes:
-            source = evaluate_expression(attributes["source"], folder)
-            folder.call(
-                str(source), {key: ScopedExpression(node, folder) for key, node in attributes.items()}
+            source = evaluate_expression(attributes["source"], module)
+            module.call(
+                str(source), {key: ScopedExpression(node, module) for key, node in attributes.items()}
             )
 
 
-def _parse_blocks(file: str, folder: ModuleScope, body: Node | None, depth: int) -> Iterator[Block]:
+def _parse_blocks(file: str, module: ModuleScope, body: Node | None, depth: int) -> Iterator[Block]:
     if depth > limits.MAX_DEPTH:
         raise limits.LimitExceeded("it is nested too deeply")
     for block in _children_of_type(body, "block"):
         kind, labels, inner = _split_block(block)
         attributes = Map(block.start_point.row + 1)
         for key, node in _attributes(inner):
-            attributes[key] = evaluate_expression(node, folder)
+            attributes[key] = evaluate_expression(node, module)
             attributes.lines[key] = (node.parent or node).start_point.row + 1
         yield Block(
             kind,
@@ -158,7 +156,7 @@ def _parse_blocks(file: str, folder: ModuleScope, body: Node | None, depth: int)
             file,
             attributes.line,
             attributes,
-            tuple(_parse_blocks(file, folder, inner, depth + 1)),
+            tuple(_parse_blocks(file, module, inner, depth + 1)),
         )
 
 

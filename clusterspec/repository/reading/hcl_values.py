@@ -91,21 +91,21 @@ def evaluate_expression(node: Node, folder: ModuleScope) -> Any:
 _UNKNOWN = object()
 
 
-def _evaluate_node(node: Node, folder: ModuleScope) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
-    folder.steps += 1
-    if folder.steps > limits.MAX_STEPS:
+def _evaluate_node(node: Node, module: ModuleScope) -> Any:  # noqa: C901, PLR0911, PLR0912 - one case for each kind of expression
+    module.steps += 1
+    if module.steps > limits.MAX_STEPS:
         raise limits.LimitExceeded(f"its expressions take more than the limit of {limits.MAX_STEPS:,} steps")
     children = [child for child in node.children if child.is_named and child.type != "comment"]
     match node.type:
         case "expression" | "literal_value" | "collection_value":
             if len(children) == 1:
-                return _evaluate_node(children[0], folder)
-            return _resolve_reference(children, folder)
+                return _evaluate_node(children[0], module)
+            return _resolve_reference(children, module)
         case "string_lit":
-            folder.steps += (node.end_byte - node.start_byte) // 100
+            module.steps += (node.end_byte - node.start_byte) // 100
             return _unescape_string(source_text(node)[1:-1])
         case "template_expr":
-            return _evaluate_template(children[0], folder) if children else _UNKNOWN
+            return _evaluate_template(children[0], module) if children else _UNKNOWN
         case "numeric_lit":
             return _parse_number(source_text(node))
         case "bool_lit":
@@ -113,16 +113,16 @@ def _evaluate_node(node: Node, folder: ModuleScope) -> Any:  # noqa: C901, PLR09
         case "null_lit":
             return None
         case "object":
-            return _evaluate_object(node, folder)
+            return _evaluate_object(node, module)
         case "tuple":
             seq = Seq(node.start_point.row + 1)
             for item in children:
                 if item.type == "expression":
-                    seq.append(evaluate_expression(item, folder))
+                    seq.append(evaluate_expression(item, module))
                     seq.lines.append(item.start_point.row + 1)
             return seq
         case "operation" | "unary_operation":
-            inner = _evaluate_node(children[0], folder) if len(children) == 1 else _UNKNOWN
+            inner = _evaluate_node(children[0], module) if len(children) == 1 else _UNKNOWN
             if (
                 source_text(node).startswith("-")
                 and isinstance(inner, int | float)
@@ -131,9 +131,9 @@ def _evaluate_node(node: Node, folder: ModuleScope) -> Any:  # noqa: C901, PLR09
                 return -inner
             return inner if node.type == "operation" and len(children) == 1 else _UNKNOWN
         case "conditional":
-            return _evaluate_conditional(children, folder)
+            return _evaluate_conditional(children, module)
         case "function_call":
-            return _evaluate_call(children, folder)
+            return _evaluate_call(children, module)
         case _:
             return _UNKNOWN
 
@@ -148,39 +148,39 @@ def _parse_number(text: str) -> int | float | object:
             return _UNKNOWN
 
 
-def _evaluate_object(node: Node, folder: ModuleScope) -> Map:
+def _evaluate_object(node: Node, module: ModuleScope) -> Map:
     mapping = Map(node.start_point.row + 1)
     for element in (child for child in node.children if child.type == "object_elem"):
         pair = [child for child in element.children if child.type == "expression"]
         if len(pair) == 2:  # noqa: PLR2004 - a key and its value
-            key = _evaluate_key(pair[0], folder)
-            mapping[key] = evaluate_expression(pair[1], folder)
+            key = _evaluate_key(pair[0], module)
+            mapping[key] = evaluate_expression(pair[1], module)
             mapping.lines[key] = element.start_point.row + 1
     return mapping
 
 
-def _evaluate_key(node: Node, folder: ModuleScope) -> str:
+def _evaluate_key(node: Node, module: ModuleScope) -> str:
     """Evaluate an object key. A bare word is a literal, not a variable."""
     text = source_text(node)
     if re.fullmatch(r"[\w-]+", text):
         return text
-    return str(evaluate_expression(node, folder))
+    return str(evaluate_expression(node, module))
 
 
-def _resolve_reference(children: list[Node], folder: ModuleScope) -> Any:
+def _resolve_reference(children: list[Node], module: ModuleScope) -> Any:
     """The value of ``var.x…`` or ``local.x…``."""
-    names = list(_split_reference(children, folder))
-    if len(names) < 2 or names[0] not in ("var", "local") or folder.depth > MAX_REFERENCE_DEPTH:  # noqa: PLR2004
+    names = list(_split_reference(children, module))
+    if len(names) < 2 or names[0] not in ("var", "local") or module.depth > MAX_REFERENCE_DEPTH:  # noqa: PLR2004
         return _UNKNOWN
     name = str(names[1])
-    piece = folder.variable(name) if names[0] == "var" else folder.local.get(name)
-    if piece is None:
+    expression = module.variable(name) if names[0] == "var" else module.local.get(name)
+    if expression is None:
         return _UNKNOWN
-    piece.folder.depth += 1
+    expression.folder.depth += 1
     try:
-        value = _evaluate_node(piece.node, piece.folder)
+        value = _evaluate_node(expression.node, expression.folder)
     finally:
-        piece.folder.depth -= 1
+        expression.folder.depth -= 1
     for step in names[2:]:
         if isinstance(value, Map) and str(step) in value:
             value = value[str(step)]
@@ -191,7 +191,7 @@ def _resolve_reference(children: list[Node], folder: ModuleScope) -> Any:
     return _UNKNOWN if isinstance(value, Expression) else value
 
 
-def _split_reference(children: list[Node], folder: ModuleScope) -> Iterator[str | int]:
+def _split_reference(children: list[Node], module: ModuleScope) -> Iterator[str | int]:
     for child in children:
         if child.type == "variable_expr":
             yield source_text(child)
@@ -201,29 +201,29 @@ def _split_reference(children: list[Node], folder: ModuleScope) -> Iterator[str 
             inner = child
             while inner.type in ("index", "new_index", "legacy_index") and inner.named_child_count:
                 inner = inner.named_children[0]
-            value = evaluate_expression(inner, folder)
+            value = evaluate_expression(inner, module)
             yield value if isinstance(value, int) else str(value)
         else:
             yield "?"
 
 
-def _evaluate_conditional(children: list[Node], folder: ModuleScope) -> Any:
+def _evaluate_conditional(children: list[Node], module: ModuleScope) -> Any:
     if len(children) != 3:  # noqa: PLR2004 - a condition and two branches
         return _UNKNOWN
-    condition = _evaluate_node(children[0], folder)
+    condition = _evaluate_node(children[0], module)
     if not isinstance(condition, bool):
         return _UNKNOWN
-    return _evaluate_node(children[1] if condition else children[2], folder)
+    return _evaluate_node(children[1] if condition else children[2], module)
 
 
-def _evaluate_call(children: list[Node], folder: ModuleScope) -> Any:
+def _evaluate_call(children: list[Node], module: ModuleScope) -> Any:
     name = source_text(children[0]) if children else ""
     arguments = [
         argument for inner in children[1:] for argument in inner.children if argument.type == "expression"
     ]
     if name in _PASS_THROUGH_FUNCTIONS and arguments:
-        return _evaluate_node(arguments[0], folder)
-    values = [_evaluate_node(argument, folder) for argument in arguments]
+        return _evaluate_node(arguments[0], module)
+    values = [_evaluate_node(argument, module) for argument in arguments]
     if name == "merge" and values and all(isinstance(argument, Map) for argument in values):
         merged = Map(values[0].line)
         for argument in values:
@@ -241,7 +241,7 @@ def _evaluate_call(children: list[Node], folder: ModuleScope) -> Any:
     return _UNKNOWN
 
 
-def _evaluate_template(node: Node, folder: ModuleScope) -> Any:
+def _evaluate_template(node: Node, module: ModuleScope) -> Any:
     """Evaluate a string template. Return an ``Expression`` if an interpolated value is unknown."""
     source, begin = node.text or b"", node.start_byte
     is_known, parts, offset = True, list[str](), 0
@@ -253,7 +253,7 @@ def _evaluate_template(node: Node, folder: ModuleScope) -> Any:
         value: Any = _UNKNOWN
         if interpolation.type == "template_interpolation":
             inner = next((child for child in interpolation.children if child.type == "expression"), None)
-            value = _evaluate_node(inner, folder) if inner is not None else _UNKNOWN
+            value = _evaluate_node(inner, module) if inner is not None else _UNKNOWN
         parts.append(source[offset : interpolation.start_byte - begin].decode("utf-8", "replace"))
         if isinstance(value, str | int | float) and not isinstance(value, Expression):
             parts.append(str(value).lower() if isinstance(value, bool) else str(value))
@@ -263,7 +263,7 @@ def _evaluate_template(node: Node, folder: ModuleScope) -> Any:
         offset = interpolation.end_byte - begin
     parts.append(source[offset:].decode("utf-8", "replace"))
     text = "".join(parts)
-    folder.steps += len(text) // 100
+    module.steps += len(text) // 100
     text = _parse_heredoc(text) if node.type == "heredoc_template" else _unescape_string(text[1:-1])
     return text if is_known else Expression(text)
 

@@ -38,8 +38,6 @@ class HelmRelease:
         object: The object that declares the release.
         chart: The chart name, or the chart's folder for a Git source.
         version: The chart version, or "" if unspecified.
-        namespace: The namespace of the installed release.
-        values: The result of merging ``layers``.
         local: The chart, if it is in this repository.
         place: The file and line where the version is or should be set.
         layers: The values from each source, in order of increasing precedence.

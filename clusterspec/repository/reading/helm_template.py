@@ -42,9 +42,8 @@ _MAX_NESTING = 5
 class ChartRenderer:
     """Renders the charts of a repository.
 
-    Attributes:
-        own: The charts in this repository, by folder.
-        used: The folders of the charts that a release uses, directly or as a subchart.
+    ``own`` has the repository's charts by folder. ``used`` collects the folders of the charts that a release uses,
+    directly or as a subchart.
     """
 
     def __init__(self, rendering: RenderTracker, own: Mapping[str, Chart]) -> None:

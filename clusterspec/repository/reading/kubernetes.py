@@ -35,10 +35,8 @@ _CLUSTER_SCOPED = frozenset(
 class KindScopes:
     """Knows which kinds are cluster-scoped, from a built-in list and from the CRDs in the repository.
 
-    Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one.
-
-    Attributes:
-        defined: The scope ("Cluster" or "Namespaced") that each CRD declares, by API group and kind.
+    Kustomize sets a namespace on every kind that it does not know, even a cluster-scoped one. ``defined`` has the
+    scope ("Cluster" or "Namespaced") that each CRD declares, by API group and kind.
     """
 
     defined: Mapping[tuple[str, str], str] = field(default_factory=dict[tuple[str, str], str])

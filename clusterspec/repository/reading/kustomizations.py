@@ -62,9 +62,7 @@ IgnorePredicate = Callable[[str], bool]
 class Entry:
     """A file or folder that a kustomization refers to.
 
-    Attributes:
-        path: The path relative to the repository root.
-        role: How Kustomize uses the path: RESOURCE, PATCH, PLUGIN or DATA.
+    ``path`` is relative to the repository root, and ``role`` is one of the ``*_ENTRY`` constants.
     """
 
     path: str
@@ -76,10 +74,8 @@ class Entry:
 class ParsedKustomization:
     """The entries of one kustomization file.
 
-    Attributes:
-        entries: The references to local files and folders.
-        dropped: The field paths of the unsafe entries, which are removed before rendering.
-        unread: The reasons why entries are removed.
+    ``dropped`` has the field paths of the unsafe entries, which are removed before rendering, and ``unread`` the
+    reasons.
     """
 
     entries: list[Entry] = field(default_factory=list[Entry])
@@ -143,9 +139,8 @@ class KustomizationIndex:
     def index_artifact(self, copies: Mapping[str, str], opened: Iterable[str]) -> KustomizationIndex:
         """Return an index of the files in a source artifact.
 
-        Args:
-            copies: The repository file behind each path in the artifact.
-            opened: The artifact folders that may also contain unknown files from another source.
+        ``copies`` maps each artifact path to its repository file. The ``opened`` folders may also contain unknown
+        files from another source.
         """
         files = replace(self.files, copies=copies, open=tuple(opened))
         return KustomizationIndex(files, chain.from_iterable(self.by_file.values()), self._unread.values())
@@ -250,8 +245,8 @@ class KustomizationIndex:
             return ""
         if path in self.files.folders:
             return f"{path or '.'} is a folder without a kustomization"
-        if above := next((parent for parent in walk_parents(path) if parent in self._unread), None):
-            return f"it is not rendered, because {above} could not be read"
+        if unread_parent := next((parent for parent in walk_parents(path) if parent in self._unread), None):
+            return f"it is not rendered, because {unread_parent} could not be read"
         return f"{path} does not exist in the repository"
 
     def text(self, reach: RenderInputs) -> str | None:
@@ -333,8 +328,8 @@ class KustomizationIndex:
         if not dropped and not partial:
             return None
         sanitized: dict[str, Any] = to_builtin_types(body)
-        for *above, last in reversed(dropped):
-            del get(sanitized, *above)[last]
+        for *parent_path, last in reversed(dropped):
+            del get(sanitized, *parent_path)[last]
         if partial:
             self._add_patch_targets(folder, sanitized)
         # Kustomize rejects an empty kustomization.

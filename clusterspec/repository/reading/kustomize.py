@@ -84,10 +84,8 @@ class Render:
 class Kustomizations:
     """The kustomization files of a repository.
 
-    Attributes:
-        documents: The parsed kustomization of each folder.
-        refers: The other kustomization folders that each folder includes.
-        unread: The entries that cannot be rendered safely, such as remote resources.
+    ``documents`` has each folder's kustomization, and ``refers`` the kustomization folders that it includes.
+    ``unread`` lists the entries that cannot be rendered safely, such as remote resources.
     """
 
     documents: Mapping[str, Document]
@@ -335,11 +333,8 @@ def read_rendered_objects(
 ) -> Iterator[RenderedObject]:
     """Yield the objects in Kustomize's output, each linked to the YAML document that defines it.
 
-    Args:
-        parsed: The parsed output documents.
-        sources: The repository's YAML documents, by file.
-        renderer: The name of the Flux Kustomization or folder that was rendered.
-        files: The file listing that maps symlinks and artifact paths back to repository files.
+    ``sources`` has the repository's YAML documents by file. ``renderer`` names the Flux Kustomization or folder that
+    was rendered. ``files`` maps symlinks and artifact paths back to repository files.
     """
     for body in parsed:
         if not isinstance(body, Map) or not isinstance(body.get("kind"), str):

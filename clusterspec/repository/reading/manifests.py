@@ -1,7 +1,4 @@
-"""Parse the YAML and JSON files of a repository, and list the ones that cannot be parsed.
-
-A file that cannot be parsed becomes an ``UnreadFile``.
-"""
+"""Parse the YAML and JSON files of a repository. A file that cannot be parsed becomes an ``UnreadFile``."""
 
 from __future__ import annotations
 

@@ -40,14 +40,7 @@ class NonFluxReader:
         written: tuple[RenderedObject, ...],
         own: set[str],
     ) -> None:
-        """Create a reader.
-
-        Args:
-            rendering: The shared record of all renders.
-            helm: The renderer for local charts.
-            written: All objects as they appear in the files, before rendering.
-            own: The URLs of this repository. URLs inferred from Applications are added to the set.
-        """
+        """``written`` has the unrendered objects. ``own`` has this repository's URLs, and receives inferred ones."""
         self._rendering = rendering
         self._index = rendering.known
         self._helm = helm
@@ -76,10 +69,8 @@ class NonFluxReader:
     def read(self, flux_objects: Iterable[RenderedObject], *, tell: bool) -> None:
         """Render all folders and charts that were not already rendered for Flux.
 
-        Args:
-            flux_objects: The objects that Flux applies, which may include Argo CD Applications.
-            tell: Whether to report a folder that Kustomize rejects as unread. If False, the folder's files are
-                checked without rendering.
+        ``flux_objects`` may include Argo CD Applications. With ``tell``, a folder that Kustomize rejects is reported
+        as unread; otherwise its files are checked without rendering.
         """
         flux_folders = set(self._rendering.folders)
         top_level_folders = (
@@ -226,8 +217,8 @@ class NonFluxReader:
         return objects
 
     def _read_directory(self, source: Source, path: str) -> list[RenderedObject]:
-        real = replace(source, body={**source.body, "path": path})
-        objects = [obj for obj in self._written if argo.includes_file(real, obj.file)]
+        resolved_source = replace(source, body={**source.body, "path": path})
+        objects = [obj for obj in self._written if argo.includes_file(resolved_source, obj.file)]
         if any(folder_of(name) == path for name in self._index.files.with_suffixes(".jsonnet")):
             self._record_unread(source, "path", f"the path {path or '.'} has Jsonnet, which is not run", None)
         elif not objects:

@@ -44,7 +44,7 @@ def to_printable(text: str) -> str:
 
 
 def is_outside_root(path: str) -> bool:
-    """Whether a result of ``join`` lies outside of the repository."""
+    """Whether a result of ``join_path`` lies outside of the repository."""
     return path == ".." or path.startswith(("../", "/"))
 
 

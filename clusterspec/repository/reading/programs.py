@@ -34,13 +34,7 @@ class Missing(Exception):
 
 @dataclass(frozen=True, slots=True)
 class RenderOutput:
-    """The result of running Kustomize or Helm.
-
-    Attributes:
-        text: The rendered YAML.
-        error: The error message, or "" on success.
-        place: The file and line that caused the error, if known.
-    """
+    """The YAML that Kustomize or Helm rendered, or its error message with the file and line, if known."""
 
     text: str = ""
     error: str = ""

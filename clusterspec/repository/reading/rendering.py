@@ -24,7 +24,6 @@ class RenderTracker:
         used: The role (such as "resource" or "patch") of each file that a render read. All other files are checked
             without rendering.
         folders: The kustomization folders that the renders included.
-        unread: The inputs that could not be read or rendered.
     """
 
     def __init__(
@@ -61,12 +60,8 @@ class RenderTracker:
     ) -> bool:
         """Record the used and the missing inputs of a render, and return whether the render succeeded.
 
-        Args:
-            folder: The rendered folder.
-            reach: The input files and folders of the render.
-            rendered: Kustomize's output or error.
-            renderer: The name of the Flux Kustomization that applies the folder, if any.
-            fallback: The file and line at which to report an error if the folder has no kustomization file.
+        ``reach`` has the render's inputs, and ``renderer`` names the Flux Kustomization that applies the folder, if
+        any. An error is reported at ``fallback`` if the folder has no kustomization file.
         """
         # If entries such as remote resources were removed before rendering, their patches had no effect. Patch files
         # then do not count as used.

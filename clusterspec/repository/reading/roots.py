@@ -36,9 +36,8 @@ _CLUSTER_FOLDER = re.compile(r"(^|/)clusters/[^/]")
 class RootKustomization:
     """The root Kustomization of a cluster.
 
-    Attributes:
-        prefix: The repository folder from which the root's OCI artifact is built, or "".
-        guessed: Whether this is one of several inferred roots, which may really be parts of a single cluster.
+    ``prefix`` is the repository folder from which its OCI artifact is built, or "". ``guessed`` marks one of several
+    inferred roots, which may really be parts of a single cluster.
     """
 
     kustomization: FluxKustomization
@@ -226,7 +225,7 @@ def _infer_roots(
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
     chosen: list[str] = []
     for folder in sorted(cluster_folders or candidates):
-        if not any(is_within(folder, above) for above in chosen):
+        if not any(is_within(folder, chosen_folder) for chosen_folder in chosen):
             chosen.append(folder)
     for folder in chosen:
         root = _build_root(None, folder, candidates[folder].source)

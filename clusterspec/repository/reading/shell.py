@@ -27,9 +27,8 @@ _TERRAFORM_INTERPOLATION = re.compile(r"\$\{(?=[^{}]*[.(\[])[^{}]*\}")
 class Command:
     """One simple shell command.
 
-    Attributes:
-        words: The program and its arguments, without quotes. A variable that has a single literal value is
-            expanded, and other variables stay as ``$NAME``. A command substitution appears as ``$(…)``.
+    ``words`` are the program and its arguments, without quotes. A variable that has a single literal value is
+    expanded, and other variables stay as ``$NAME``. A command substitution appears as ``$(…)``.
     """
 
     words: tuple[str, ...]

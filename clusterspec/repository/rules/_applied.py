@@ -85,7 +85,7 @@ def get_created_secret(obj: RenderedObject) -> tuple[str, frozenset[str] | None]
         )
         return obj.name, None if _has_controller_annotation(obj) else keys or None
     if (obj.group, obj.kind) == ("external-secrets.io", "ExternalSecret"):
-        return str(obj.get("spec", "target", "name") or obj.name), _external_keys(obj)
+        return str(obj.get("spec", "target", "name") or obj.name), _get_external_secret_keys(obj)
     if (obj.group, obj.kind) == ("cert-manager.io", "Certificate"):
         return str(obj.get("spec", "secretName")), None
     if obj.kind == "OnePasswordItem":
@@ -99,7 +99,7 @@ def _has_controller_annotation(obj: RenderedObject) -> bool:
     return any(not key.startswith(harmless) for key in obj.get("metadata", "annotations", default={}))
 
 
-def _external_keys(obj: RenderedObject) -> frozenset[str] | None:
+def _get_external_secret_keys(obj: RenderedObject) -> frozenset[str] | None:
     """Return the keys of the Secret that an ExternalSecret creates, or None if they cannot all be determined."""
     target = obj.get("spec", "target", default={})
     template = get(target, "template", default={})

@@ -21,11 +21,8 @@ class Pvc:
     Attributes:
         owner: The display name of the object or Helm release that declares the PVC.
         name: The name of the PVC or volumeClaimTemplate, or the path of its section in the Helm values.
-        modes: The access modes.
         class_name: The StorageClass: None for the default class, and "" for no class.
         volume: The PersistentVolume in ``spec.volumeName``, or "".
-        modes_place: The file and line of the access modes.
-        class_place: The file and line of the StorageClass name.
     """
 
     owner: str
@@ -40,26 +37,26 @@ class Pvc:
 
 def list_pvcs(repo: Repository) -> Iterator[Pvc]:
     """Return the PVCs that are applied to a cluster, or all PVCs if the repository defines no cluster."""
-    return iter(repo.once("claims", lambda: tuple(_collect_claims(repo))))
+    return iter(repo.once("claims", lambda: tuple(_collect_pvcs(repo))))
 
 
-def _collect_claims(repo: Repository) -> Iterator[Pvc]:
+def _collect_pvcs(repo: Repository) -> Iterator[Pvc]:
     for obj in (*repo.objects, *repo.charted):
-        yield from _claims_in_object(obj)
+        yield from _list_object_pvcs(obj)
     for release in repo.releases:
-        yield from _claims_in_values(release) if release.rendered is None else ()
+        yield from _list_values_pvcs(release) if release.rendered is None else ()
 
 
-def _claims_in_object(obj: RenderedObject) -> Iterator[Pvc]:
+def _list_object_pvcs(obj: RenderedObject) -> Iterator[Pvc]:
     if obj.kind == "PersistentVolumeClaim":
-        yield _parse_claim(obj, (), str(obj), obj.name)
+        yield _parse_pvc(obj, (), str(obj), obj.name)
     if obj.kind == "StatefulSet":
         for number, template in enumerate(iter_mappings(obj.get("spec", "volumeClaimTemplates", default=[]))):
             name = str(get(template, "metadata", "name", default=number))
-            yield _parse_claim(obj, ("spec", "volumeClaimTemplates", number), str(obj), name)
+            yield _parse_pvc(obj, ("spec", "volumeClaimTemplates", number), str(obj), name)
 
 
-def _parse_claim(obj: RenderedObject, path: tuple[str | int, ...], owner: str, name: str) -> Pvc:
+def _parse_pvc(obj: RenderedObject, path: tuple[str | int, ...], owner: str, name: str) -> Pvc:
     spec = (*path, "spec")
     class_name = obj.get(*spec, "storageClassName")
     return Pvc(
@@ -74,7 +71,7 @@ def _parse_claim(obj: RenderedObject, path: tuple[str | int, ...], owner: str, n
     )
 
 
-def _claims_in_values(release: HelmRelease) -> Iterator[Pvc]:
+def _list_values_pvcs(release: HelmRelease) -> Iterator[Pvc]:
     """Yield a PVC for each section of a release's values that requests a volume."""
     for path, section in walk_values(release.values):
         value = mapping_or_empty(section)

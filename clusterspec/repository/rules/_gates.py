@@ -56,9 +56,7 @@ _OPTIONS_WITH_VALUE = {
 class KubectlWait:
     """One object that a kubectl command waits for.
 
-    Attributes:
-        kind: The object's kind, or "" if the resource name is not in ``KINDS``.
-        namespace: The namespace, or "" if the command does not specify one.
+    ``kind`` is "" if the resource name is not in ``KINDS``, and ``namespace`` is "" if the command specifies none.
     """
 
     kind: str

@@ -51,8 +51,8 @@ def waits_for(cluster: Cluster, ready_before: Prerequisites, later: Key, first: 
     """Whether ``later`` is applied after ``first``, because ``first`` is its prerequisite or its ancestor."""
     if later == first or later not in cluster.by_key:
         return False
-    owner = ancestors(cluster, cluster.by_key[later])
-    return first in ready_before[later] or any(ancestor.key == first for ancestor in owner)
+    parents = ancestors(cluster, cluster.by_key[later])
+    return first in ready_before[later] or any(ancestor.key == first for ancestor in parents)
 
 
 def parse_renderer_key(renderer: str) -> Key:

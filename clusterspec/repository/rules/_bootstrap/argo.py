@@ -184,17 +184,17 @@ def _connect_children(applications: list[_Application], *, waits: bool) -> None:
 
 
 def _connect_health(application: _Application, settings: str) -> None:
-    """Add what the health of an Application needs. Hooks do not count towards it."""
+    """Add the needs of an Application's health. Hooks do not affect its health."""
     waves = [stage for stage in application.waves if stage.wave[0] == "Sync"]
     name, needs = application.healthy.subject, application.healthy.needs
     needs.append(after(waves[0].started))
     for member in (member for stage in waves for member in stage.members):
         earlier = (member.exists, member.installed)
-        own = [
+        object_needs = [
             need for need in (*member.installed.needs, *member.ready.needs) if need.options[0] not in earlier
         ]
-        if own and not _is_hook(member.object) and not _may_stay_pending(member.object, settings):
-            options = (Step(member.name, member.stage, own),)
+        if object_needs and not _is_hook(member.object) and not _may_stay_pending(member.object, settings):
+            options = (Step(member.name, member.stage, object_needs),)
             needs.append(
                 Need(Link.WAITS_FOR, options, f"{name} waits for {member.name}", member.object.at("kind"))
             )
@@ -216,9 +216,9 @@ def _is_own_ancestor(sync: Step, parents: dict[Step, list[Member]]) -> bool:
     ancestors: set[Step] = set()
     pending = [sync]
     while pending:
-        found = {member.stage.application for member in parents[pending.pop()]} - ancestors
-        pending += filter(None, found)
-        ancestors.update(filter(None, found))
+        parent_syncs = {member.stage.application for member in parents[pending.pop()]} - ancestors
+        pending += filter(None, parent_syncs)
+        ancestors.update(filter(None, parent_syncs))
     return sync in ancestors
 
 

@@ -101,11 +101,13 @@ def is_bootstrapped(repo: Repository, group: str) -> bool:
 def _is_in_bootstrap(repo: Repository, group: str) -> bool:
     """Whether a file with "bootstrap" in its path contains a manifest URL for the API group."""
 
-    def lines() -> list[str]:
+    def read_url_lines() -> list[str]:
         names = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
         )
         texts = (repo.files.begin(file, limits.MAX_SOURCE_BYTES) for file in names)
         return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
 
-    return any(group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", lines))
+    return any(
+        group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", read_url_lines)
+    )

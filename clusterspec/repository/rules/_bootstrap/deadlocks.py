@@ -47,14 +47,14 @@ def find_deadlocks(graph: Needs) -> Iterator[Deadlock]:
     acyclic = omit_needs(graph, omitted | uncertain)
     edited, history = dict(acyclic), list[tuple[str, Needs]]()
     for step, needs in cuts:
-        alone = {**acyclic, step: (*acyclic[step], *needs)}
+        single_cycle_graph = {**acyclic, step: (*acyclic[step], *needs)}
         if not needs[0].certain:
-            alone = omit_needs(graph, omitted - set(needs))
+            single_cycle_graph = omit_needs(graph, omitted - set(needs))
         # An object's need can block both its sync wave and the health of its Application.
-        if needs[0] in reported or not (chain := _find_shortest_cycle(alone, step, needs[0])):
+        if needs[0] in reported or not (chain := _find_shortest_cycle(single_cycle_graph, step, needs[0])):
             continue
         reported.add(needs[0])
-        trial = {**edited, step: (*edited[step], *needs)} if needs[0].certain else alone
+        trial = {**edited, step: (*edited[step], *needs)} if needs[0].certain else single_cycle_graph
         if not find_blocked(trial):
             # An earlier edit breaks this cycle too.
             edited = trial
@@ -81,13 +81,13 @@ def _cut_cycles(graph: Needs) -> Iterator[tuple[Step, tuple[Need, ...]]]:
             step = path[step].options[0]
         cycle = list(path.items())[list(path).index(step) :]
         step, need = min(cycle, key=_rank_link)
-        same = tuple(
+        equivalent_needs = tuple(
             other
             for other in remaining[step]
             if other is need or (need.target and other.target == need.target)
         )
-        remaining[step] = tuple(other for other in remaining[step] if other not in same)
-        yield step, same
+        remaining[step] = tuple(other for other in remaining[step] if other not in equivalent_needs)
+        yield step, equivalent_needs
 
 
 def _rank_link(link: tuple[Step, Need]) -> tuple[bool, int, bool, str]:

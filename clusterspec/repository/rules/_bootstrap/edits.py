@@ -34,10 +34,8 @@ _INHERITED_SETTINGS = ("decryption", "postBuild", "targetNamespace")
 class Edit:
     """A change to the repository.
 
-    Attributes:
-        text: The state after the change, as a noun phrase.
-        size: The number of objects whose order changes.
-        changes: The new needs of the affected steps.
+    ``text`` describes the result as a noun phrase, ``size`` counts the objects whose order changes, and ``changes``
+    has the new needs of the affected steps.
     """
 
     text: str
@@ -94,7 +92,7 @@ def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
             )
         )
         if step is user.stage.application:
-            yield from _skip_dry_run(graph, step, users, providers)
+            yield from _propose_skip_dry_run(graph, step, users, providers)
             continue
         for provider in (
             member for member in providers if member.stage.application is user.stage.application
@@ -103,12 +101,12 @@ def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
                 earlier = _add_requirements(graph, provider)
                 # An ordinary object would have to become a hook, which Argo CD recreates in every sync.
                 if user.stage.wave[0] == "Sync":
-                    yield from _move(graph, earlier, user.stage)
-                yield from _move(graph, users, provider.stage)
+                    yield from _propose_move(graph, earlier, user.stage)
+                yield from _propose_move(graph, users, provider.stage)
             if user.stage.is_flux:
-                yield from _split(graph, users, provider.stage)
+                yield from _propose_split(graph, users, provider.stage)
         if user.stage.is_flux:
-            yield from _split(graph, users, None)
+            yield from _propose_split(graph, users, None)
 
 
 def _add_requirements(graph: Needs, provider: Member) -> list[Member]:
@@ -126,7 +124,7 @@ def _add_requirements(graph: Needs, provider: Member) -> list[Member]:
     return members
 
 
-def _move(graph: Needs, members: list[Member], stage: Stage, description: str = "") -> Iterator[Edit]:
+def _propose_move(graph: Needs, members: list[Member], stage: Stage, description: str = "") -> Iterator[Edit]:
     source = members[0].stage
     # A chart is not one manifest, and a Kustomization keeps its place so that its dependents find it.
     if any(
@@ -149,7 +147,7 @@ def _move(graph: Needs, members: list[Member], stage: Stage, description: str = 
     if not stage.is_flux:
         hook = " with `argocd.argoproj.io/hook: Sync`" * (source.wave[0] != stage.wave[0] == "Sync")
         hook = hook or f" with `argocd.argoproj.io/hook: {stage.wave[0]}`" * (source.wave[0] != stage.wave[0])
-        text = f"{_name_members(members)} in sync wave {stage.wave[1]}{hook}"
+        text = f"{_format_members(members)} in sync wave {stage.wave[1]}{hook}"
     else:
         settings = [
             key
@@ -157,13 +155,13 @@ def _move(graph: Needs, members: list[Member], stage: Stage, description: str = 
             if (value := source.object.get("spec", key))
             and (description or value != stage.object.get("spec", key))
         ]
-        text = f"{_name_members(members)} in {description or stage.name}"
+        text = f"{_format_members(members)} in {description or stage.name}"
         text += f", with the same {join_with_and(settings)} as now" if settings else ""
     is_stateful = source.is_flux and any(member.object.kind in _STATEFUL_KINDS for member in members)
     yield Edit(text, len(members) + _STATEFUL_SIZE * is_stateful, changes)
 
 
-def _split(graph: Needs, members: list[Member], dependency: Stage | None) -> Iterator[Edit]:
+def _propose_split(graph: Needs, members: list[Member], dependency: Stage | None) -> Iterator[Edit]:
     """Yield the edit that moves objects to a new Kustomization, defined next to their current Kustomization."""
     source = members[0].stage
     stage = Stage("a new Kustomization", source.object, waits=False)
@@ -174,7 +172,7 @@ def _split(graph: Needs, members: list[Member], dependency: Stage | None) -> Ite
     description = (
         f"{stage.name} {f'that depends on {dependency.name}' if dependency else 'without dependsOn'}"
     )
-    for edit in _move({**graph, **added}, members, stage, description):
+    for edit in _propose_move({**graph, **added}, members, stage, description):
         changes = {**added, **edit.changes}
         changes[stage.started] += (after(parent.applied),)
         if parent.waits:
@@ -183,16 +181,18 @@ def _split(graph: Needs, members: list[Member], dependency: Stage | None) -> Ite
         yield Edit(edit.text, edit.size + (1 if dependency else 2), changes)
 
 
-def _skip_dry_run(graph: Needs, sync: Step, users: list[Member], providers: list[Member]) -> Iterator[Edit]:
+def _propose_skip_dry_run(
+    graph: Needs, sync: Step, users: list[Member], providers: list[Member]
+) -> Iterator[Edit]:
     remaining = tuple(
         need for need in graph[sync] if not (need.member in users and need.target and need.target.kind == CRD)
     )
     option = f"`argocd.argoproj.io/sync-options: {SKIP_DRY_RUN}`"
-    yield Edit(f"the annotation {option} on {_name_members(users)}", len(users), {sync: remaining})
+    yield Edit(f"the annotation {option} on {_format_members(users)}", len(users), {sync: remaining})
     if len({user.stage for user in users}) == 1:
         for provider in providers:
             if provider.stage.application is sync and provider.stage is not users[0].stage:
-                for edit in _move(graph, users, provider.stage):
+                for edit in _propose_move(graph, users, provider.stage):
                     yield Edit(
                         f"{edit.text}, annotated with {option}",
                         edit.size + 1,
@@ -200,7 +200,7 @@ def _skip_dry_run(graph: Needs, sync: Step, users: list[Member], providers: list
                     )
 
 
-def _name_members(members: list[Member]) -> str:
+def _format_members(members: list[Member]) -> str:
     names = [f"{member.name} ({member.object.at('kind')})" for member in members]
     if len(names) > _MAX_NAMES:
         return f"{', '.join(names[:_MAX_NAMES])} and {len(names) - _MAX_NAMES} more"

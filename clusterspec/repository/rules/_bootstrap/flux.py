@@ -77,7 +77,7 @@ def list_subcharts(repo: Repository, release: HelmRelease) -> Iterator[HelmRelea
 def _build_order(
     cluster: Cluster, objects: Iterable[RenderedObject], releases: Mapping[int, tuple[HelmRelease, ...]]
 ) -> dict[_graph.Key, Stage]:
-    """Return the stages with the order that the Kustomizations declare, but without what their objects need."""
+    """Return the stages with the order that the Kustomizations declare, but without the needs of their objects."""
     kustomizations = dict(cluster.by_key)
     root_manifest = _graph.get_applied_manifest(cluster, cluster.root)
     kustomizations[cluster.root.key] = flux.parse_kustomization(root_manifest, cluster.root.path, rooted=True)

@@ -1,6 +1,6 @@
 """Connect each reference to the steps that create its target.
 
-A reference counts only if a known object provides the target. Whatever else may provide it, such as unread input
+A reference counts only if a known object provides the target. Any other possible provider, such as unread input
 that mentions it, is an additional option. Other unread input changes nothing, so it cannot hide a deadlock.
 """
 
@@ -69,7 +69,7 @@ class Providers:
         for target in written:
             # An operator writes its Secrets before the database or other workload is ready.
             self._known[target].append((member.exists if obj.kind == "Cluster" else member.ready, member))
-        if _runs_a_product(obj):
+        if _is_main_operator_resource(obj):
             self._known[Target("Service", obj.namespace, f"{obj.name}*")].append((member.exists, member))
         if obj.kind in _EMBEDDING_KINDS:
             for target in references.list_embedded_targets(obj.get("spec"), obj.namespace):
@@ -178,7 +178,7 @@ class Providers:
         )
 
     def connect_object(self, member: Member) -> None:
-        """Add what an object needs to become ready."""
+        """Add the needs that an object has in order to become ready."""
         step = member.installed if member.object.kind == PVC else member.ready
         self.add_needs(step, references.list_object_references(member.object), member)
 
@@ -234,8 +234,8 @@ def _to_target(obj: RenderedObject) -> Target:
     return references.build_target(obj.kind, obj.namespace, obj.name)
 
 
-def _runs_a_product(obj: RenderedObject) -> bool:
-    """Whether an object is the main resource of an operator, as Cluster or a kind named like its API group is."""
+def _is_main_operator_resource(obj: RenderedObject) -> bool:
+    """Whether an object is an operator's main resource: a Cluster, or a kind that is named after its API group."""
     is_main_kind = obj.kind == "Cluster" or obj.group.startswith(f"{obj.kind.lower()}.")
     return is_main_kind and not obj.group.endswith("k8s.io")
 

@@ -150,11 +150,11 @@ def _list_store_references(store: RenderedObject) -> Iterator[Reference]:
 
 
 def _list_services(
-    value: Any, at: Path, locate: Callable[..., FileLocation], *, certain: bool
+    value: Any, base_path: Path, locate: Callable[..., FileLocation], *, certain: bool
 ) -> Iterator[Reference]:
     for path, text in walk_strings(value):
         for name, namespace in _SERVICE_HOST.findall(text) if ".svc" in text else ():
-            yield Reference(Target("Service", namespace, name), locate(*at, *path), certain)
+            yield Reference(Target("Service", namespace, name), locate(*base_path, *path), certain)
 
 
 def list_values_references(release: HelmRelease) -> Iterator[Reference]:
@@ -236,10 +236,12 @@ def list_embedded_targets(value: Any, namespace: str) -> Iterator[Target]:
     for _, section in walk_values(value):
         for manifest in iter_mappings(section):
             if "apiVersion" in manifest and (name := get(manifest, "metadata", "name")):
-                kind, where = (
+                kind, manifest_namespace = (
                     str(manifest.get("kind")),
                     str(get(manifest, "metadata", "namespace") or namespace),
                 )
-                yield build_target(kind, where, str(name))
+                yield build_target(kind, manifest_namespace, str(name))
                 if kind.endswith("Secret"):
-                    yield Target("Secret", where, str(get(manifest, "spec", "target", "name") or name))
+                    yield Target(
+                        "Secret", manifest_namespace, str(get(manifest, "spec", "target", "name") or name)
+                    )

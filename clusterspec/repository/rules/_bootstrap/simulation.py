@@ -31,9 +31,8 @@ ORDER_LINKS = (Link.SEQUENCE, Link.DEPENDS_ON, Link.APPLIED_BY, Link.WAITS_FOR, 
 class Retry:
     """A need that is met eventually, but perhaps only after a failure.
 
-    Attributes:
-        provider: The stage that meets the need.
-        can_depend: Whether ``stage`` can depend on ``provider`` without a deadlock.
+    ``provider`` is the stage that meets the need. ``can_depend`` means that ``stage`` can depend on it without a
+    deadlock.
     """
 
     stage: Stage
@@ -43,11 +42,7 @@ class Retry:
 
 
 class Simulation:
-    """The bootstrap of one Flux cluster, or of all Argo CD Applications.
-
-    Attributes:
-        by_key: The stage of each Flux Kustomization.
-    """
+    """The bootstrap of one Flux cluster (with each Kustomization's stage in ``by_key``), or of all Applications."""
 
     def __init__(self, name: str, stages: Sequence[Stage], by_key: Mapping[Key, Stage]) -> None:
         self.name, self.stages, self.by_key = name, stages, by_key
