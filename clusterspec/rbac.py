@@ -69,18 +69,18 @@ def collect_run_permissions(run: Run) -> RecordedPermissions:
     }
 
 
-def _minimize_permissions(rights: Iterable[str]) -> set[str]:
+def _minimize_permissions(recorded: Iterable[str]) -> set[str]:
     """Drop the permissions that every user has.
 
     A scenario that discovers all API groups (`get /apis`) lists whatever kinds the cluster has, so its individual
     list permissions are replaced by `LIST_ALL_PERMISSION`.
     """
     permissions = {
-        permission for permission in rights if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
+        permission for permission in recorded if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
     }
     return (
         {permission for permission in permissions if permission[:5] != "list "} | {LIST_ALL_PERMISSION}
-        if "get /apis" in rights
+        if "get /apis" in recorded
         else permissions
     )
 
@@ -202,9 +202,9 @@ def render_manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]])
     return "---\n".join(text)
 
 
-def _build_rules(rights: Iterable[Permission]) -> Iterator[dict[str, list[str]]]:
+def _build_rules(permissions: Iterable[Permission]) -> Iterator[dict[str, list[str]]]:
     verbs: dict[tuple[str, str], set[str]] = {}
-    for permission in rights:
+    for permission in permissions:
         verbs.setdefault((permission.group, permission.resource), set()).add(permission.verb)
         # The shared steps in users' features get objects by name, which reveals nothing that a list does not.
         if permission.verb == "list" and permission.role == READ_ROLE:

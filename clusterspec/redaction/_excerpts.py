@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from os.path import commonprefix
 
 _REPLACERS: list[Callable[[str], str]] = [str]
-"""The last one belongs to the current run."""
+"""A stack of functions that replace secrets. The last one belongs to the current run."""
 _MAX_SEARCHED_LENGTH = 50_000
 """The number of characters of a text that an excerpt is made from."""
 _MARGIN = 1000
@@ -30,6 +30,6 @@ def hide_known_secrets(text: str, length: int = _MAX_SEARCHED_LENGTH) -> str:
 
 
 def redact_and_truncate(text: str, limit: int) -> str:
-    """Return the first `limit` characters of a text, without known secrets and without one that the cut divides."""
+    """Return the first `limit` characters of a text, without known secrets, even one that crosses the limit."""
     excerpts = [hide_known_secrets(text, limit), hide_known_secrets(text, limit + _MARGIN)]
     return commonprefix(excerpts)  # noqa: RUF071 - not paths

@@ -23,17 +23,17 @@ _MIN_PASSPHRASE_LENGTH = 16
 
 def list_secret_values(content: str) -> Iterator[str]:
     """Yield the values of secret keys in JSON, and in lines such as `password=…` or `token: …`."""
-    for key, written in (*_JSON_MEMBER.findall(content), *_SETTING.findall(content)):
+    for key, raw_value in (*_JSON_MEMBER.findall(content), *_SETTING.findall(content)):
         if _SECRET_KEY.search(key):
-            value = _unquote(written.strip())
+            value = _unquote(raw_value.strip())
             if len(value) >= MIN_STRONG_LENGTH and not _is_ordinary(key, value):
                 yield value
 
 
-def _unquote(written: str) -> str:
-    if not (match := _QUOTED.fullmatch(written)):
-        return written
-    if written.startswith("'"):
+def _unquote(raw_value: str) -> str:
+    if not (match := _QUOTED.fullmatch(raw_value)):
+        return raw_value
+    if raw_value.startswith("'"):
         return match[1][1:-1].replace("''", "'")
     with suppress(ValueError):
         return json.loads(match[1])

@@ -73,12 +73,7 @@ _QUOTE_PATTERNS = {
 
 
 class SecretForm:
-    """One spelling of a secret.
-
-    Attributes:
-        anchors: The keys of the shortest prefix and suffix that are recognized alone, if any is.
-
-    """
+    """One spelling of a secret. `anchors` has the keys of its shortest recognized prefix and suffix, if any."""
 
     def __init__(self, name: str, value: str, *, whole_only: bool = False) -> None:
         self.name, self._value = name, value
@@ -163,7 +158,7 @@ class SecretForm:
         return start, _skip_symbols(reading.text, end, self._get_symbols_after(length))
 
     def _get_symbols_after(self, length: int) -> str:
-        """Return what follows the first `length` letters and digits, up to the next one."""
+        """Return the symbols that follow the first `length` letters and digits, up to the next one."""
         start = self._positions[length - 1] + 1
         if length < len(self.key):
             return self._value[start : self._positions[length]].rstrip()

@@ -1,4 +1,4 @@
-"""Searches a text for all known secrets at once, and replaces what it finds."""
+"""Searches a text for all known secrets at once, and replaces each occurrence."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class SecretIndex:
         if len(self) <= first:
             return set()
         candidates = self._list_candidates(_read_keys(content, recurs=recurs), first, fragments=False)
-        readings = _read(content) if candidates else []
+        readings = _decode_readings(content) if candidates else []
         return {
             form.name for form in candidates if any(any(form.find_whole(reading)) for reading in readings)
         }
@@ -185,7 +185,7 @@ def _index_quartets(text: str) -> Callable[[str], bool]:
     return contains
 
 
-def _read(content: bytes) -> list[Reading]:
+def _decode_readings(content: bytes) -> list[Reading]:
     return list_readings(content.decode("utf-8", "ignore"))
 
 
@@ -195,9 +195,9 @@ def _join_keys(readings: list[Reading]) -> str:
 
 def _read_keys(content: bytes, *, recurs: bool) -> str:
     is_cached = recurs and len(content) < _MAX_CACHED_BYTES
-    return _read_keys_cached(content) if is_cached else _join_keys(_read(content))
+    return _read_keys_cached(content) if is_cached else _join_keys(_decode_readings(content))
 
 
 @lru_cache(maxsize=1024)
 def _read_keys_cached(content: bytes) -> str:
-    return _join_keys(_read(content))
+    return _join_keys(_decode_readings(content))

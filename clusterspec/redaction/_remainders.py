@@ -1,4 +1,4 @@
-"""Finds the short end of a secret that stands beside a marker or an ellipsis.
+"""Finds a short prefix or suffix (an "end") of a secret next to a redaction marker or an ellipsis.
 
 Such an end remains if a text was truncated, or if a pattern replaced a part of the secret before the secret was known.
 `SecretForm` recognizes longer ends anywhere.
@@ -70,19 +70,19 @@ def _list_neighbours(text: str) -> Iterator[tuple[_End, int, int]]:
         is_marker = cut[0].startswith(("[", "("))
         if not is_marker and text.endswith(" ", 0, start):
             start -= 1
-        is_telling = (_BESIDE_MARKER if is_marker else _BESIDE_ELLIPSIS).fullmatch
+        is_distinctive = (_BESIDE_MARKER if is_marker else _BESIDE_ELLIPSIS).fullmatch
         for left in range(max(start - _MAX_LENGTH, 0), start):
-            if _is_boundary(text, left) and is_telling(piece := text[left:start]):
+            if _is_boundary(text, left) and is_distinctive(piece := text[left:start]):
                 for spelling in _list_spellings(piece, piece[0], _CUT_ESCAPE.sub("", piece)):
                     yield (True, spelling), left, stop if is_marker else start
         for right in range(stop + 1, min(stop + _MAX_LENGTH, len(text)) + 1):
-            if _is_boundary(text, right) and is_telling(piece := text[stop:right]):
+            if _is_boundary(text, right) and is_distinctive(piece := text[stop:right]):
                 for spelling in _list_spellings(piece, piece[-1], piece):
                     yield (False, spelling), start if is_marker else stop, right
 
 
 def _list_spellings(piece: str, outermost: str, readable: str) -> list[str]:
-    """Return a piece and the key of its readable part. A separator at the outer end is no part of a secret."""
+    """Return a piece and the key of its readable part. A separator at the outer end is not part of a secret."""
     key = make_key(readable)
     return [piece, key] if len(key) >= _MIN_KEY_LENGTH and outermost.isalnum() else [piece]
 

@@ -115,7 +115,7 @@ class Redactor:
         self._cookie_pattern = shapes.compile_cookie_pattern(self._cookies)
         self._strong = MultiStringMatcher()
         self._weak: dict[str, str] = {}
-        self._base64: set[bytes] = set()  # those of the precomputed forms that are base64
+        self._base64: set[bytes] = set()  # the precomputed forms that are base64
         self._forms = _index.SecretIndex()
         self._weak_forms = _index.SecretIndex()
         self._remainders = _remainders.RemainderIndex()
@@ -155,15 +155,14 @@ class Redactor:
             return
         with self._learning:
             if secret not in self._values:
-                self._learn(name, secret, raw)
+                self._register(name, secret, raw)
 
-    def _learn(self, name: str, secret: str, raw: bytes) -> None:
+    def _register(self, name: str, secret: str, raw: bytes) -> None:
         # Other threads may be reading: each dictionary is replaced, never changed.
         strong, plain, weak = self._strong, self._plain, dict(self._weak)
         if _index.hide_secrets(name, [(name, secret)]) != name and len(secret) >= MIN_DISTINCTIVE_LENGTH:
-            name = (
-                "a credential"  # the marker would repeat the secret, and the final scan would find it there
-            )
+            # The marker would repeat the secret, and the final scan would find it there.
+            name = "a credential"
         seeds = _index.list_seeds(secret)
         parts = [*_split_secret(secret), *seeds]
         for part in parts:
@@ -233,12 +232,8 @@ class Redactor:
     ) -> tuple[str, ...]:
         """Return the sorted, unique names of the known secrets that occur in these bytes in any encoding.
 
-        Args:
-            content: The bytes to search.
-            since: Search only for secrets registered after this generation.
-            recurs: Whether the same bytes may be searched again, so that their decoded form is worth caching.
-            seeds_only: Report only the secrets that can be TOTP seeds.
-
+        `since` limits the search to secrets registered after that generation, and `seeds_only` to possible TOTP
+        seeds. `recurs` means that the same bytes may be searched again, so their decoded form is worth caching.
         """
         if self._generation == since > 0 or (seeds_only and not self._seeds):
             return ()

@@ -43,7 +43,7 @@ _WEBHOOKS = (
 )
 """Prefixes of webhook URLs whose path is the credential."""
 _ESCAPED_LINE_START = r"(?<=\\n)"
-"""In a quoted text, the `n` of an escaped line break is no part of the next word."""
+"""In a quoted text, the `n` of an escaped line break is not part of the next word."""
 _VALUE = (
     r"(?:(?<=\\')(?!\[redacted)(?:[^'\\]|\\++(?!'))+"
     r"|(?<=\")(?!\[redacted)(?:[^\"\\]|\\.)+|(?<=')(?<!\\')(?!\[redacted)(?:[^'\\]|\\.)+"

@@ -56,7 +56,7 @@ def compare_with_earlier_run(
 def compare_source(
     context: SignalContext, name: str, observe: Source, earlier: Scenario | None
 ) -> SignalComparison:
-    """Compare the signals of one source. Those that a change affects but that cannot be observed are a gap."""
+    """Compare the signals of one source. Report a gap for changed signals that cannot be observed."""
     before = signals.load_signals(name, earlier)
     try:
         current = [*observe(context, before)]

@@ -21,10 +21,8 @@ from clusterspec.websites.survey import WebsiteSurvey
 class SignalContext:
     """Access to the cluster and its websites.
 
-    Attributes:
-        failing_hosts: The hosts whose failure is already reported.
-        login_urls: The authorization endpoints to which the websites redirect.
-
+    `failing_hosts` are already reported as failing. `login_urls` are the authorization endpoints to which the
+    websites redirect.
     """
 
     survey: WebsiteSurvey

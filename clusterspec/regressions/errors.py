@@ -69,7 +69,7 @@ class _ContainerErrors:
     """Compares the errors of one container with those of the earlier runs."""
 
     def __init__(self, context: SignalContext, run: Run, before: Signals) -> None:
-        self._context, self._run, self._settled = context, run, context.snapshot.taken
+        self._context, self._run, self._snapshot_time = context, run, context.snapshot.taken
         self._workload = context.snapshot.derived(PodIndex).top(run.pod)
         self._name = f"container {run.container} of {self._workload}"
         self._memory = before[self._name].memory if self._name in before else {}
@@ -103,10 +103,10 @@ class _ContainerErrors:
             "recent": " ".join(
                 digest
                 for digest in errors
-                if errors[digest][-1].at > self._settled - _RECENT_PERIOD and len(errors[digest]) > 1
+                if errors[digest][-1].at > self._snapshot_time - _RECENT_PERIOD and len(errors[digest]) > 1
             ),
             "pod": self._run.pod.name,
-            "read": text.format_timestamp(self._settled),
+            "read": text.format_timestamp(self._snapshot_time),
         }
         if recurring := self._watch({digest: errors[digest] for digest in new}):
             digest, occurrences = next(iter(recurring.items()))
@@ -166,7 +166,7 @@ class _ContainerErrors:
     def _is_notable(self, line: Line) -> bool:
         """Whether an error that does not recur deserves a warning. Connections fail during every rollout."""
         if origins.is_connection_failure(line.text):
-            return line.at > self._settled
+            return line.at > self._snapshot_time
         return bool(
             lines.match_rule(line.text)
             or self._find_named_object(line.text)
@@ -176,7 +176,7 @@ class _ContainerErrors:
     def _watch(self, errors: Errors) -> Errors:
         """Return the errors that recur after the recovery period."""
         thresholds = {
-            digest: max(occurrences[-1].at, self._settled + _RECOVERY_PERIOD)
+            digest: max(occurrences[-1].at, self._snapshot_time + _RECOVERY_PERIOD)
             for digest, occurrences in errors.items()
             if self._may_recur(occurrences)
         }
@@ -195,7 +195,9 @@ class _ContainerErrors:
     def _may_recur(self, occurrences: list[Line]) -> bool:
         last = occurrences[-1]
         interval = last.at - occurrences[-2].at if occurrences[1:] else timedelta()
-        return last.at > self._settled - max(_QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS)))
+        return last.at > self._snapshot_time - max(
+            _QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS))
+        )
 
     def _report(self, subject: Ref, occurrences: list[Line], verb: str) -> Signal:
         run, last = self._run, occurrences[-1]

@@ -75,11 +75,11 @@ def _is_collector(context: SignalContext, workload: Ref) -> bool:
 def _observe_store(
     context: SignalContext, store: logs.Store, kind: str, pipeline: tuple[Ref, ...], before: Signals
 ) -> Iterator[Signal]:
-    settled, suffix = context.snapshot.taken.timestamp(), f" in {store.server.object}"
+    snapshot_time, suffix = context.snapshot.taken.timestamp(), f" in {store.server.object}"
 
     def list_namespaces(seconds_before: int) -> set[str]:
         for label in _NAMESPACE_LABELS[kind]:
-            counts = store.counts((label,), settled - seconds_before, settled + _WINDOW_SECONDS)
+            counts = store.counts((label,), snapshot_time - seconds_before, snapshot_time + _WINDOW_SECONDS)
             if namespaces := {name for (name,), count in counts.items() if name and count}:
                 return {name for name in namespaces if not SCRATCH_NAME_PATTERN.search(name)}
         return set()

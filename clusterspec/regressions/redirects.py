@@ -37,7 +37,7 @@ def observe_redirects(context: SignalContext, before: Signals) -> Iterator[Signa
         if name in before or isinstance(connections[endpoint.address], tcp.Connected)
     ]
     results = map_concurrently(
-        lambda name: _follow(context, endpoints[name], before.get(name)), names, most=16
+        lambda name: _check_redirect(context, endpoints[name], before.get(name)), names, most=16
     )
     broken_hosts = {endpoints[name].name for name, (state, _) in results.items() if state == "broken"}
     for name, (state, detail) in results.items():
@@ -59,7 +59,9 @@ def _list_endpoints(context: SignalContext) -> Iterator[tuple[str, Endpoint]]:
                 yield f"http://{name} at the load balancer", direct
 
 
-def _follow(context: SignalContext, secure: Endpoint, previous: Signal | None) -> tuple[SignalState, str]:
+def _check_redirect(
+    context: SignalContext, secure: Endpoint, previous: Signal | None
+) -> tuple[SignalState, str]:
     survey, plain = context.survey, replace(secure, port=HTTP_PORT, tls=False)
     path = visits.front_page(survey.hosts[secure.name])[1]
     response = exchange.send_request(plain, path)
