@@ -23,11 +23,7 @@ def read_versioned_toml(
 ) -> tuple[dict[str, Any], str]:
     """Read a TOML file. Return its content without the ``schema`` key, and its raw text. Raises ``BadFile``.
 
-    Args:
-        path: The file to read.
-        shown: The file name to use in error messages.
-        schema: The versioned format that the file must have.
-        limit: The maximum file size in bytes.
+    `shown` is the file name in error messages, and `limit` is the maximum file size in bytes.
     """
     try:
         document, text = (

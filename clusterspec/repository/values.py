@@ -83,16 +83,16 @@ class Expression(str):
     __slots__ = ()
 
 
-_NOTHING = object()
+_MISSING = object()
 
 
 def _get_child(value: Any, step: str | int) -> Any:
-    """The value at a key or index; ``_NOTHING`` if there is none."""
+    """Return the value at a key or index, or ``_MISSING``."""
     if isinstance(step, int) and isinstance(value, list):
-        return value[step] if -len(value) <= step < len(value) else _NOTHING
+        return value[step] if -len(value) <= step < len(value) else _MISSING
     if isinstance(step, str) and isinstance(value, dict):
-        return value.get(step, _NOTHING)
-    return _NOTHING
+        return value.get(step, _MISSING)
+    return _MISSING
 
 
 def get(value: Any, *path: str | int, default: Any = None) -> Any:
@@ -102,7 +102,7 @@ def get(value: Any, *path: str | int, default: Any = None) -> Any:
     """
     for step in path:
         inner = _get_child(value, step)
-        if inner is _NOTHING:
+        if inner is _MISSING:
             return default
         value = inner
     if isinstance(default, dict | list) and not isinstance(
@@ -117,7 +117,7 @@ def find_line(value: Any, *path: str | int) -> int:
     number = getattr(value, "line", 1)
     for step in path:
         inner = _get_child(value, step)
-        if inner is _NOTHING or not isinstance(value, Map | Seq):
+        if inner is _MISSING or not isinstance(value, Map | Seq):
             break
         lines: Any = value.lines
         number, value = lines.get(step, number) if isinstance(value, Map) else lines[step], inner

@@ -131,7 +131,7 @@ class GiteaStores:
         return _get_avatar_path(self._send("GET", self._api, None))
 
     def _write_organization_avatar(self) -> str:
-        """Use the store of user avatars without changing a person's avatar."""
+        """Set an organization's avatar, which tests the store of user avatars without changing a real user's avatar."""
         self._send("POST", "/api/v1/orgs", {"username": self.name, "visibility": "private"})
         self._send("POST", f"/api/v1/orgs/{self.name}/avatar", {"image": _PNG})
         return _get_avatar_path(self._send("GET", f"/api/v1/orgs/{self.name}", None))

@@ -33,11 +33,7 @@ _NO_HEADERS: Mapping[str, str] = {}
 
 @dataclass(frozen=True, slots=True)
 class _Administration:
-    """Implements `applications.application.AdminClient`. The credential is read only when needed.
-
-    Attributes:
-        read: Returns the administrator's username and credential.
-    """
+    """Implements `applications.application.AdminClient`. `read` loads the admin credential only when needed."""
 
     host: str
     read: Callable[[], Access]
@@ -80,10 +76,7 @@ class Accounts:
     def __init__(
         self, inventory: Inventory, vantage: Vantage, roots: Path | None, credential: Callable[[str], Path]
     ) -> None:
-        """Create the account manager.
-
-        `credential` returns the path of the file that holds a named credential.
-        """
+        """`credential` returns the path of the file that holds a named credential."""
         self._inventory, self._vantage, self._roots, self._credential = inventory, vantage, roots, credential
 
     def remove(self, usernames: Iterable[str]) -> list[str]:

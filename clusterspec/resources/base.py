@@ -29,27 +29,21 @@ class ResourceFactory(ABC, Generic[T]):
     def remove(self, progress: Progress = NO_PROGRESS) -> None:
         """Remove everything that this object created. Idempotent.
 
-        Raises:
-            CannotObserve: something could not be removed; everything else was.
-
+        Raises CannotObserve if a resource could not be removed, after removing all the others.
         """
 
     @abstractmethod
     def sweep(self) -> Iterator[str]:
         """Remove the resources that finished runs left behind, and yield their names. Active runs are not affected.
 
-        Raises:
-            CannotObserve: something could not be listed or removed; everything else was.
-
+        Raises CannotObserve if a resource could not be listed or removed, after removing all the others.
         """
 
 
 class NamedResourceFactory(ResourceFactory[T]):
     """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion.
 
-    Attributes:
-        run: The current run, which generates unique resource names.
-        made: The names of the resources that this factory has created and not yet removed.
+    `made` lists the names of the resources that this factory has created and not yet removed.
     """
 
     gone: str

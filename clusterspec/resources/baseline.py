@@ -36,9 +36,7 @@ _MAX_FILE_BYTES = 16 * 2**20
 class CurrentSettings:
     """The settings that the cluster has now. Sources that the inventory does not configure are omitted.
 
-    Attributes:
-        settings: The settings of each source that was read.
-        unread: The error message for each source that could not be read.
+    Both fields are keyed by source. `unread` holds the error message of each source that could not be read.
     """
 
     settings: dict[str, Settings] = field(default_factory=dict[str, Settings])
@@ -111,7 +109,7 @@ def read_current_settings(target: Target, sources: Iterable[str] = _ALL_SOURCES)
 def accept_first(target: Target, inventory: Path) -> None:
     """Record the settings of a newly built lab cluster as the baseline, for each source that has no baseline yet."""
     accepted = read(file := locate_baseline(inventory))
-    if new := read_current_settings(
+    if unrecorded_settings := read_current_settings(
         target, (source for source in _ALL_SOURCES if source not in accepted)
     ).settings:
-        write(file, {**accepted, **new})
+        write(file, {**accepted, **unrecorded_settings})

@@ -33,11 +33,7 @@ class Entries:
 
 @dataclass(frozen=True, slots=True)
 class Cache:
-    """A client for one Bazel remote cache.
-
-    Attributes:
-        access: The username and password for HTTP basic authentication.
-    """
+    """A client for one Bazel remote cache. `access` is the credential for HTTP basic authentication."""
 
     host: str
     roots: Path | None
@@ -46,10 +42,7 @@ class Cache:
     def store(
         self, client: Vantage, *, stranger: bool = False
     ) -> tuple[Entries, tuple[http.Response | NetworkFailure, ...]]:
-        """Upload new entries, and return them with the responses.
-
-        With `stranger`, the upload is anonymous.
-        """
+        """Upload new entries, anonymously if `stranger` is true, and return them with the responses."""
         entries = Entries(f"clusterspec {secrets.token_hex(16)}".encode())
         headers = {} if stranger else basic_auth_header(self.access)
         return entries, tuple(

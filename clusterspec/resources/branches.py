@@ -15,10 +15,7 @@ from clusterspec.resources.run import PREFIX, RunIdentity
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """A temporary branch. It exists on the server after the first push.
-
-    `vantage` is the machine on which git runs.
-    """
+    """A temporary branch, which exists on the server after the first push. git runs on the machine `vantage`."""
 
     vantage: Vantage
     remote: Remote

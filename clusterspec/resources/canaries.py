@@ -1,4 +1,4 @@
-"""Writes and reads the data of the built-in canaries. Unlike other test data, it is never removed."""
+"""Writes and reads canaries: test data that is never removed, so that a later run can detect data loss."""
 
 from __future__ import annotations
 
@@ -44,10 +44,7 @@ _CLOCK_TOLERANCE_SECONDS = 300
 class CanaryData(ABC):
     """One application's canary. If the application is unavailable, methods raise `Found` or `CannotObserve`.
 
-    Attributes:
-        subject: The object that a loss is reported for.
-        values: The values in the canary's record, to which the first `write` may add.
-
+    A loss is reported for `subject`. `values` holds the canary's stored record, which the first `write` may extend.
     """
 
     subject: Ref
@@ -85,7 +82,7 @@ class CanaryData(ABC):
 
 @dataclass(frozen=True, slots=True)
 class GiteaRepository(CanaryData):
-    """A private repository, whose README needs the database and the Git objects, and a file in each other store."""
+    """A private repository with a file in each file store. Reading its README needs the database and Git objects."""
 
     admin_session: Session
 
@@ -187,7 +184,7 @@ class VaultSecret(CanaryData):
 
 @dataclass(frozen=True, slots=True)
 class PowerDnsZone(CanaryData):
-    """A zone of its own, because external-dns would recreate lost records in the cluster's zone."""
+    """A separate DNS zone, because external-dns would recreate lost records in the cluster's zone."""
 
     zones: Zones
 

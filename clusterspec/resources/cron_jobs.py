@@ -58,9 +58,7 @@ def run_cron_job_once(
     `timeouts.within`. The Job is not interrupted at that timeout, but at its template's `activeDeadlineSeconds`, or
     else after an hour or twice the timeout, whichever is longer.
 
-    Raises:
-        CannotObserve: the CronJob is suspended, another Job of it keeps running, or an API request failed.
-
+    Raises CannotObserve if the CronJob is suspended, another of its Jobs keeps running, or an API request fails.
     """
     ref, timeouts = Ref("CronJob", namespace, name), replace(timeouts, hold=0.0)
     cron_job = api.get(str(ref), _build_path(namespace, "cronjobs", name), optional=True)
@@ -101,32 +99,37 @@ def start_job(api: Api, cron_job: JsonObject, deadline_seconds: int | None = Non
 
     `deadline_seconds` applies if the template has no `activeDeadlineSeconds`.
     """
-    source, template = cron_job["metadata"], get_mapping(cron_job, "spec", "jobTemplate")
-    name = f"{source['name']}-{secrets.token_hex(3)}"
+    cron_job_metadata, template = cron_job["metadata"], get_mapping(cron_job, "spec", "jobTemplate")
+    name = f"{cron_job_metadata['name']}-{secrets.token_hex(3)}"
     spec: JsonObject = {"activeDeadlineSeconds": deadline_seconds, **get_mapping(template, "spec")}
     if "ttlSecondsAfterFinished" in spec:
         spec["ttlSecondsAfterFinished"] = max(spec["ttlSecondsAfterFinished"], _MIN_TTL_SECONDS)
-    limits = (
+    history_limits = (
         get_mapping(cron_job, "spec").get(f"{state}JobsHistoryLimit") for state in ("successful", "failed")
     )
-    keeps_history = 0 not in limits
+    keeps_history = 0 not in history_limits
     if not keeps_history:
         # The CronJob would delete a finished Job at once if it controlled it.
         spec.setdefault("ttlSecondsAfterFinished", _MIN_TTL_SECONDS)
-    owner = {"apiVersion": "batch/v1", "kind": "CronJob", "name": source["name"], "uid": source["uid"]}
+    owner = {
+        "apiVersion": "batch/v1",
+        "kind": "CronJob",
+        "name": cron_job_metadata["name"],
+        "uid": cron_job_metadata["uid"],
+    }
     metadata = {
         "name": name,
         "labels": get_mapping(template, "metadata", "labels"),
         "annotations": {
             **get_mapping(template, "metadata", "annotations"),
             "cronjob.kubernetes.io/instantiate": "manual",
-            _GENERATION: str(source.get("generation")),
+            _GENERATION: str(cron_job_metadata.get("generation")),
         },
         "ownerReferences": [{**owner, "controller": keeps_history}],
     }
     job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
-    objects.send(api, "POST", _build_path(source["namespace"], "jobs"), f"the Job {name}", job)
-    contacts.record_object(Ref("CronJob", source["namespace"], source["name"]))
+    objects.send(api, "POST", _build_path(cron_job_metadata["namespace"], "jobs"), f"the Job {name}", job)
+    contacts.record_object(Ref("CronJob", cron_job_metadata["namespace"], cron_job_metadata["name"]))
     return name
 
 
@@ -148,7 +151,7 @@ def _remove_outdated_jobs(api: Api, cron_job: JsonObject) -> None:
 
 
 def _list_unfinished_jobs(api: Api, cron_job: JsonObject) -> list[JsonObject]:
-    """List by owner, because the CronJob's `status.active` omits manually created Jobs."""
+    """List Jobs by owner, because the CronJob's `status.active` omits manually created Jobs."""
     namespace, uid = cron_job["metadata"]["namespace"], cron_job["metadata"]["uid"]
     return [
         job

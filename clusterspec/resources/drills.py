@@ -2,8 +2,6 @@
 
 Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
 Kubernetes removes them even if the run is killed.
-
-Class names call a restore test a "drill".
 """
 
 from __future__ import annotations
@@ -289,8 +287,8 @@ def initialize_vault(client: VaultClient, place: Vantage, seal: JsonObject) -> S
     return token
 
 
-def _call_vault(client: VaultClient, place: Vantage, call: Callable[[Any], Any]) -> JsonObject:
+def _call_vault(client: VaultClient, vantage: Vantage, call: Callable[[Any], Any]) -> JsonObject:
     response = vault.try_call(client, call)
     if isinstance(response, NetworkFailure):
-        raise CannotObserve("a new Vault", place.name, str(response))
+        raise CannotObserve("a new Vault", vantage.name, str(response))
     return cast("JsonObject", response)

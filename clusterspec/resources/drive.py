@@ -109,9 +109,9 @@ class DriveBackup(SnapshotRestoreTest):
 
     def _run_on_copies(self, job: str, program: str) -> str:
         """Run a program on each backup of the Job's test file, and return the output."""
-        unreadable = ("-name", "lost+found", "-prune", "-o")
+        skip_lost_found = ("-name", "lost+found", "-prune", "-o")
         return self._run_in_pod(
-            job, "find", *self._folders, *unreadable, "-name", f"{job}*", "-exec", program, "{}", ";"
+            job, "find", *self._folders, *skip_lost_found, "-name", f"{job}*", "-exec", program, "{}", ";"
         )
 
     def _run_in_pod(self, job: str, *argv: str, stdin: bytes | None = None) -> str:

@@ -32,10 +32,7 @@ _STOP = f'if {_IS_RUNNING}; then kill "$(cat pid)"; fi; while {_IS_RUNNING}; do 
 class RemoteProgram:
     """One helper program and its working directory. Every method can raise CannotObserve.
 
-    Attributes:
-        machine: The connection that runs commands on the other machine.
-        name: The unique name of the working directory.
-        program: The name of the executable.
+    `name` is the unique name of the directory, and `program` is the name of the executable.
     """
 
     machine: Vantage

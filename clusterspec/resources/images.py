@@ -88,11 +88,7 @@ class Images(NamedResourceFactory[str]):
         roots: Path | None,
         administrator: Callable[[], Access],
     ) -> None:
-        """Create a factory for one registry.
-
-        `origin` is the registry's URL, as "https://HOST". `administrator` returns the admin credential, and is called
-        only for Harbor.
-        """
+        """`origin` is "https://HOST". `administrator` returns the admin credential, and is called only for Harbor."""
         super().__init__(run)
         self._vantage, self._origin, self._roots = vantage, origin, roots
         self._host, self._administrator = urlsplit(origin).netloc, administrator
@@ -109,8 +105,8 @@ class Images(NamedResourceFactory[str]):
 
         Raises `Found` if the registry rejects the image, or `CannotObserve` if the push cannot be tested.
         """
-        harbor, name = self._is_harbor, name or self.run.new_name()
-        repository, layer = f"{name if harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
+        is_harbor, name = self._is_harbor, name or self.run.new_name()
+        repository, layer = f"{name if is_harbor else SHARED}/{IMAGE}", _build_layer(megabytes)
         blob, rootfs = gzip.compress(layer, 0, mtime=0), {"type": "layers", "diff_ids": [digest(layer)]}
         # The label makes the image unique, so no node has it cached.
         image_config = {"architecture": architecture, "os": "linux", "config": {"Labels": {"run": name}}}
@@ -120,7 +116,7 @@ class Images(NamedResourceFactory[str]):
             "layers": [_build_descriptor("layer.v1.tar+gzip", blob)],
         }
         manifest = json.dumps({"schemaVersion": 2, "mediaType": _MANIFEST_MEDIA_TYPE, **parts}).encode()
-        if harbor:
+        if is_harbor:
             project = json.dumps({"project_name": self._note(name), "metadata": {"public": "true"}})
             self._push("POST", f"{_HARBOR_API}/projects", project.encode(), "application/json")
         for content in (blob, config):
@@ -132,7 +128,7 @@ class Images(NamedResourceFactory[str]):
             self._push("PUT", f"{upload_url.path}?{query}", content)
         self._push(
             "PUT",
-            f"/v2/{repository}/manifests/{name if harbor else self._note(name)}",
+            f"/v2/{repository}/manifests/{name if is_harbor else self._note(name)}",
             manifest,
             _MANIFEST_MEDIA_TYPE,
         )
@@ -160,9 +156,9 @@ class Images(NamedResourceFactory[str]):
         return True
 
     def _push(
-        self, method: str, path: str, body: bytes = b"", kind: str = "application/octet-stream"
+        self, method: str, path: str, body: bytes = b"", content_type: str = "application/octet-stream"
     ) -> Response:
-        reply = self._send(method, path, body, {"Content-Type": kind})
+        reply = self._send(method, path, body, {"Content-Type": content_type})
         if isinstance(reply, Response) and reply.status in {HTTPStatus.CREATED, HTTPStatus.ACCEPTED}:
             return reply
         message, status = f"{method} {path.partition('?')[0]}: {reply}", getattr(reply, "status", 0)
@@ -200,8 +196,8 @@ class Images(NamedResourceFactory[str]):
         reply = self._send(method, path, None, {"Accept": f"{_MANIFEST_MEDIA_TYPE}, application/json"})
         if isinstance(reply, Response) and reply.status in expected:
             return reply
-        error = Denied if getattr(reply, "status", 0) in _FORBIDDEN else CannotObserve
-        raise error(f"{method} {self._origin}{path}", self._vantage.name, str(reply))
+        error_type = Denied if getattr(reply, "status", 0) in _FORBIDDEN else CannotObserve
+        raise error_type(f"{method} {self._origin}{path}", self._vantage.name, str(reply))
 
     def _send(
         self, method: str, path: str, body: bytes | None, headers: Mapping[str, str]

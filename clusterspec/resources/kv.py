@@ -33,9 +33,8 @@ class ScratchKv:
             self._cleanup_folders.append(self._folder)  # a write may succeed even if its response is lost
         reply = self._write_version(name, values)
         if is_first_write and isinstance(reply, VaultRefused):
-            self._cleanup_folders.remove(
-                self._folder
-            )  # with a sealed Vault, cleanup would retry until it times out
+            # With a sealed Vault, cleanup would retry until it times out.
+            self._cleanup_folders.remove(self._folder)
         if isinstance(reply, TimedOut):
             # A busy machine may respond late. Check-and-set prevents the retry from adding a second version.
             last_version = self._versions.get(name, 0)
@@ -47,10 +46,12 @@ class ScratchKv:
         return reply
 
     def _write_version(
-        self, name: str, values: dict[str, str], after: int | None = None
+        self, name: str, values: dict[str, str], expected_version: int | None = None
     ) -> int | NetworkFailure:
-        """Write a secret. If `after` is set, Vault writes only if that is the current version."""
-        reply = call_kv_api(self._servers, "create_or_update_secret", self.path(name), values, after)
+        """Write a secret. With `expected_version`, Vault writes only if that is the current version."""
+        reply = call_kv_api(
+            self._servers, "create_or_update_secret", self.path(name), values, expected_version
+        )
         return reply if isinstance(reply, NetworkFailure) else int(reply["data"]["version"])
 
 

@@ -54,9 +54,7 @@ class Scratch:
     def apply(self, manifest: str, **values: object) -> None:
         """Render the Jinja template named `manifest` and apply its objects. An undefined variable is an error.
 
-        Raises:
-            CannotObserve: The API server rejected an object. The error includes the server's message.
-
+        Raises CannotObserve, with the API server's message, if an object is rejected.
         """
         for document in self._render_template(manifest, values):
             self.create(document)
@@ -81,14 +79,11 @@ class Scratch:
         self._create(document, namespace)
 
     def mark(self, labels: Mapping[str, str], annotations: Mapping[str, str]) -> None:
-        """Label and annotate the namespace.
-
-        `discard_volumes` copies the labels to its volumes. Raises CannotObserve.
-        """
-        action, kind = f"marking the namespace {self.namespace}", "application/merge-patch+json"
+        """Label and annotate the namespace; `discard_volumes` copies the labels to its PVs. Raises CannotObserve."""
+        action, content_type = f"marking the namespace {self.namespace}", "application/merge-patch+json"
         patch = {"metadata": {"labels": dict(labels), "annotations": dict(annotations)}}
         reply = objects.send_request(
-            self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, kind
+            self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, content_type
         )
         objects.require_success(self._api, reply, action)
         self._marks |= labels
@@ -177,9 +172,7 @@ class Namespaces(NamedResourceFactory[Scratch]):
     def make(self) -> Scratch:
         """Create a namespace, and wait for its default ServiceAccount, without which the API refuses pods.
 
-        Raises:
-            CannotObserve: the namespace or the service account was not created.
-
+        Raises CannotObserve if either is not created.
         """
         name = self._note(self.run.new_name())
         scratch = Scratch(self._api, name, objects.make_run_labels(self.run), self._templates, self._progress)

@@ -25,7 +25,7 @@ _TRIES = 3
 
 
 class TemporaryUsers(NamedResourceFactory[Person]):
-    """Creates users and changes their groups. Raises CannotObserve where the identity provider fails."""
+    """Creates users and changes their groups. Raises CannotObserve if the identity provider fails."""
 
     gone = "the users of this run are removed"
 
@@ -40,13 +40,8 @@ class TemporaryUsers(NamedResourceFactory[Person]):
     ) -> None:
         """Create a user factory.
 
-        Args:
-            provider: The identity provider's admin API.
-            vantage: The machine from which requests are sent.
-            allowed: The group whose members may sign in, if there is one.
-            accounts: Removes the users' accounts in the applications.
-            run: The current test run, which generates unique names.
-            say: Logs retries and accounts that could not be removed.
+        `allowed` is the group whose members may sign in, if there is one. `say` logs retries, and application accounts
+        that could not be removed.
         """
         super().__init__(run)
         self._provider, self._vantage, self._sign_in_group = provider, vantage, allowed
@@ -61,15 +56,10 @@ class TemporaryUsers(NamedResourceFactory[Person]):
         username: str = "",
         password_of: Callable[[str], str] = lambda _name: secrets.token_urlsafe(18),
     ) -> Person:
-        """Create a test user.
+        """Create a test user in the given groups.
 
-        Args:
-            *groups: The groups to add the user to.
-            enabled: Whether the account is enabled.
-            outside: Whether to leave the user out of the group that may sign in.
-            username: A name that this run used at an earlier identity provider. By default, a new name is
-                generated.
-            password_of: Returns the password for a username.
+        With `outside`, the user is not added to the group that may sign in. `username` reuses a name that this run
+        used at an earlier identity provider. `password_of` returns the password for a username.
         """
         all_groups = groups if outside or self._sign_in_group is None else (self._sign_in_group, *groups)
 

@@ -69,10 +69,7 @@ class IdlePods:
 
 
 def _build_idle_pod(node: str, image: str) -> dict[str, Any]:
-    """Return an idle pod's manifest.
-
-    It uses a nodeSelector so that it goes through the scheduler like any other pod.
-    """
+    """Return an idle pod's manifest, with a nodeSelector so that it goes through the scheduler like any other pod."""
     container = {
         "name": _IDLE,
         "image": image,

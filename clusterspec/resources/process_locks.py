@@ -58,16 +58,16 @@ def create_locked_folder(kind: str, nonce: str) -> Generator[Path]:
         ) as fallback:
             yield Path(fallback)
         return
-    own_folder = get_parent_directory(kind) / name
+    folder = get_parent_directory(kind) / name
     hidden_folder = Path(tempfile.mkdtemp(prefix=f"{_HIDDEN_PREFIX}{name}-", dir=get_parent_directory(kind)))
     with (hidden_folder / LOCK_FILE_NAME).open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
-        shutil.rmtree(own_folder, ignore_errors=True)  # left over from an earlier failed cleanup
-        hidden_folder.rename(own_folder)
+        shutil.rmtree(folder, ignore_errors=True)  # left over from an earlier failed cleanup
+        hidden_folder.rename(folder)
         try:
-            yield own_folder
+            yield folder
         finally:
-            shutil.rmtree(own_folder, ignore_errors=True)
+            shutil.rmtree(folder, ignore_errors=True)
 
 
 def find_orphaned_folders(kind: str) -> tuple[Path, ...]:

@@ -42,8 +42,7 @@ _SETTINGS = """\
 class Client:
     """A Syncthing API client.
 
-    Attributes:
-        place: Returns where the API currently listens: a vantage point, and a port on its localhost.
+    `place` returns where the API currently listens: a vantage point, and a port on its localhost.
     """
 
     place: Callable[[], tuple[Vantage, int]]
@@ -97,11 +96,8 @@ class Folders(NamedResourceFactory[str]):
     ) -> None:
         """Create a folder factory.
 
-        Args:
-            cluster: The API client for the cluster's Syncthing.
-            shell: Returns a `Vantage` that runs commands in the cluster's Syncthing container.
-            guests: Starts helper programs on the machine that simulates the laptops.
-            address: The address of that machine.
+        `shell` returns a `Vantage` in the container of the cluster's Syncthing. `guests` starts the simulated laptops
+        on the machine at `address`.
         """
         super().__init__(guests.run)
         self._cluster, self._shell, self._guests, self._address = cluster, shell, guests, address

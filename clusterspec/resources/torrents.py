@@ -84,12 +84,8 @@ class Client:
 class Swarm:
     """One test torrent and its participants. Every method can raise CannotObserve.
 
-    Attributes:
-        hash: The torrent's info hash.
-        machine: The machine that runs the tracker and the seed.
-        address: The IP address of that machine.
-        seed: The API client for the seeding qBittorrent.
-        cluster: The API client for the cluster's qBittorrent.
+    `hash` is the info hash. The tracker and the seed run on `machine`, whose IP address is `address`. `seed` and
+    `cluster` are API clients for the seeding qBittorrent and the cluster's qBittorrent.
     """
 
     name: str
@@ -130,12 +126,12 @@ class Swarm:
             raise CannotObserve("the tracker's peers", self.machine.name, "the tracker lists no peers")
         return peers
 
-    def _build_announce_url(self, torrent: bytes, host: str) -> str:
-        query = f"info_hash={quote(torrent, safe='')}&peer_id={'0' * 20}&port={PEER}&left=1&compact=1"
+    def _build_announce_url(self, info_hash: bytes, host: str) -> str:
+        query = f"info_hash={quote(info_hash, safe='')}&peer_id={'0' * 20}&port={PEER}&left=1&compact=1"
         return f"http://{host}:{TRACKER}/announce?{query}"
 
-    def _query_peers(self, vantage: Vantage, torrent: bytes) -> frozenset[str]:
-        reply = http.get(vantage, self._build_announce_url(torrent, self.address))
+    def _query_peers(self, vantage: Vantage, info_hash: bytes) -> frozenset[str]:
+        reply = http.get(vantage, self._build_announce_url(info_hash, self.address))
         if not isinstance(reply, http.Response) or not (match := _PEERS.search(reply.body)):
             raise CannotObserve("the tracker", vantage.name, str(reply))
         packed = reply.body[match.end() :][: int(match[1])]
@@ -168,9 +164,9 @@ class Torrents(NamedResourceFactory[Swarm]):
         self._cluster.ask("torrents/add", {**torrent, "paused": "false", "stopped": "false"})
         return Swarm(name, _sha1(info), self._guests.machine, self._address, seed, self._cluster)
 
-    def _start_tracker(self, torrent: bytes) -> None:
+    def _start_tracker(self, info_hash: bytes) -> None:
         tracker = self._guests.make("opentracker")
-        tracker.write("torrents", f"{torrent.hex()}\n{_DUMMY_INFO_HASH.hex()}\n".encode())
+        tracker.write("torrents", f"{info_hash.hex()}\n{_DUMMY_INFO_HASH.hex()}\n".encode())
         tracker.shell("chmod 644 torrents")
         # Debian's build tracks only allowlisted torrents. If started as root, it chroots and switches to user nobody.
         tracker.start("-p", str(TRACKER), "-d", ".", "-u", "nobody", "-w", "torrents")

@@ -51,9 +51,7 @@ class VaultServers:
     def client(self, name: str | None = None, *, anonymous: bool = False) -> VaultClient:
         """Return a client for the named server, or by default for the Service that all servers share.
 
-        Raises:
-            CannotObserve: there is neither a Service nor a pod of this name.
-
+        Raises CannotObserve if there is neither a Service nor a pod of this name.
         """
         name = name or self.workload
         return self.client_at(self._resolve_address(name), name, anonymous=anonymous)

@@ -43,11 +43,7 @@ def mark_for_deletion(
     Only volumes named after their PVC's UID are changed, because those were provisioned for the scenario. Any other
     volume may contain existing data. Raises CannotObserve if a request fails.
 
-    Args:
-        api: The Kubernetes API client.
-        is_chosen: Takes the namespace of a volume's PVC and returns whether to set the Delete reclaim policy.
-        labels: Additional labels to put on the changed volumes.
-
+    `is_chosen` selects volumes by the namespace of their PVC. `labels` are added to the changed volumes.
     """
     changed: list[str] = []
     extra_labels = dict(labels or {})

@@ -25,9 +25,7 @@ def request_json(
 ) -> tuple[int, Any]:
     """Send a request, and return the status and the JSON body (None if the response is not JSON).
 
-    Raises CannotObserve if there is no response.
-
-    `body` is sent as JSON unless it is None. `headers` are additional request headers, and `timeout` is in seconds.
+    `body` is sent as JSON unless it is None. `timeout` is in seconds. Raises CannotObserve if there is no response.
     """
     reply = http.request(
         vantage,

@@ -16,7 +16,7 @@ from clusterspec.probes.vantage import Completed, ExecVantage
 from clusterspec.resources import objects
 
 _LAUNCHER = "clusterspec-exec"
-"""The name with which the shell's message starts if it cannot start the program."""
+"""The shell's `$0`, which prefixes its error message if it cannot start the program."""
 _NO_SHELL = re.compile(
     r"""exec: \\*"sh\\*": executable file not found|executable (?:file )?\\*[`"]sh\\*[`"]"""
 )
@@ -30,11 +30,9 @@ _NO_SHELL_OR_WEBSOCKET = (
 def restart(api: Api, workload: Ref) -> None:
     """Start a rolling restart, as `kubectl rollout restart` does.
 
-    Raises:
-        CannotObserve: the request failed, or the workload's controller would not replace all pods.
-
+    Raises CannotObserve if the request fails, or if the workload's controller would not replace all pods.
     """
-    what = f"a restart of {workload}"
+    description = f"a restart of {workload}"
     path = f"/apis/apps/v1/namespaces/{workload.namespace}/{workload.kind.lower()}s/{workload.name}"
     spec = get_mapping(api.get(str(workload), path) or {}, "spec")
     obstacles = {
@@ -45,32 +43,35 @@ def restart(api: Api, workload: Ref) -> None:
         ),
     }
     if reason := next(filter(obstacles.get, obstacles), None):
-        raise CannotObserve(what, api.vantage.name, reason)
+        raise CannotObserve(description, api.vantage.name, reason)
     annotations = {"kubectl.kubernetes.io/restartedAt": datetime.now(UTC).isoformat()}
     patch = {"spec": {"template": {"metadata": {"annotations": annotations}}}}
     response = objects.send_request(
-        api, "PATCH", f"{path}?fieldManager={objects.MANAGER}", what, patch, "application/merge-patch+json"
+        api,
+        "PATCH",
+        f"{path}?fieldManager={objects.MANAGER}",
+        description,
+        patch,
+        "application/merge-patch+json",
     )
-    objects.require_success(api, response, what)
+    objects.require_success(api, response, description)
 
 
 def run_command(pod: ExecVantage, argv: Sequence[str], timeout: float) -> Completed:
     """Run a program in a pod. Unlike `pod.run`, this needs no shell in the image.
 
-    Raises:
-        CannotObserve: the program did not start, did not exit within `timeout` seconds, or its result is incomplete.
-
+    Raises CannotObserve if the program does not start or exit within `timeout` seconds, or its result is incomplete.
     """
     # A shell is only the fallback, because it can change the environment: dash drops names such as `node.name`.
     if pod.direct and (process := pod.direct(argv, timeout)):
         return process
-    frame, what = _framing.Frame(), relay.format_command(argv)
+    frame, description = _framing.Frame(), relay.format_command(argv)
     # `exec` bypasses the shell's built-in commands, such as `echo` and `test`.
     wrapped = frame.wrap(pod.prefix, ("sh", "-c", 'exec "$@"', _LAUNCHER, *argv), joined=pod.joined)
     process = vantage.run(pod.name, wrapped, timeout=timeout, called=argv)
     if frame.token not in process.stdout and _NO_SHELL.search(process.stderr):
-        raise CannotObserve(what, pod.name, _NO_SHELL_OR_WEBSOCKET)
+        raise CannotObserve(description, pod.name, _NO_SHELL_OR_WEBSOCKET)
     process = frame.unwrap(process, pod.name)
     if process.returncode in _framing.NOT_STARTED_STATUSES and process.stderr.startswith(f"{_LAUNCHER}: "):
-        raise CannotObserve(what, pod.name, process.stderr.removeprefix(f"{_LAUNCHER}: ").strip())
+        raise CannotObserve(description, pod.name, process.stderr.removeprefix(f"{_LAUNCHER}: ").strip())
     return process

@@ -50,10 +50,7 @@ class Zones(NamedResourceFactory[ScratchZone]):
     gone = "the scenarios' zones are removed"
 
     def __init__(self, vantage: Vantage, server: str, key: Secret, run: RunIdentity) -> None:
-        """Configure access to the PowerDNS API.
-
-        `server` is the address of the API, and `key` is its API key.
-        """
+        """`server` is the address of the PowerDNS API, and `key` is its API key."""
         super().__init__(run)
         self._vantage, self._key = vantage, key
         self._base = f"http://{server}:{API_PORT}/api/v1/servers/localhost"
@@ -86,9 +83,9 @@ class Zones(NamedResourceFactory[ScratchZone]):
 
     def _send(self, method: str, path: str, body: object = None, *allowed_statuses: int) -> Any:
         """Send a request, and return its JSON body. Raises CannotObserve unless the status is 2xx or allowed."""
-        key = {"X-API-Key": self._key.reveal()}
+        headers = {"X-API-Key": self._key.reveal()}
         status, response = web.request_json(
-            self._vantage, method, self._base + path, body, key, timeout=_TIMEOUT_SECONDS
+            self._vantage, method, self._base + path, body, headers, timeout=_TIMEOUT_SECONDS
         )
         if status not in {*_OK, *allowed_statuses}:
             reason = f"HTTP {status}: {format_json_excerpt(response)}"

@@ -20,18 +20,18 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     if template is None or all(step.keyword != ASTERISK for step in template.steps):
         return
     definitions = StepDefinitions(item.session)
-    is_open, previous_type = False, ""
+    is_type_undecided, previous_type = False, ""
     for step, rendered in zip(template.steps, scenarios.render_scenario(item).steps, strict=True):
         # The parser's type is stored, because every row of an outline shares these steps.
         parsed_type: str = vars(step).setdefault("parsed_type", step.type)
-        is_open = step.keyword == ASTERISK or (is_open and parsed_type == previous_type)
+        is_type_undecided = step.keyword == ASTERISK or (is_type_undecided and parsed_type == previous_type)
         previous_type = parsed_type
-        if is_open:
+        if is_type_undecided:
             step.type = _choose_type(item, rendered, parsed_type, definitions)
 
 
 def _choose_type(item: pytest.Item, step: Step, parsed_type: str, definitions: StepDefinitions) -> str:
-    """Prefer the type that the step continues, except that a step which can check something is a Then."""
+    """Return the step's type: "then" if its untyped definition has an assertion, else preferably `parsed_type`."""
     step, defined_types = copy.copy(step), list[str]()
     for step.type in (parsed_type, *_TYPES):
         if matching := definitions.find_matching(item, step):

@@ -1,4 +1,4 @@
-"""A screenshot together with what the page displayed, so that it can be checked for secrets later."""
+"""Takes screenshots together with the page's text and markup, so that they can be checked for secrets later."""
 
 from __future__ import annotations
 
@@ -62,7 +62,10 @@ class Capture:
 
 
 def capture_page(page: Page, *, is_small: bool = False) -> Capture | str:
-    """Return a PNG, or a JPEG that does not disturb a running journey, or the reason why there is neither."""
+    """Take a screenshot, or return the reason why there is none.
+
+    The image is a PNG. With `is_small`, it is a JPEG that is taken without disturbing the running scenario.
+    """
     try:
         started_at, contents = time.time(), _read_frames(page)
         fields = [

@@ -27,7 +27,7 @@ def _get_deferred(config: pytest.Config) -> DeferredPlugins:
 
 @pytest.hookimpl(wrapper=True)
 def pytest_sessionstart(session: pytest.Session) -> Generator[None]:
-    """Load everything for a listing. ``--fixtures`` does not call `pytest_collection`."""
+    """Load all steps for a listing option. This is done here because ``--fixtures`` skips `pytest_collection`."""
     yield
     if any(session.config.getoption(name, default=False) for name in _LISTING_OPTIONS):
         _get_deferred(session.config).load_all()
@@ -35,17 +35,17 @@ def pytest_sessionstart(session: pytest.Session) -> Generator[None]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection(session: pytest.Session) -> None:
-    """Load everything, unless this process runs only named scenarios or the user's own."""
+    """Load all steps, unless this process runs only scenarios selected by name, or only the user's own suite."""
     config = session.config
     if config.pluginmanager.hasplugin("dsession"):
         return  # The controller of xdist collects nothing.
     user_suite = layout.get_suites(config)[-1]
-    is_own_only = user_suite.own and all(
+    is_user_suite_only = user_suite.own and all(
         path.is_relative_to(user_suite.root) for path in options.list_requested_paths(config)
     )
-    is_named = config.getoption("scenario") and not options.is_full_collection(config)
+    is_selected_by_name = config.getoption("scenario") and not options.is_full_collection(config)
     # Forked workers share what the first worker has imported.
-    if options.get_settings(config).worker or not (is_own_only or is_named):
+    if options.get_settings(config).worker or not (is_user_suite_only or is_selected_by_name):
         _get_deferred(config).load_all()
 
 
@@ -71,7 +71,7 @@ def unwrap_deferred(step: Step) -> Step:
 
 
 def is_defined(config: pytest.Config, sentence: str) -> bool:
-    """Return whether a line of a description is really a step."""
+    """Return whether a line in a feature's description matches a step definition."""
     has_definition = partial(definitions.is_defined, sentence)
     _get_deferred(config).load_step(sentence, has_definition, _MIN_SCORE_OF_DESCRIPTION)
     return has_definition()

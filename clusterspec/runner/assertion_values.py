@@ -57,7 +57,7 @@ def find_failing_elements(value: object, until: Callable[[Any], bool]) -> object
     If ``value`` is not a collection, or no single element is responsible, return the whole value.
     """
 
-    def meets(part: object) -> bool:
+    def passes(part: object) -> bool:
         try:
             return until(part)
         except Exception:  # noqa: BLE001 - the predicate only works on the whole collection
@@ -65,16 +65,16 @@ def find_failing_elements(value: object, until: Callable[[Any], bool]) -> object
 
     if isinstance(value, Mapping):
         mapping = cast("Mapping[object, object]", value)
-        return {key: element for key, element in mapping.items() if not meets({key: element})} or mapping
+        return {key: element for key, element in mapping.items() if not passes({key: element})} or mapping
     if type(value) in {list, tuple, set, frozenset}:
         collection = cast("Any", value)
-        failing_alone = [element for element in collection if not meets(type(collection)([element]))]
+        failing_alone = [element for element in collection if not passes(type(collection)([element]))]
         # The condition may require that a certain element is present, so test again together with one that passes.
         passing_sample = next(
-            ([element] for element in collection if meets(type(collection)([element]))), list[object]()
+            ([element] for element in collection if passes(type(collection)([element]))), list[object]()
         )
         return (
-            [element for element in failing_alone if not meets(type(collection)([*passing_sample, element]))]
+            [element for element in failing_alone if not passes(type(collection)([*passing_sample, element]))]
             or failing_alone
             or collection
         )

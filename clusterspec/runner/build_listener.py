@@ -40,9 +40,8 @@ class BuildListener(NullListener):
         if DISPLAY_LISTENER in self._config.stash:
             self._config.stash[DISPLAY_LISTENER].finished(event)
         elif event.outcome is Outcome.READY and options.get_inventory(self._config).cluster.provider == "lab":
-            log_detail(
-                self._config, units.format_outcome(event)
-            )  # only log it: the initial build displayed it already
+            # Only log the outcome: the initial build has displayed it already.
+            log_detail(self._config, units.format_outcome(event))
         else:
             print_progress(self._config, units.format_outcome(event))
         sink = self._config.stash.get(PHASE_SINK, get_pending_phases(self._config).append)

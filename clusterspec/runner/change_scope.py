@@ -18,11 +18,11 @@ from clusterspec.reports.model import Scenario
 
 _EDGE_CATEGORIES = frozenset({"certificates", "dns"})
 _EDGE_FEATURES = frozenset({"ingress", "vps_proxy"})
-"""Features that test what is in front of the applications."""
+"""Features that test the ingress and proxy in front of the applications."""
 
 
 class ChangeScope:
-    """The reach of changed objects in the dependency graphs from before and after the change."""
+    """Finds what depends on the changed objects, in the dependency graphs from before and after the change."""
 
     def __init__(self, fingerprints: Sequence[Fingerprint], changed: Iterable[Ref]) -> None:
         self._fingerprints, self._changed = fingerprints, frozenset(changed)
@@ -34,8 +34,8 @@ class ChangeScope:
         Indirect dependencies count, in the graphs from both before and after the change. With ``with_workers``, so
         does a Service or PVC that a changed background worker uses in its own namespace, such as a shared database.
         """
-        targets = self._changed | self._worker_stores if with_workers else self._changed
-        return any(not targets.isdisjoint(self._find_path(start)) for start in starts)
+        affected = self._changed | self._worker_stores if with_workers else self._changed
+        return any(not affected.isdisjoint(self._find_reachable(start)) for start in starts)
 
     def affects_website_check(self, scenario: Scenario) -> bool:
         """Whether the change matters to a scenario that checks all websites."""
@@ -48,7 +48,7 @@ class ChangeScope:
         )
         return tests_backends or scenario.is_custom or not changed <= self._backend_objects
 
-    def _find_path(self, start: Ref) -> set[Ref]:
+    def _find_reachable(self, start: Ref) -> set[Ref]:
         if start not in self._paths:
             self._paths[start] = {
                 ref
@@ -67,22 +67,24 @@ class ChangeScope:
     @cached_property
     def _website_objects(self) -> set[Ref]:
         hosts = {Ref("Host", "", host) for _, state in self._routes for host in state.hosts}
-        return {ref for host in hosts for ref in self._find_path(host)}
+        return {ref for host in hosts for ref in self._find_reachable(host)}
 
     @cached_property
     def _backend_objects(self) -> set[Ref]:
         """The objects that routes reach only through their backends, and not as a proxy or a certificate."""
         load_balancers = {ref for ref, state in self._iter_states() if state.hosts}
-        edge = {route for route, _ in self._routes}
+        edge_objects = {route for route, _ in self._routes}
         for route, state in self._routes:
             for used in state.uses:
                 is_backend = used.kind in {"Service", "HelmRelease"} and used.namespace == route.namespace
                 if used.kind == "Secret":
-                    # The route often owns the Certificate, so the full path would lead back to the backends.
-                    edge |= {ref for ref in self._find_path(used) if ref == used or ref.kind == "Certificate"}
+                    # The route often owns the Certificate, so its dependencies would lead back to the backends.
+                    edge_objects |= {
+                        ref for ref in self._find_reachable(used) if ref == used or ref.kind == "Certificate"
+                    }
                 elif not is_backend or used in load_balancers:
-                    edge |= self._find_path(used)
-        return self._website_objects - edge
+                    edge_objects |= self._find_reachable(used)
+        return self._website_objects - edge_objects
 
     @cached_property
     def _worker_stores(self) -> frozenset[Ref]:
@@ -97,6 +99,6 @@ class ChangeScope:
         return frozenset(
             ref
             for worker in workers
-            for ref in self._find_path(worker)
+            for ref in self._find_reachable(worker)
             if ref.kind in {"Service", "PersistentVolumeClaim"} and ref.namespace == worker.namespace
         )

@@ -105,14 +105,16 @@ def _select_affected(
     linked = [replace(scenario, contacted=contacts.get(scenario.id, ())) for scenario in records.values()]
     dependencies = ScenarioDependencies(after, flatten_inventory(inventory), before)
     differences = changes.list_differences(before, after)
-    earlier: list[Ref] = config.getoption("also_touched") or []
-    affected = dependencies.touched(linked, (*(difference.object for difference in differences), *earlier))
-    if with_journeys := config.getoption("journeys_of"):
-        affected += dependencies.touched(filter(is_journey, linked), with_journeys)
+    earlier_changed: list[Ref] = config.getoption("also_touched") or []
+    affected = dependencies.touched(
+        linked, (*(difference.object for difference in differences), *earlier_changed)
+    )
+    if journey_objects := config.getoption("journeys_of"):
+        affected += dependencies.touched(filter(is_journey, linked), journey_objects)
     affected_node_ids = {scenario.node for scenario in affected}
     # The fields of an earlier change are not known here, so assume that they include a Namespace's labels.
-    labels = (changes.FieldChange("metadata.labels", "changed"),)
-    differences += tuple(changes.Difference(ref, "changed", labels) for ref in earlier)
+    label_changes = (changes.FieldChange("metadata.labels", "changed"),)
+    differences += tuple(changes.Difference(ref, "changed", label_changes) for ref in earlier_changed)
     always_selected_ids = {
         *(_WEBSITE_SCENARIOS if config.getoption("with_websites") else ()),
         *((POD_DRY_RUN,) if any(map(affects_admission, differences)) else ()),

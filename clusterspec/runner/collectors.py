@@ -46,7 +46,6 @@ def _create_api(target: Target, timeout: float = _REQUEST_SECONDS) -> Api:
 
 
 def _collect_events(target: Target) -> str:
-    """The latest events, in order."""
     return _join_lines(kubernetes.events(_create_api(target, _LIST_SECONDS))[-_MAX_EVENTS:])
 
 
@@ -118,7 +117,7 @@ def _collect_zone_diff(target: Target) -> str:
 
 
 def _compare_records(records: frozenset[Record], query: Callable[[str, str], Answer | NetworkFailure]) -> str:
-    """The difference between the records of one server and the answers of another, name by name."""
+    """Describe how the expected records differ from a server's responses, querying one record set at a time."""
     record_sets: dict[tuple[str, str], set[Record]] = {}
     for record in records:
         record_sets.setdefault((record.name, record.rdtype), set()).add(record)

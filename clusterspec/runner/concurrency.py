@@ -72,10 +72,8 @@ class ConcurrencyLimiter:
         usual: The base concurrency.
         processors: The number of available CPUs.
         busy: Returns the machine's total CPU time in seconds.
-        clock: Returns the current monotonic time in seconds.
         _since: The clock time and the CPU time at the previous sample.
         is_adaptive: Whether to divide the base concurrency by the measured slowdown while the host is starved of CPU.
-
     """
 
     usual: int

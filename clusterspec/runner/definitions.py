@@ -72,15 +72,15 @@ class StepDefinitions:
         self._manager = session._fixturemanager  # noqa: SLF001 - pytest has no public list of fixtures
         prefix = StepNamePrefix.step_def.value
         self._names = [name for name in get_fixture_names(self._manager) if name.startswith(prefix)]
-        self._reachable: dict[pytest.Item | pytest.Collector | None, tuple[StepDefinition, ...]] = {}
+        self._visible_by_module: dict[pytest.Item | pytest.Collector | None, tuple[StepDefinition, ...]] = {}
         self._matching: dict[tuple[object, str, str], tuple[StepDefinition, ...]] = {}
 
     def find_matching(self, item: pytest.Item, step: Step) -> tuple[StepDefinition, ...]:
         """Every visible definition that matches this step; there should be exactly one."""
         key = (item.parent, step.type, step.name)
         if key not in self._matching:
-            reachable = self._get_visible(item)
-            matching = [definition for definition in reachable if definition.matches(step)]
+            visible_definitions = self._get_visible(item)
+            matching = [definition for definition in visible_definitions if definition.matches(step)]
             # A suite's own step takes precedence, so that a new library step cannot break the suite.
             if not all(definition.is_shared_step for definition in matching):
                 matching = [definition for definition in matching if not definition.is_library_step]
@@ -149,9 +149,9 @@ class StepDefinitions:
 
     def _get_visible(self, item: pytest.Item) -> tuple[StepDefinition, ...]:
         # All tests of a module see the same definitions.
-        if item.parent not in self._reachable:
-            self._reachable[item.parent] = tuple(self._find_visible(item))
-        return self._reachable[item.parent]
+        if item.parent not in self._visible_by_module:
+            self._visible_by_module[item.parent] = tuple(self._find_visible(item))
+        return self._visible_by_module[item.parent]
 
     def _find_visible(self, item: pytest.Item) -> Iterator[StepDefinition]:
         for name in self._names:
@@ -171,7 +171,7 @@ class StepDefinitions:
 
 
 def is_defined(sentence: str) -> bool:
-    """Whether any module of the session defines a step with this sentence."""
+    """Whether any step definition in the session matches this step text."""
     # The clean-up step matches any text after its prefix, including the prose of a description.
     sentence = re.sub(f"^(?:{AFTERWARDS})+", "", sentence)
     return any(context.parser.is_matching(sentence) for context in step_function_context_registry.values())

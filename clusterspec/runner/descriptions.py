@@ -1,4 +1,4 @@
-"""Finds steps and scenarios that Gherkin has taken for a description, so that they would never run.
+"""Finds mistyped steps and scenarios that Gherkin parses as description text, and that would therefore never run.
 
 Gherkin reads every line between a heading and the first well-formed step as prose.
 """
@@ -31,12 +31,8 @@ _SHORTEST_PREFIX = 4
 class IgnoredLine:
     """A description line that looks like a step or a heading.
 
-    Attributes:
-        line: The line number in the feature file.
-        text: The normalised text of the line.
-        keyword: The Gherkin keyword that the author probably intended, or "" if unknown.
-        outside: Whether the line is outside any Scenario or Background, where steps are not allowed.
-
+    `keyword` is the Gherkin keyword that the author probably intended, or "". `outside` is true if the line is outside
+    any Scenario or Background, where steps are not allowed.
     """
 
     line: int
@@ -73,25 +69,25 @@ def find_dropped_lines(
     keywords, lines = _Keywords.of(dialect), source.split("\n")
     for section in _iter_sections(document.feature):
         description_lines = _read_description(section, lines)
-        texts, number = [normalize_text(line) for line in description_lines], section.location.line
+        texts, line_number = [normalize_text(line) for line in description_lines], section.location.line
         takes_steps = isinstance(section, Background | Scenario)
         for index, text in enumerate(texts):
             if not text:
                 continue
             # Gherkin keeps no line numbers of a description, and leaves out its comments.
-            number = next(
+            line_number = next(
                 (
                     position + 1
-                    for position in range(number, len(lines))
+                    for position in range(line_number, len(lines))
                     if normalize_text(lines[position]) == text
                 ),
-                number,
+                line_number,
             )
             intended = keywords.heading(text) or _guess_step_keyword(
                 texts, index, keywords, takes_steps=takes_steps
             )
             if intended or any(map(is_step, _iter_step_candidates(text))):
-                yield IgnoredLine(number, text, intended, outside=not takes_steps)
+                yield IgnoredLine(line_number, text, intended, outside=not takes_steps)
 
 
 def guess_keyword(text: str) -> str:
@@ -100,10 +96,10 @@ def guess_keyword(text: str) -> str:
     if dialect is None:
         return ""
     keywords, line = _Keywords.of(dialect), normalize_text(text)
-    others = tuple(
+    other_headings = tuple(
         f"{name}:" for name in (*dialect.examples_keywords[:1], *dialect.feature_keywords[:1], "Rule")
     )
-    intended = keywords.heading(line, others) or keywords.step(line) or keywords.mistyped_step(line)
+    intended = keywords.heading(line, other_headings) or keywords.step(line) or keywords.mistyped_step(line)
     return "" if text.strip().startswith(intended if intended.endswith(":") else f"{intended} ") else intended
 
 
@@ -139,12 +135,12 @@ class _Keywords:
         if (match := _HEADING.match(text)) is None:
             return ""
         name = f"{match['name'].casefold()}:"
-        near = (
+        similar_headings = (
             heading
             for heading in (*self.headings, *others)
             if _differs_by_at_most_one_typo(name, heading.casefold())
         )
-        return next((heading for heading in near if name != f"{heading[:-1].casefold()}s:"), "")
+        return next((heading for heading in similar_headings if name != f"{heading[:-1].casefold()}s:"), "")
 
     def step(self, text: str) -> str:
         """Return the step keyword that the text starts with, ignoring case, or ""."""

@@ -4,7 +4,7 @@
 checkouts can use it. Missing entries default to the reference durations shipped with the lab. All processes of a run
 use the same values, because they must sort the scenarios identically.
 
-The second bootstrap provisions the running platform again to check that nothing changes.
+The "second bootstrap" scenario provisions the running platform again to check that nothing changes.
 """
 
 from __future__ import annotations
@@ -46,13 +46,11 @@ _WORKER_INPUT_KEY = "clusterspec_durations"
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A scenario as the scheduler sees it.
+    """A scenario as the scheduler sees it, with its expected duration in `seconds`.
 
     Attributes:
         id: The pytest node id.
-        phase: The phase of the run that the scenario belongs to.
         touches: The resources that the scenario needs exclusively; None means the whole cluster.
-        seconds: The expected duration.
         group: Tasks with the same group name run consecutively on one worker.
         is_urgent: Whether the task starts before the rest of its phase.
         is_watched: Whether this is a second bootstrap of the lab. It takes no locks, starts late in its phase, and
@@ -140,8 +138,8 @@ def plan_schedule(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...]
 
 def _simulate_phase(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
     def rank(task: Task) -> tuple[float, ...]:
-        last = (task.touches is None, task.is_watched, not task.is_urgent)
-        return (*last, -_sum_conflicting_seconds(task, tasks), -task.seconds if task.touches else 0)
+        starts_late = (task.touches is None, task.is_watched, not task.is_urgent)
+        return (*starts_late, -_sum_conflicting_seconds(task, tasks), -task.seconds if task.touches else 0)
 
     waiting = sorted(tasks, key=rank)
     running: list[tuple[float, int, Task]] = []
@@ -174,12 +172,8 @@ def _sum_conflicting_seconds(task: Task, tasks: Iterable[Task]) -> float:
 class Forecast:
     """Estimates the remaining time of a run.
 
-    Attributes:
-        tasks: The tasks by pytest node id.
-        workers: The number of scenarios that run concurrently.
-        build: The expected time to build the cluster, in seconds.
-        clock: Returns the current monotonic time in seconds.
-
+    `tasks` is keyed by pytest node id, `workers` is the number of concurrent scenarios, and `build` is the expected
+    time to build the cluster, in seconds.
     """
 
     tasks: dict[str, Task]
@@ -187,10 +181,10 @@ class Forecast:
     build: float = 0.0
     clock: Callable[[], float] = time.monotonic
     _running: dict[str, float] = field(default_factory=dict[str, float])
-    _left: set[str] = field(init=False)
+    _unfinished: set[str] = field(init=False)
 
     def __post_init__(self) -> None:
-        self._left = set(self.tasks)
+        self._unfinished = set(self.tasks)
 
     def begins(self, node: str) -> None:
         """Record that a scenario has started."""
@@ -198,13 +192,13 @@ class Forecast:
 
     def ends(self, node: str) -> None:
         """Record that a scenario has finished."""
-        self._left.discard(node)
+        self._unfinished.discard(node)
         self._running.pop(node, None)
 
     @property
     def over(self) -> int:
         """The number of finished scenarios."""
-        return len(self.tasks) - len(self._left)
+        return len(self.tasks) - len(self._unfinished)
 
     def left(self, stretch: float = 1.0) -> float:
         """Estimate the remaining seconds, assuming that running tasks take ``stretch`` times as long."""
@@ -212,7 +206,7 @@ class Forecast:
         remaining_tasks = [
             replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)) / stretch, 0.0))
             for task in self.tasks.values()
-            if task.id in self._left
+            if task.id in self._unfinished
         ]
         return self.build + plan_schedule(remaining_tasks, self.workers)[1]
 
@@ -259,12 +253,12 @@ def save_durations(config: pytest.Config, run: Run, build: float) -> None:
     if build:
         measured[BUILD] = build
     file = _get_cache_file(config)
-    before = _read(file)
+    previous = _read(file)
     averaged = {
-        name: round((before.get(name, seconds) + seconds) / 2, 1) for name, seconds in measured.items()
+        name: round((previous.get(name, seconds) + seconds) / 2, 1) for name, seconds in measured.items()
     }
     with contextlib.suppress(OSError):  # durations are optional
-        atomic.write(file, json.dumps({**before, **averaged}, indent=0, sort_keys=True).encode())
+        atomic.write(file, json.dumps({**previous, **averaged}, indent=0, sort_keys=True).encode())
 
 
 @pytest.hookimpl(optionalhook=True)
@@ -278,7 +272,7 @@ def _uses_snapshot(scenario_id: str) -> bool:
     from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
 
     return scenario_id.partition("[")[0] in {
-        subject.id for subject in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())
+        health_scenario.id for health_scenario in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())
     }
 
 

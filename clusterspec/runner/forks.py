@@ -113,9 +113,9 @@ def _may_fork(config: pytest.Config) -> bool:
     is_requested = config.getoption("numprocesses", default=None) and not config.getoption("no_forks")
     # pytest-cov names its file after the process in which it was configured.
     has_coverage = config.getoption("cov_source", default=None)
-    runs = not (config.option.collectonly or config.option.help or config.option.usepdb)
+    runs_tests = not (config.option.collectonly or config.option.help or config.option.usepdb)
     return (
-        bool(is_requested and runs and not has_coverage)
+        bool(is_requested and runs_tests and not has_coverage)
         and sys.platform == "linux"
         and threading.active_count() == 1
     )
@@ -187,7 +187,7 @@ class _Forks:
         return self._workers[-1]
 
     def _request_fork(self) -> _Pipes | None:
-        """Wait until the first worker has collected, and have a worker forked. None if there is no fork server."""
+        """Request a forked worker, which blocks until collection has finished. Return None without a fork server."""
         (child_read_fd, write_fd), (read_fd, child_write_fd) = os.pipe(), os.pipe()
         response = b""
         with contextlib.suppress(OSError):
@@ -224,8 +224,8 @@ def _keep_conftests(config: pytest.Config) -> None:
     """Reuse inherited conftest modules, which pytest would otherwise execute again in this fork."""
     plugins = (plugin for plugin in config.pluginmanager.get_plugins() if inspect.ismodule(plugin))
     loaded = {Path(plugin.__file__): plugin for plugin in plugins if plugin.__file__}
-    importing: Any = sys.modules[pytest.Config.__module__]
-    original_import = importing.import_path
+    config_module: Any = sys.modules[pytest.Config.__module__]
+    original_import = config_module.import_path
 
     def import_path(path: Path, **kwargs: Any) -> ModuleType:
         return (
@@ -234,13 +234,13 @@ def _keep_conftests(config: pytest.Config) -> None:
             else original_import(path, **kwargs)
         )
 
-    importing.import_path = import_path
+    config_module.import_path = import_path
 
 
 def _run_first_worker(to_controller: socket.socket, read_fd: int, write_fd: int) -> NoReturn:
     """Initialise this fork as the first worker and serve the controller until the run ends."""
     try:
-        # As execnet does: what a worker prints by itself is discarded.
+        # As execnet does: discard the worker's standard output.
         devnull = os.open(os.devnull, os.O_RDWR)
         os.dup2(devnull, 0)
         os.dup2(devnull, 1)
@@ -328,11 +328,11 @@ def _run_fork_server(to_controller: socket.socket) -> list[int]:
             os.dup2(devnull, descriptor, inheritable=False)
         atexit._clear()  # noqa: SLF001 - the inherited exit handlers belong to the first worker
         # Ctrl-C reaches every process of the terminal, and the workers must outlive it to clean up.
-        interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
+        sigint_handler = signal.signal(signal.SIGINT, signal.SIG_IGN)
         signal.signal(signal.SIGCHLD, signal.SIG_IGN)
         while pipes := socket.recv_fds(to_controller, 1, 2)[1]:
             if not (pid := os.fork()):
-                signal.signal(signal.SIGINT, interrupt)
+                signal.signal(signal.SIGINT, sigint_handler)
                 signal.signal(signal.SIGCHLD, signal.SIG_DFL)
                 return pipes
             for descriptor in pipes:

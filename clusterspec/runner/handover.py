@@ -27,7 +27,6 @@ class SnapshotHandover:
     """A pytest plugin that carries the data that the command has already read.
 
     Attributes:
-        snapshot: The cluster's objects at the time of the check.
         fingerprint: A summary of the cluster's desired state, used to detect changes between runs.
         lists: The cached responses of API list requests.
         decided: The scenarios that the command has already evaluated, which pytest must not run again.

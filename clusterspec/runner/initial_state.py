@@ -43,12 +43,12 @@ def read_fingerprint(target: Target, namespace: str, secrets: SecretDetail) -> c
     ``namespace`` limits the summary to one namespace ("" for all). ``secrets`` sets how much of each Secret is read.
     """
 
-    def take() -> changes.Fingerprint:
+    def take_fingerprint() -> changes.Fingerprint:
         timeout = request_timeout.unless_overridden(_LIST_SECONDS)
         api = Api(target.kubeconfig, target.vantages["workstation"], timeout=timeout, recorded=False)
         return changes.take_with_snapshot(api, namespace, secrets=secrets)[1]
 
-    return value_or(try_observe(take), None)
+    return value_or(try_observe(take_fingerprint), None)
 
 
 def _run_probe(probe: Callable[[Api], Mapping[str, str]], target: Target) -> Mapping[str, str]:

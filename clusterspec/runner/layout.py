@@ -34,7 +34,7 @@ _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_li
 
 
 def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
-    """The specification, and the user's suite if there is one. Raises ``pytest.UsageError``."""
+    """Return the built-in suite, followed by the user's suite if there is one. Raises ``pytest.UsageError``."""
     if SUITES not in config.stash:
         user_suite = _find_user_suite(config)
         specification = Suite(config.rootpath if _is_in_checkout(config) else paths.ROOT)
@@ -50,12 +50,12 @@ def _list_active_suites(config: pytest.Config) -> tuple[Suite, ...]:
     if _ACTIVE_SUITES not in config.stash:
         all_suites = get_suites(config)
         inventory = config.getoption("inventory") or get_default_inventory(config)
-        is_own_only = (
+        is_user_suite_only = (
             all_suites[-1].own
             and not (config.getoption("target") or config.getoption("repository"))
             and suites._lacks_cluster(inventory)
         )
-        config.stash[_ACTIVE_SUITES] = all_suites[-1:] if is_own_only else all_suites
+        config.stash[_ACTIVE_SUITES] = all_suites[-1:] if is_user_suite_only else all_suites
     return config.stash[_ACTIVE_SUITES]
 
 
@@ -71,10 +71,10 @@ def root_of(config: pytest.Config, path: Path) -> Path:
 
 def get_default_inventory(config: pytest.Config) -> Path:
     """Return the default inventory: the one in the user's suite, or else the lab's."""
-    last = get_suites(config)[-1]
-    if config.getoption("lab_variants", default=None) and not (last.root / suites.INVENTORY).exists():
-        last = get_suites(config)[0]
-    return last.root / (suites.INVENTORY if last.own else "inventories/lab.toml")
+    suite = get_suites(config)[-1]
+    if config.getoption("lab_variants", default=None) and not (suite.root / suites.INVENTORY).exists():
+        suite = get_suites(config)[0]
+    return suite.root / (suites.INVENTORY if suite.own else "inventories/lab.toml")
 
 
 def _is_in_checkout(config: pytest.Config) -> bool:
@@ -216,7 +216,7 @@ def _make_node_id(config: pytest.Config, suite: Suite, path: Path) -> NodeId:
 
 
 def pytest_collectstart(collector: pytest.Collector) -> None:
-    """Let ``scenarios("dns/zone.feature")`` mean the feature in the suite of the module that is about to be read."""
+    """Make ``scenarios("dns/zone.feature")`` resolve against the suite of the module that is being collected."""
     if isinstance(collector, pytest.Module) and (suite := find_suite(collector.config, collector.path)):
         collector.config._inicache["bdd_features_base_dir"] = str(suite.features)
 

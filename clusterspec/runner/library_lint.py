@@ -1,4 +1,4 @@
-"""Finds mistakes in the use of library steps before anything runs, and keeps writes from being repeated."""
+"""Lints the use of library steps before anything runs, and prevents retries of scenarios that can write."""
 
 from __future__ import annotations
 
@@ -31,15 +31,15 @@ def check_scenarios(
     items: Iterable[pytest.Item], definitions: StepDefinitions, *, is_own: bool
 ) -> list[LintProblem]:
     """Report the mistakes in a suite. Only the user's own suite is compared with the inventory."""
-    complaints: dict[LintProblem, None] = {}
+    problems: dict[LintProblem, None] = {}
     for item in items:
         for step, message in _check_scenario(item, definitions, is_own=is_own):
-            complaint = LintProblem(
+            problem = LintProblem(
                 f"{scenarios.get_feature_path(item)}:{step.line_number}", f"“{step.name}”: {message}"
             )
-            complaints[complaint] = None
-            item.stash[verdicts.NOT_RUN] = complaint.sentence  # for --continue-on-collection-errors
-    return list(complaints)
+            problems[problem] = None
+            item.stash[verdicts.NOT_RUN] = problem.sentence  # for --continue-on-collection-errors
+    return list(problems)
 
 
 def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: bool) -> _Mistakes:
@@ -47,17 +47,20 @@ def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: 
     defined = [
         (step, definition) for step in steps for definition in definitions.find_matching(item, step)[:1]
     ]
-    used_steps = [step for step, definition in defined if definition.is_library_step]
-    calls = list(library_steps.find_calls(used_steps))
-    for step in used_steps:
+    library_step_uses = [step for step, definition in defined if definition.is_library_step]
+    calls = list(library_steps.find_calls(library_step_uses))
+    for step in library_step_uses:
         if not any(call.step is step for call in calls):
-            library = [
+            library_contexts = [
                 context for context in definitions.visible(item) if isinstance(context.parser, LibraryParser)
             ]
             deferred = Step(
                 re.sub(f"^{AFTERWARDS}", "", step.name), step.type, 0, step.line_number, step.keyword
             )
-            yield step, f"`afterwards` needs a library step; {suggestions.suggest_step(deferred, library)}"
+            yield (
+                step,
+                f"`afterwards` needs a library step; {suggestions.suggest_step(deferred, library_contexts)}",
+            )
     yield from _check_effects(calls, tags)
     yield from check_arguments(calls)
     # An undefined step, or one written in Python, may be the one that sends a request or saves a value.
@@ -189,7 +192,7 @@ def _suggest(name: str, known: Iterable[str]) -> str:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_call(item: pytest.Item) -> None:
-    """Keep a plugin such as pytest-rerunfailures from starting a scenario that can write a second time."""
+    """Prevent a plugin such as pytest-rerunfailures from retrying a scenario that can write."""
     if scenarios.template(item) is not None and library_steps.get_effect(item) > Effect.READS:
         item.stash[verdicts.NOT_RUN] = (
             "the scenario has already run once, and a scenario that can write is never retried"

@@ -1,4 +1,4 @@
-"""Derives from a collected scenario's library steps what it can change, and which hosts and objects it names."""
+"""Analyses a scenario's library steps: whether they read, write or disrupt, and which hosts and objects they name."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def find_calls(steps: Iterable[Step]) -> Iterator[LibraryCall]:
 
 
 def get_effect(item: pytest.Item) -> Effect:
-    """Return the most that a scenario's library steps can change. Steps written in Python are not considered."""
+    """Return the strongest effect of a scenario's library steps. Steps written in Python are not considered."""
     return max(
         (call.effect for call in find_calls(scenarios.render_scenario(item).steps)), default=Effect.READS
     )

@@ -44,7 +44,7 @@ class ScenarioLog:
     Attributes:
         scenario: The scenario's record, without the progress of its steps.
         rights: The RBAC permissions that the scenario's API requests have used.
-        step_index: The position of the step that runs, or ran last.
+        step_index: The index of the running step, or of the step that ran last.
         page_errors: The errors that the browser's pages have reported, which the current step quotes if it fails.
 
     """
@@ -134,7 +134,7 @@ class ScenarioLog:
 
     @property
     def current(self) -> Step:
-        """The step that runs, or ran last."""
+        """The running step, or the step that ran last."""
         return self._steps[self.step_index]
 
     def waits_from(self, vantage: str) -> None:
@@ -200,7 +200,7 @@ class ScenarioLog:
             self._update_step(blamed=replace(cause, blamed=True))
         is_expected = isinstance(error, AssertionError | CleanupFailed)
         if not is_expected and verdicts.classify_error(error) is Verdict.UNKNOWN:
-            # Only an error of the suite's own code needs its traceback.
+            # Attach a traceback only for a bug in the test code.
             self.attach("traceback", "".join(traceback.format_exception(error)))
 
     def _quote_page_errors(self) -> None:
@@ -273,13 +273,17 @@ class ScenarioLog:
         self._steps[self.step_index] = replace(self._steps[self.step_index], **changes)
 
     def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
-        holder = self._steps[self.step_index] if self._running else self.scenario
-        observations = (*holder.observations, observation) if observation else holder.observations
-        attachments = (*holder.attachments, attachment) if attachment else holder.attachments
-        if isinstance(holder, Scenario):
-            self.scenario = replace(holder, observations=observations, attachments=attachments)
+        step_or_scenario = self._steps[self.step_index] if self._running else self.scenario
+        observations = (
+            (*step_or_scenario.observations, observation) if observation else step_or_scenario.observations
+        )
+        attachments = (
+            (*step_or_scenario.attachments, attachment) if attachment else step_or_scenario.attachments
+        )
+        if isinstance(step_or_scenario, Scenario):
+            self.scenario = replace(step_or_scenario, observations=observations, attachments=attachments)
         else:
-            vantage = holder.vantage or (observation.vantage if observation else "")
+            vantage = step_or_scenario.vantage or (observation.vantage if observation else "")
             self._update_step(observations=observations, attachments=attachments, vantage=vantage)
 
 

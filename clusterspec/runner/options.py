@@ -32,7 +32,7 @@ from clusterspec.reports import gitignore, store
 from clusterspec.runner import layout
 
 SPECIFICATION = "steps"
-"""The folder of the specification's modules; everything else that pytest collects is an ordinary test."""
+"""The folder of the step modules; everything else that pytest collects is an ordinary test."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,17 +41,14 @@ class Settings:
 
     Attributes:
         root: The pytest root directory.
-        inventory: The path of the inventory file.
         provider: The value of ``--target``, or None to use the inventory's provider.
         keep: Whether to keep the lab after the run.
         confirmed: The name of the cluster that the user allows this run to disrupt (``--confirm-target``).
         faults: The names of the faults to inject.
         out: The directory for saved runs.
-        keeps_report: Whether the run's record and report are kept.
-        run_id: The id of the run, which is the same in all its processes.
+        run_id: The same in all processes of the run.
         worker: The xdist worker id; empty in the controller.
         plan: The hash of the Terraform plan that the user has confirmed.
-
     """
 
     root: Path
@@ -100,7 +97,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     """Declare the options.
 
     A path outside the checkout needs the form ``--inventory=PATH``: pytest searches for its configuration before
-    it knows these options, and takes a separate path for the location of the tests.
+    it knows these options, and would mistake a separate argument for a test path.
     """
     group = parser.getgroup("clusterspec", "the cluster under test")
     group.addoption(
@@ -322,11 +319,11 @@ def die_with_the_parent() -> None:
 
 
 def add_tools_to_path() -> None:
-    """Add the programs of this Python's packages (kubectl) and of the lab to PATH, after the operator's own."""
-    tools = str(Path(sys.executable).parent)
-    search = os.environ.get("PATH", "")
-    if tools not in search.split(os.pathsep):
-        os.environ["PATH"] = f"{search}{os.pathsep}{tools}"
+    """Append this Python environment's programs (kubectl) and the lab's tools to PATH, after the user's entries."""
+    scripts_dir = str(Path(sys.executable).parent)
+    search_path = os.environ.get("PATH", "")
+    if scripts_dir not in search_path.split(os.pathsep):
+        os.environ["PATH"] = f"{search_path}{os.pathsep}{scripts_dir}"
     lab_tools.offer()
 
 
@@ -338,12 +335,7 @@ def get_settings(config: pytest.Config) -> Settings:
 
 
 def get_inventory(config: pytest.Config) -> Inventory:
-    """The inventory, with the provider of the command line.
-
-    Raises:
-        pytest.UsageError: naming everything that is wrong with the file.
-
-    """
+    """Return the inventory with ``--target`` applied. Raises ``pytest.UsageError`` with all errors in the file."""
     if INVENTORY not in config.stash and get_settings(config).provider == "throwaway":
         config.stash[INVENTORY] = _load_for_throwaway(config)
     if INVENTORY not in config.stash:
@@ -423,8 +415,8 @@ def is_specification_run(config: pytest.Config) -> bool:
 
 def is_full_collection(config: pytest.Config) -> bool:
     """Whether the whole specification is collected, even if a part is then deselected."""
-    left_out = config.getoption("ignore") or config.getoption("ignore_glob")
-    return not left_out and all(
+    ignored_paths = config.getoption("ignore") or config.getoption("ignore_glob")
+    return not ignored_paths and all(
         any(map(folder.is_relative_to, list_requested_paths(config)))
         for folder in _list_suite_folders(config)
     )
@@ -463,8 +455,11 @@ def describe_selection(config: pytest.Config) -> str:
 
 def get_user_arguments(config: pytest.Config) -> list[str]:
     """Return pytest's arguments without the ones that the clusterspec command adds."""
-    words, start = [str(argument) for argument in config.invocation_params.args], suites.pytest_options()
-    return words[len(start) :] if words[: len(start)] == start else words
+    arguments, added_options = (
+        [str(argument) for argument in config.invocation_params.args],
+        suites.pytest_options(),
+    )
+    return arguments[len(added_options) :] if arguments[: len(added_options)] == added_options else arguments
 
 
 def format_command_line(config: pytest.Config) -> str:

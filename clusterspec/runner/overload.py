@@ -45,7 +45,7 @@ def mark_failure(error: BaseException) -> None:
 
 
 def _explain_remote_timeout(error: AssertionError | CannotObserve) -> str:
-    """Return a message if a proxy, server or program gave up while the host was starved; otherwise ""."""
+    """Return a message if a proxy, server or program timed out while the host was starved; otherwise ""."""
     slowdown = max(map(deadlines.measure_slowdown, _WINDOWS_SECONDS))
     if slowdown < _MIN_SLOWDOWN:
         return ""
@@ -67,5 +67,5 @@ def _explain_remote_timeout(error: AssertionError | CannotObserve) -> str:
 
 
 def get_finding(error: BaseException | None) -> Finding | None:
-    """Return the finding that `mark_failure` gave an error."""
+    """Return the finding that `mark_failure` attached to an error, if any."""
     return getattr(error, _ATTRIBUTE, None)

@@ -58,14 +58,8 @@ def report_wait(
 ) -> None:
     """Report the progress of polling for a condition.
 
-    Args:
-        config: The pytest configuration.
-        what: The name of the scenario, provisioning task or injected fault that is waiting.
-        expected: A description of the awaited condition.
-        observed: The most recently observed value.
-        elapsed: The seconds waited so far.
-        within: The timeout in seconds.
-
+    `what` names the waiting scenario, provisioning task or injected fault. `expected` describes the condition, and
+    `observed` is the latest value. `elapsed` and the timeout `within` are in seconds.
     """
     # Redact before truncating, because a partial secret may not be recognised.
     redact = get_redactor(config).text

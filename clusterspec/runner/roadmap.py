@@ -37,21 +37,15 @@ def resolve_selectors(
 ) -> Roadmap:
     """Replace each roadmap line's selectors with scenario ids.
 
-    A selector that matches nothing is kept, so that its line cannot pass.
-
-    Args:
-        written: The roadmap as read from its file.
-        named: The tags of every scenario, by scenario name.
-        planned: The selectors in ``cluster.planned``, which mark additional scenarios as planned.
-        built: The selectors in ``cluster.built``, which override a scenario's ``@planned`` tag.
-
+    A selector that matches nothing is kept, so that its line cannot pass. `named` holds the tags of every scenario.
+    The `planned` selectors mark additional scenarios as planned, and the `built` selectors override ``@planned``.
     """
     planned_ids = {str(name) for name, tags in named.items() if is_planned(tags)}
     planned_ids -= {scenario_id for selector in built for scenario_id in _match_ids(selector, named)}
     planned_ids |= {scenario_id for selector in planned for scenario_id in _match_ids(selector, named)}
 
     @cache
-    def ids(selectors: tuple[str, ...]) -> tuple[str, ...]:
+    def resolve_ids(selectors: tuple[str, ...]) -> tuple[str, ...]:
         return tuple(
             dict.fromkeys(
                 scenario_id
@@ -60,27 +54,31 @@ def resolve_selectors(
             )
         )
 
-    def line(entry: RoadmapLine) -> RoadmapLine:
+    def resolve_line(entry: RoadmapLine) -> RoadmapLine:
         roles = entry.roles and Roles(
-            required=ids(entry.roles.required),
-            either=tuple(map(ids, entry.roles.either)),
-            where_supported=ids(entry.roles.where_supported),
-            conventions=ids(entry.roles.conventions),
-            supporting=ids(entry.roles.supporting),
+            required=resolve_ids(entry.roles.required),
+            either=tuple(map(resolve_ids, entry.roles.either)),
+            where_supported=resolve_ids(entry.roles.where_supported),
+            conventions=resolve_ids(entry.roles.conventions),
+            supporting=resolve_ids(entry.roles.supporting),
         )
-        scenario_ids = roles.scenarios if roles else ids(entry.scenarios)
+        scenario_ids = roles.scenarios if roles else resolve_ids(entry.scenarios)
         return replace(
             entry,
             scenarios=scenario_ids,
             planned=tuple(scenario_id for scenario_id in scenario_ids if scenario_id in planned_ids),
             roles=roles,
-            products=tuple(replace(product, scenarios=ids(product.scenarios)) for product in entry.products),
+            products=tuple(
+                replace(product, scenarios=resolve_ids(product.scenarios)) for product in entry.products
+            ),
         )
 
-    lines = tuple(map(line, written.lines))
+    lines = tuple(map(resolve_line, written.lines))
     assigned = {name for resolved_line in lines for name in resolved_line.scenarios}
     return replace(
-        written, lines=lines, beyond=tuple(name for name in ids(written.beyond) if name not in assigned)
+        written,
+        lines=lines,
+        beyond=tuple(name for name in resolve_ids(written.beyond) if name not in assigned),
     )
 
 

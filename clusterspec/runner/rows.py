@@ -29,17 +29,14 @@ Values = Mapping[str, str]
 class RowSource:
     """A source of generated rows.
 
-    Attributes:
-        names: The placeholders that it provides, without angle brackets.
-        values: Takes the inventory and returns the placeholder values of each row.
-
+    `names` are its placeholders, without angle brackets. `values` returns the placeholder values of each row.
     """
 
     names: frozenset[str]
     values: Callable[[Inventory], list[Values]]
 
 
-def _make_application_kind(predicate: Callable[[Application], bool]) -> RowSource:
+def _make_application_source(predicate: Callable[[Application], bool]) -> RowSource:
     def list_rows(_inventory: Inventory) -> list[Values]:
         return [
             {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
@@ -63,8 +60,8 @@ def _list_ordinal_rows(nodes: Sequence[Node]) -> list[Values]:
 
 
 ROW_SOURCES: Mapping[str, RowSource] = {
-    "relying-party": _make_application_kind(lambda _application: True),
-    "audience-checking-party": _make_application_kind(lambda application: application.checks_audience),
+    "relying-party": _make_application_source(lambda _application: True),
+    "audience-checking-party": _make_application_source(lambda application: application.checks_audience),
     "pool": RowSource(frozenset({"pool", "when"}), _list_pool_rows),
     "control-plane-node": RowSource(
         frozenset({"nth"}), lambda inventory: _list_ordinal_rows(inventory.controlplanes)
@@ -82,7 +79,7 @@ ROW_SOURCES: Mapping[str, RowSource] = {
 
 
 def kind_of(tags: Iterable[str]) -> str | None:
-    """Return the kind that a table's tags name, known or not; None for an ordinary table."""
+    """Return KIND from a table's ``@each:KIND`` tag, even if it is unknown; None for an ordinary table."""
     bare = (tag.removeprefix("@") for tag in tags)
     return next((tag.removeprefix(EACH_TAG_PREFIX) for tag in bare if tag.startswith(EACH_TAG_PREFIX)), None)
 
@@ -91,13 +88,13 @@ def expand(
     tags: Iterable[str], rows: Sequence[Sequence[str]], inventory: Callable[[], Inventory]
 ) -> list[tuple[str, ...]]:
     """Expand an ``@each:`` table. Rows of other tables, or of an unknown kind, are returned unchanged."""
-    kind = ROW_SOURCES.get(kind_of(tags) or "")
-    if kind is None:
+    source = ROW_SOURCES.get(kind_of(tags) or "")
+    if source is None:
         return [tuple(row) for row in rows]
     return [
         tuple(render_string(cell, values) for cell in row)
         for row in rows
-        for values in kind.values(inventory())
+        for values in source.values(inventory())
     ]
 
 

@@ -261,9 +261,8 @@ class ScenarioDependencies:
         for pattern in sorted(patterns):
             if pattern in self._objects:
                 yield self._objects[pattern]
-            elif re.fullmatch(
-                r"\w+ [\w.-]+/.*\*.*", pattern
-            ):  # expand a wildcard only if it is limited to one namespace
+            # Expand a wildcard only if it is limited to one namespace.
+            elif re.fullmatch(r"\w+ [\w.-]+/.*\*.*", pattern):
                 yield from (
                     ref for object_name, ref in self._objects.items() if fnmatchcase(object_name, pattern)
                 )
@@ -304,6 +303,6 @@ def _load_recorded_permissions() -> Mapping[str, Iterable[str]]:
     """Return the API permissions that each shipped scenario uses, by scenario id."""
     return {
         name: permissions
-        for of_phase in rbac.load_recorded_permissions().values()
-        for name, permissions in of_phase.items()
+        for phase_permissions in rbac.load_recorded_permissions().values()
+        for name, permissions in phase_permissions.items()
     }

@@ -186,8 +186,8 @@ def get_exclusive_resources(phase: str, tags: Iterable[str]) -> frozenset[str] |
 
 def is_planned(item: pytest.Item) -> bool:
     """Return whether the scenario tests a roadmap item that is not built yet on this cluster."""
-    by_its_tag = item.get_closest_marker(PLANNED) is not None and not item.stash.get(BUILT_HERE, False)
-    return by_its_tag or item.stash.get(PLANNED_HERE, False)
+    has_planned_tag = item.get_closest_marker(PLANNED) is not None and not item.stash.get(BUILT_HERE, False)
+    return has_planned_tag or item.stash.get(PLANNED_HERE, False)
 
 
 def get_feature_path(item: pytest.Item) -> str:

@@ -41,12 +41,8 @@ STOPPED = "! "
 class SelectedScenario:
     """A scenario that is going to run.
 
-    Attributes:
-        scenario: The scenario's initial record.
-        phase: The phase of the run that the scenario belongs to.
-        uses_target: Whether the scenario needs the cluster.
-        refresh: Whether the scenario waits for the secondary DNS server to refresh its zone.
-
+    `uses_target` is true if it needs the cluster, and `refresh` if it waits for the secondary DNS server to refresh
+    its zone.
     """
 
     scenario: Scenario
@@ -128,12 +124,7 @@ class SharedRunState:
     def cached(self, name: str, make: Callable[[], str], *, seconds: float, after: float = 0.0) -> str:
         """Return a text from the cache that all processes share, computing it if it is missing or too old.
 
-        Args:
-            name: The cache key.
-            make: Computes the text.
-            seconds: The maximum age of a cached text.
-            after: A Unix time. A text that was cached before this time is not used.
-
+        `make` computes the text. A cached text is too old after `seconds`, or if it predates the Unix time `after`.
         """
         self._create_folder()
         with open(
@@ -150,7 +141,7 @@ class SharedRunState:
             return text
 
     def stop(self, reason: str) -> None:
-        """Record that scenarios will be missing, so that no worker waits for them."""
+        """Record that some scenarios will never finish, so that no worker waits for them."""
         self._append(f"{STOPPED}{reason}")
 
     def done(self) -> tuple[frozenset[str], str]:

@@ -32,13 +32,7 @@ _QUOTED_CHARACTERS = 100
 
 @dataclass(frozen=True, slots=True)
 class LintProblem:
-    """A lint error.
-
-    Attributes:
-        place: The location, as ``file`` or ``file:line``.
-        sentence: The error message.
-
-    """
+    """A lint error. `place` is ``file`` or ``file:line``, and `sentence` is the message."""
 
     place: str
     sentence: str
@@ -77,7 +71,7 @@ def check_feature_files(
             # pytest-bdd raises it for a file with only comments.
             yield LintProblem(place, "there is no feature in it")
             continue
-        if not any(_scenarios(document)) and (advice := suggest_language(source)):
+        if not any(_iter_scenarios(document)) and (advice := suggest_language(source)):
             yield LintProblem(place, f"the feature has no scenario; {advice}")
             continue
         for line in descriptions.find_dropped_lines(document, source, is_step or (lambda _sentence: False)):
@@ -171,26 +165,26 @@ def check_step_definitions(
         for step in scenario.steps:
             defined = definitions.find_matching(item, step)
             location = f"{_get_feature_path(item, root)}:{step.line_number}"
-            complaint = None
+            problem = None
             if not defined:
                 advice = suggestions.suggest_step(step, definitions.visible(item))
-                complaint = LintProblem(
+                problem = LintProblem(
                     location, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
                 )
             elif len(defined) > 1:
                 definition_locations = " and ".join(sorted(definition.place(root) for definition in defined))
-                complaint = LintProblem(
+                problem = LintProblem(
                     location, f"{len(defined)} definitions match “{step.name}”: {definition_locations}"
                 )
             elif step.type == "then" and not next(iter(defined)).has_assertion:
-                where = next(iter(defined)).place(root)
-                complaint = LintProblem(
+                definition_location = next(iter(defined)).place(root)
+                problem = LintProblem(
                     location,
-                    f"“{step.name}” asserts nothing: {where} has no assert statement or eventually() call",
+                    f"“{step.name}” asserts nothing: {definition_location} has no assert statement or eventually() call",
                 )
-            if complaint and complaint not in reported:
-                reported.add(complaint)
-                yield complaint
+            if problem and problem not in reported:
+                reported.add(problem)
+                yield problem
         if _has_only_setup_steps(item, definitions):
             yield LintProblem(
                 f"{_get_feature_path(item, root)}:{scenario.line_number}",
@@ -198,13 +192,13 @@ def check_step_definitions(
             )
         for step, name, defined in definitions.missing(item, scenario.steps):
             location = f"{_get_feature_path(item, root)}:{step.line_number}"
-            complaint = LintProblem(
+            problem = LintProblem(
                 location,
                 f"“{step.name}” needs {name!r}, which no fixture or step provides: {defined.place(root)}",
             )
-            if complaint not in reported:
-                reported.add(complaint)
-                yield complaint
+            if problem not in reported:
+                reported.add(problem)
+                yield problem
 
 
 def _has_only_setup_steps(item: pytest.Item, definitions: StepDefinitions) -> bool:
@@ -216,13 +210,13 @@ def _has_only_setup_steps(item: pytest.Item, definitions: StepDefinitions) -> bo
 
 def check_needs_tags(items: Iterable[pytest.Item], root: Path) -> Iterator[LintProblem]:
     """Report each ``@needs:…`` tag that names an unknown inventory key."""
-    complaints: dict[LintProblem, None] = {}
+    problems: dict[LintProblem, None] = {}
     for item in items:
         try:
             needs.parse_needs(scenarios.get_tags(item), scenarios.get_example_row(item))
         except needs.UnknownNeed as unknown:
-            complaints[LintProblem(_get_feature_path(item, root), str(unknown))] = None
-    yield from complaints
+            problems[LintProblem(_get_feature_path(item, root), str(unknown))] = None
+    yield from problems
 
 
 def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: str) -> Iterator[LintProblem]:
@@ -247,7 +241,7 @@ def check_pins(items: Iterable[pytest.Item], pins: Mapping[str, Pin], source: st
 
 def _check_document(feature_path: str, document: GherkinDocument) -> Iterator[LintProblem]:
     feature = document.feature
-    all_scenarios = list(_scenarios(document))
+    all_scenarios = list(_iter_scenarios(document))
     if not all_scenarios:
         yield LintProblem(feature_path, "the feature has no scenario")
     for name, count in Counter(scenario.name for _, scenario in all_scenarios).items():
@@ -279,7 +273,7 @@ def _check_ids(
 
     ``id_locations`` maps the ids seen so far to their locations, and is extended with this document's ids.
     """
-    for _, scenario in _scenarios(document):
+    for _, scenario in _iter_scenarios(document):
         location = f"{feature_path}:{scenario.location.line}"
         tags = sorted(_get_tag_names(scenario.tags))
         ids = [
@@ -308,11 +302,11 @@ def _check_scenario(
     # Whether a `*` step is a Then depends on its definition, which `check_step_definitions` knows.
     if not any(step.keyword_type == "Outcome" or step.keyword == ASTERISK for step in scenario.steps):
         yield LintProblem(location, f"“{scenario.name}” has no Then, so it always passes")
-    outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
-    if outline and not all(map(_has_rows, scenario.examples or [None])):
+    is_outline = "outline" in scenario.keyword.lower() or "template" in scenario.keyword.lower()
+    if is_outline and not all(map(_has_rows, scenario.examples or [None])):
         yield LintProblem(location, f"“{scenario.name}” has a table without rows, so it would never run")
     for table in scenario.examples:
-        used = {*_placeholders(scenario), *background_placeholders}
+        used = {*_find_step_placeholders(scenario), *background_placeholders}
         columns = {cell.value for cell in table.table_header.cells} if table.table_header else set[str]()
         for name in sorted(used - columns):
             yield LintProblem(location, f"“{scenario.name}” uses <{name}>, which its table does not have")
@@ -336,7 +330,7 @@ def _check_phase_tags(location: str, name: str, tags: set[str]) -> Iterator[Lint
         yield LintProblem(location, f"“{name}” needs exactly one of {allowed_tags}; it has {actual_tags}")
 
 
-def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]:
+def _iter_scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]:
     """Every scenario with the tags of its rule."""
     for child in document.feature.children:
         if child.scenario:
@@ -346,7 +340,7 @@ def _scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scenario]]
                 yield _get_tag_names(child.rule.tags), inner.scenario
 
 
-def _placeholders(scenario: Scenario) -> set[str]:
+def _find_step_placeholders(scenario: Scenario) -> set[str]:
     texts = [step.text for step in scenario.steps]
     texts += [step.docstring.content for step in scenario.steps if step.docstring]
     texts += [

@@ -36,11 +36,7 @@ _MIN_SAMPLES = 10
 class _Phase:
     """The display stage for the scenarios of one phase.
 
-    Attributes:
-        forecast: Tracks the finished scenarios and estimates the remaining time.
-        expected: The expected total duration in seconds.
-        idle: The fraction of that duration that is spent waiting rather than computing.
-
+    `expected` is the total duration in seconds, of which the fraction `idle` is spent waiting rather than computing.
     """
 
     name: str
@@ -100,13 +96,13 @@ class Terminal:
     def _open(self) -> ProgressDisplay:
         config, enter = self._config, self._exit_stack.enter_context
         reporter: Any = config.pluginmanager.getplugin("terminalreporter")
-        prints = reporter is not None and self._verbosity > progress.SILENT_VERBOSITY
-        outlook = TimeEstimator(self._phases.values())
-        outlook.guessed = self._is_guessed()
+        is_printing = reporter is not None and self._verbosity > progress.SILENT_VERBOSITY
+        estimator = TimeEstimator(self._phases.values())
+        estimator.guessed = self._is_estimate_unreliable()
         self._exit_stack.callback(self._redact_again)
         display = ProgressDisplay(
-            enter(streams.open_uncaptured(reporter)) if prints else None,
-            outlook,
+            enter(streams.open_uncaptured(reporter)) if is_printing else None,
+            estimator,
             # A live display would overwrite uncaptured output and prompts.
             live=self._verbosity <= 0 and config.getoption("capture", "no") != "no",
             colours=getattr(reporter, "hasmarkup", False),
@@ -114,7 +110,7 @@ class Terminal:
             redact=get_redactor(config).text,
             poll=self._poll_workers,
         )
-        if prints and self._verbosity <= 0:
+        if is_printing and self._verbosity <= 0:
             streams.hide_test_progress(reporter)
         if display.is_live:
             enter(streams.redirect_output(reporter, display.say))
@@ -126,12 +122,8 @@ class Terminal:
         self.display = display
         return enter(display)
 
-    def _is_guessed(self) -> bool:
-        """Whether the time estimate is unreliable.
-
-        That is the case if most scenarios of the run, or of a long phase, have no known duration and few have
-        finished.
-        """
+    def _is_estimate_unreliable(self) -> bool:
+        """Whether most scenarios of the run, or of a long phase, have no known duration and few have finished."""
         known = durations.load_durations(self._config)
         unknown = Counter(entry.phase for entry in self._selected.values() if entry.scenario.id not in known)
         if unknown.total() > len(self._selected) / 2:
@@ -148,13 +140,9 @@ class Terminal:
 
     @contextlib.contextmanager
     def building(self, total: int, *, from_nothing: bool, removed: bool) -> Generator[None]:
-        """Show the progress of the lab build.
+        """Show the progress of the lab build, which has `total` provisioning tasks.
 
-        Args:
-            total: The number of provisioning tasks.
-            from_nothing: Whether the lab is built from scratch rather than reused.
-            removed: Whether the run removes the lab at the end.
-
+        `from_nothing` is false if a running lab is reused. `removed` is true if the run removes the lab at the end.
         """
         from clusterspec.provisioning.lab.artifacts import build_display
         from clusterspec.provisioning.lab.units import discovery
@@ -208,12 +196,12 @@ class Terminal:
         with self.display.lock:
             self._phases[selected.phase].forecast.ends(report.nodeid)
             self.display.ends(selected.scenario.name)
-            self.display.outlook.guessed &= self._is_guessed()
+            self.display.outlook.guessed &= self._is_estimate_unreliable()
         record = getattr(report, "scenario_record", {"reason": report.longreprtext})
         verdict = self._failed_verdicts.get(report.nodeid) or record.get("verdict", verdict)
         reason = first_line(record.get("reason", ""))
         line = f"{verdict.upper()} {selected.scenario.name} [{selected.scenario.id}]{f': {reason}' if reason else ''}"
-        # Scenarios that are not run share their reason, and the summary has it once.
+        # Scenarios that were not run share one reason, which the summary prints once.
         if self._failed_verdicts.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
             self.display.say(line, "bold red")
             for detail in self._describe_failed_step(selected.scenario.feature_file, record.get("steps", ())):

@@ -38,16 +38,18 @@ def _is_user_code(file: Path, root: Path) -> bool:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Generator[None, None, None]:
-    """Hide the errors that the digest covers from pytest's summary, unless -v, --tb or -r is given."""
+    """Hide from pytest's summary the errors that clusterspec's summary covers, unless -v, --tb or -r is given."""
     if config.get_verbosity() <= 0 and config.getoption("tbstyle") == "auto":
         get_all_reports = terminalreporter.getreports
 
-        def not_in_the_digest(name: str) -> list[Any]:
+        def get_visible_reports(name: str) -> list[Any]:
             return [report for report in get_all_reports(name) if not getattr(report, _IN_THE_DIGEST, False)]
 
-        terminalreporter.getreports = not_in_the_digest
-        if config.getoption("reportchars") == _DEFAULT_REPORT_CHARACTERS and not not_in_the_digest("failed"):
+        terminalreporter.getreports = get_visible_reports
+        if config.getoption("reportchars") == _DEFAULT_REPORT_CHARACTERS and not get_visible_reports(
+            "failed"
+        ):
             # The section "ERRORS" has each collection error in full.
-            has_errors = any(report.when != "collect" for report in not_in_the_digest("error"))
+            has_errors = any(report.when != "collect" for report in get_visible_reports("error"))
             terminalreporter.reportchars = "E" if has_errors else ""
     return (yield)

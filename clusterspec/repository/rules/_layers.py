@@ -36,12 +36,12 @@ def list_layers(repo: Repository) -> tuple[TerraformLayer, ...]:
     folders: dict[str, list[Block]] = {}
     for block in repo.blocks:
         folders.setdefault(str(PurePosixPath(block.file).parent), []).append(block)
-    unsorted = [
+    layers = [
         TerraformLayer(folder, int(numbered[1]), tuple(_collect_blocks(folder, folders, set())))
         for folder in folders
         if (numbered := _NUMBERED.match(PurePosixPath(folder).name))
     ]
-    return tuple(sorted(unsorted, key=lambda layer: (layer.number, layer.folder)))
+    return tuple(sorted(layers, key=lambda layer: (layer.number, layer.folder)))
 
 
 def why_not_applicable(repo: Repository) -> str:

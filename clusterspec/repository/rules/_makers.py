@@ -122,8 +122,12 @@ class CreatorFinder:
     def _find_requested_controllers(self, target: Ref) -> Iterator[Creator]:
         """Yield the controllers that create the object because of an annotation or a template."""
         for ref, reference in self._rendered.references.to.get(target, ()):
-            user = self._rendered.users.get(ref)
-            body = user.values if isinstance(user, HelmRelease) else user and user.get("metadata")
+            referrer = self._rendered.users.get(ref)
+            body = (
+                referrer.values
+                if isinstance(referrer, HelmRelease)
+                else referrer and referrer.get("metadata")
+            )
             if reference.role == "certificate" and any(key in str(body) for key in _CERTIFICATE_ANNOTATIONS):
                 yield Creator(OPERATOR, "cert-manager", certain=True)
         for obj in self._applied.objects:
@@ -141,8 +145,8 @@ class CreatorFinder:
                 yield Creator(OPERATOR, str(obj), certain=True)
             annotations = obj.get("metadata", "annotations", default={})
             # Reloader annotations only name objects that a workload reads.
-            named = (value for key, value in annotations.items() if "reloader" not in key)
-            if obj.namespace == target.namespace and target.name in named:
+            annotation_values = (value for key, value in annotations.items() if "reloader" not in key)
+            if obj.namespace == target.namespace and target.name in annotation_values:
                 yield Creator(OPERATOR, f"an annotation of {obj}", named=False)
 
     def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
@@ -164,8 +168,10 @@ class CreatorFinder:
                 obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
             ):
                 yield Creator(OPERATOR, str(obj))
-        for account in self._accounts_that_may_create.get((target.namespace, f"{target.kind.lower()}s"), ()):
-            yield Creator(OPERATOR, account, named=False)
+        for service_account in self._service_accounts_that_may_create.get(
+            (target.namespace, f"{target.kind.lower()}s"), ()
+        ):
+            yield Creator(OPERATOR, service_account, named=False)
 
     @cached_property
     def _custom_resources(self) -> list[RenderedObject]:
@@ -181,7 +187,7 @@ class CreatorFinder:
         }
 
     @cached_property
-    def _accounts_that_may_create(self) -> dict[tuple[str, str], list[str]]:
+    def _service_accounts_that_may_create(self) -> dict[tuple[str, str], list[str]]:
         """The ServiceAccounts with RBAC permission to create a resource, by namespace and resource name.
 
         The namespace is the RoleBinding's namespace, or the ServiceAccount's namespace for a ClusterRoleBinding.
@@ -236,10 +242,10 @@ class CreatorFinder:
         return [obj for obj in (*self._repo.manifests, *self._repo.written) if obj.file not in applied]
 
 
-def _creates_pvc(obj: RenderedObject, claim: Ref) -> bool:
+def _creates_pvc(obj: RenderedObject, pvc: Ref) -> bool:
     """Whether a StatefulSet creates this PVC for one of its pods."""
     templates = iter_mappings(obj.get("spec", "volumeClaimTemplates"))
-    return claim.name.rpartition("-")[0] in (
+    return pvc.name.rpartition("-")[0] in (
         f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates
     )
 

@@ -48,7 +48,7 @@ def _build_creation_regex(kind: str, name: str) -> str:
 
 
 def find_installs_into(repo: Repository, namespace: str) -> Iterator[str]:
-    """The files that install a chart into a namespace: by Helm itself, a helmfile, Ansible or Terraform."""
+    """Yield the files that install a chart into a namespace with the Helm CLI, helmfile, Ansible or Terraform."""
     namespace_pattern = re.compile(rf"(?:\s-n|namespace)\W{{1,20}}{re.escape(namespace)}(?![\w-])")
     texts = read_other_texts(repo)
     return (
@@ -79,12 +79,12 @@ def _read_non_manifests(repo: Repository) -> dict[str, str]:
     manifests = {obj.file for obj in repo.written} | {
         layer.at().file for release in repo.releases for layer in release.layers
     }
-    own_charts = [folder for folder in charts.find_chart_folders(repo.files.names) if folder]
+    local_chart_folders = [folder for folder in charts.find_chart_folders(repo.files.names) if folder]
     return {
         file: repo.files.begin(file, limits.MAX_SOURCE_BYTES)
         for file in repo.files.names
         if file not in manifests
         and not file.endswith((*_SKIPPED_SUFFIXES, "kustomization.yaml"))
         and not file.startswith("clusterspec-")
-        and (file.endswith(".md") or not any(is_within(file, folder) for folder in own_charts))
+        and (file.endswith(".md") or not any(is_within(file, folder) for folder in local_chart_folders))
     }

@@ -105,7 +105,7 @@ def _is_abandoned(repo: Repository, file: str) -> bool:
 
 
 def _list_excluded_folders(repo: Repository) -> Iterator[str]:
-    """The folders that a generator of an ApplicationSet leaves out."""
+    """Yield the folders that ApplicationSet generators exclude."""
     for obj in filter(argo.is_application, repo.written):
         for _, entry in walk_values(obj.get("spec", "generators")):
             if get(entry, "exclude") is True:

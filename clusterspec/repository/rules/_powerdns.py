@@ -18,9 +18,7 @@ class Server:
 
     Attributes:
         said: The display name for messages.
-        place: The file and line that define the server.
         pods: The workload, such as a Deployment, that runs the server.
-        release: The Helm release that installs the server.
     """
 
     said: str

@@ -38,7 +38,7 @@ def spec_path(obj: RenderedObject) -> tuple[str, ...]:
 
 
 def list_store_refs(obj: RenderedObject) -> Iterator[SourceReference]:
-    """Every store that an external secret refers to."""
+    """Yield an external secret's references to stores."""
     spec = spec_path(obj)
     yield from _read_store_reference(obj, (*spec, "secretStoreRef"))
     for number, _ in enumerate(iter_mappings(obj.get("spec", "secretStoreRefs", default=[]))):
@@ -55,7 +55,7 @@ def _read_store_reference(obj: RenderedObject, path: tuple[str | int, ...]) -> I
 
 
 def list_generator_refs(obj: RenderedObject) -> Iterator[SourceReference]:
-    """Every generator that an external secret takes values from."""
+    """Yield an external secret's references to generators."""
     spec = spec_path(obj)
     for number, entry in enumerate(iter_mappings(obj.get(*spec, "dataFrom", default=[]))):
         path = (*spec, "dataFrom", number, "sourceRef", "generatorRef")

@@ -52,8 +52,8 @@ class ReferenceChecker:
             for gap in self._rendered.gaps()
             if not (managed or repo.synced) or isinstance(gap.user, HelmRelease) or id(gap.user) in managed
         ]
-        self._makers = CreatorFinder(repo, applied, self._rendered)
-        self._known_makers: dict[Ref, Creator | None] = {}
+        self._finder = CreatorFinder(repo, applied, self._rendered)
+        self._creator_cache: dict[Ref, Creator | None] = {}
         self._missing_counts: dict[str, int] = {}
 
     def findings(self) -> Iterator[Violation | Undetermined]:
@@ -84,7 +84,7 @@ class ReferenceChecker:
             or self._rendered.find_same_name(target)
         ):
             return None
-        names = self._names.get((target.kind, target.namespace), ())
+        names = self._known_names.get((target.kind, target.namespace), ())
         name = _spelling.find_intended_name(self._repo, target.name, names, gap.place.file)
         intended = Ref(target.kind, target.namespace, name)
         is_defined = self._rendered.has(intended)
@@ -93,12 +93,12 @@ class ReferenceChecker:
             return None
         if target.kind == "Namespace" and target.name in self._created_namespaces:
             return None
-        if any(maker.certain for maker in self._makers.find_creators(target)):
+        if any(creator.certain for creator in self._finder.find_creators(target)):
             return None
         return _report_missing_object(gap, str(intended) if is_defined else f"a reference to {intended}")
 
     @cached_property
-    def _names(self) -> dict[tuple[str, str], set[str]]:
+    def _known_names(self) -> dict[tuple[str, str], set[str]]:
         """The names that are defined now, or referenced now or before the change, by kind and namespace."""
         in_use = (
             ref for rendered in (self._rendered, *self._earlier_rendered) for ref in rendered.references.to
@@ -194,10 +194,10 @@ class ReferenceChecker:
         )
 
     def _was_defined(self, target: Ref) -> bool:
-        return target in self._earlier
+        return target in self._earlier_refs
 
     @cached_property
-    def _earlier(self) -> set[Ref]:
+    def _earlier_refs(self) -> set[Ref]:
         """The objects that this cluster's manifests defined before the change."""
         clusters = _applied.applied_by_cluster(self._repo.earlier) if self._repo.earlier else ()
         objects = [
@@ -222,15 +222,16 @@ class ReferenceChecker:
                 f"cannot determine whether {target} will exist: a name contains a variable",
                 "variable",
             )
-        if target not in self._known_makers:
-            self._known_makers[target] = self._find_creator(gap)
-        if maker := self._known_makers[target]:
+        if target not in self._creator_cache:
+            self._creator_cache[target] = self._find_creator(gap)
+        if creator := self._creator_cache[target]:
             # The text after ": not rendered here" depends on other manifests, so it is ignored when findings are
             # compared with the baseline.
             reason = (
-                f"cannot determine whether {maker.sort} creates the {target}: not rendered here: {maker.said}"
+                f"cannot determine whether {creator.sort} creates the {target}: "
+                f"not rendered here: {creator.said}"
             )
-            return None if maker.certain else Undetermined(gap.place, user, reason, "maker")
+            return None if creator.certain else Undetermined(gap.place, user, reason, "maker")
         return _report_missing_object(
             gap,
             join_with_and(similar)
@@ -242,13 +243,14 @@ class ReferenceChecker:
         """Return a plausible creator of the missing object, or None if the reference should count as broken."""
         target = gap.target
         was_defined = self._was_defined(target)
-        maker = next(
-            (maker for maker in self._makers.find_creators(target) if maker.named or not was_defined), None
+        creator = next(
+            (creator for creator in self._finder.find_creators(target) if creator.named or not was_defined),
+            None,
         )
         if not was_defined and self._is_redirected(gap):
-            return next((maker for maker in self._makers.find_creators(target) if maker.named), None)
-        if maker or was_defined or not self._may_be_created_manually(gap):
-            return maker
+            return next((creator for creator in self._finder.find_creators(target) if creator.named), None)
+        if creator or was_defined or not self._may_be_created_manually(gap):
+            return creator
         # An unreferenced object with a similar name is probably the intended target.
         unused = (
             ref for ref in self._rendered.find_similar(target) if ref not in self._rendered.references.to
@@ -261,11 +263,11 @@ class ReferenceChecker:
         user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
         return any(
             (ref, reference.where) == (user, gap.reference.where)
-            and self._rendered.has(former)
-            and user not in dict(self._rendered.references.to.get(former, ()))
+            and self._rendered.has(former_target)
+            and user not in dict(self._rendered.references.to.get(former_target, ()))
             for earlier in self._earlier_rendered
-            for former, uses in earlier.references.to.items()
-            if former.kind == gap.target.kind and isinstance(gap.user, RenderedObject)
+            for former_target, uses in earlier.references.to.items()
+            if former_target.kind == gap.target.kind and isinstance(gap.user, RenderedObject)
             for ref, reference in uses
         ) and _spelling.is_only_in(self._repo, gap.target.name, gap.place.file)
 
@@ -280,7 +282,7 @@ class ReferenceChecker:
             gaps = (gap for gap in self._gaps if gap.target.kind == kind and gap.lacks == _gaps.OBJECT)
             needed = {gap.target for gap in gaps if self._should_be_defined(gap)}
             self._missing_counts[kind] = sum(
-                all(maker.sort == BY_HAND for maker in self._makers.find_creators(ref)) for ref in needed
+                all(creator.sort == BY_HAND for creator in self._finder.find_creators(ref)) for ref in needed
             )
         return self._missing_counts[kind] <= 1
 

@@ -48,10 +48,7 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
 def _get_pod_setting(
     server: Server, template_path: tuple[str, ...], *values_path: str
 ) -> tuple[Any, FileLocation]:
-    """Return a setting of the server's pods, with its file and line.
-
-    The setting is read from the pod template if the server is a workload, and otherwise from the Helm values.
-    """
+    """Return a pod setting and its location, from the workload's pod template or else from the Helm values."""
     if server.pods is None:
         return server.value(*values_path)
     path = (*(_pods.find_template_path(server.pods) or ()), *template_path)
@@ -146,17 +143,17 @@ def _read_settings(repo: Repository, server: Server) -> Iterator[tuple[FileLocat
             for config_map in repo.kinds("ConfigMap")
             if config_map.namespace == server.namespace
         ]
-    for body, at in bodies:
+    for body, locate in bodies:
         for path, entry in walk_values(body):
             name, value = _words.parse_setting(path, entry)
-            yield at(*path), name.lower().removeprefix("pdns_").replace("_", "-"), value
+            yield locate(*path), name.lower().removeprefix("pdns_").replace("_", "-"), value
             if isinstance(value, str) and "\n" in value:
                 for key, setting in re.findall(r"^\s*([a-z-]+)\s*=\s*(\S*)", value, re.MULTILINE):
-                    yield at(*path), key, setting
+                    yield locate(*path), key, setting
 
 
 def _check_kubelet(repo: Repository, server: Server) -> Iterator[Violation]:
-    """The kubelets must allow the sysctl, if the repository configures the machines."""
+    """Report if the repository configures the machines but no kubelet allows the sysctl."""
     configures_machines = any(
         "machine_configuration" in text for block in repo.blocks for text in block.labels
     ) or any("talos" in document.file for document in repo.documents)

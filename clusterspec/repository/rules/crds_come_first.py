@@ -83,7 +83,7 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
                         f"Kustomization {renderer} uses CRDs of {group}, but does not wait for "
                         f"{provider_name}, which installs them"
                     ),
-                    _advise(repo, cluster, key, group, providers[group]),
+                    _suggest_fix(repo, cluster, key, group, providers[group]),
                     cause=renderer
                     if all(provider.key == key for provider in providers[group])
                     else provider_name,
@@ -92,20 +92,20 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
                 )
 
 
-def _advise(
+def _suggest_fix(
     repo: Repository, cluster: Cluster, key: _graph.Key, group: str, providers: list[_Provider]
 ) -> str:
-    """Return an edit that orders the CRDs first, and that the simulated bootstrap survives."""
+    """Return a suggested fix that applies the CRDs first and does not deadlock the simulated bootstrap."""
     bootstrap = simulate_cluster(repo, cluster)
     if advice := bootstrap.find_advice(key, Target(CRD, "", group)):
         return advice
-    safe = [
+    safe_providers = [
         provider
         for provider in providers
         if provider.is_certain and bootstrap.can_depend_on(key, provider.key)
     ]
-    if safe:
-        return f"a dependency on the Kustomization of {min(provider.display_name for provider in safe)}"
+    if safe_providers:
+        return f"a dependency on the Kustomization of {min(provider.display_name for provider in safe_providers)}"
     return (
         "these objects in a separate Kustomization that nothing waits for; a dependency here would deadlock"
     )
@@ -144,7 +144,6 @@ class _Provider:
 
     Attributes:
         key: The namespace and name of the Kustomization that applies the CRD or release.
-        display_name: The name used in messages.
         is_plain_crd: Whether this is a CRD manifest, which Flux applies before the Kustomization's other objects.
         is_certain: False if the CRDs were inferred from the chart name alone.
     """
@@ -186,11 +185,11 @@ def _find_providers(repo: Repository, cluster: Cluster, groups: set[str]) -> dic
 
 
 def _group_custom_resources(cluster: Cluster) -> Mapping[tuple[str, str], list[RenderedObject]]:
-    used: dict[tuple[str, str], list[RenderedObject]] = defaultdict(list)
+    grouped: dict[tuple[str, str], list[RenderedObject]] = defaultdict(list)
     for obj in cluster.objects:
         if crds.needs_crd(obj.group):
-            used[obj.renderer, obj.group].append(obj)
-    return used
+            grouped[obj.renderer, obj.group].append(obj)
+    return grouped
 
 
 DECISION = Decision(

@@ -13,7 +13,7 @@ from clusterspec.repository.rules._bootstrap.steps import Link
 from clusterspec.repository.values import FileLocation, RenderedObject, iter_mappings
 
 WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infra.contrib.fluxcd.io"}
-"""Kinds beside Kustomization whose ``spec.dependsOn`` names others of the same kind."""
+"""Kinds other than Kustomization that have ``spec.dependsOn``, with their API groups."""
 
 Key = tuple[str, str]
 
@@ -27,16 +27,16 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
 
 
 def _check_kustomizations(repo: Repository, cluster: Cluster) -> Iterator[Violation | Undetermined]:
-    objects_by_key = _graph.index_kustomizations(cluster)
+    kustomizations = _graph.index_kustomizations(cluster)
     edges: dict[Key, list[tuple[Key, FileLocation]]] = {}
-    for key, kustomization in objects_by_key.items():
+    for key, kustomization in kustomizations.items():
         dependencies = [
             ((dependency.namespace, dependency.name), dependency.place)
             for dependency in kustomization.depends_on
         ]
-        edges.setdefault(key, []).extend(edge for edge in dependencies if edge[0] in objects_by_key)
+        edges.setdefault(key, []).extend(edge for edge in dependencies if edge[0] in kustomizations)
         for (namespace, name), place in dependencies:
-            if (namespace, name) not in objects_by_key:
+            if (namespace, name) not in kustomizations:
                 yield _report_missing(
                     repo, cluster, place, str(kustomization), "Kustomization", f"{namespace}/{name}"
                 )

@@ -63,7 +63,7 @@ def check(repo: Repository) -> Iterator[Violation]:
 
 
 def find_advertised_routes(repo: Repository) -> Iterator[Route]:
-    """The routes that machines advertise."""
+    """Yield the IPv4 subnet routes that the repository advertises through Tailscale."""
     for place, route_text in _find_route_settings(repo):
         yield from (
             Route(entry, place, _parse_network(entry))

@@ -94,7 +94,7 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
 
 
 def _list_defined_classes(repo: Repository) -> Iterator[str]:
-    """The names of the classes that manifests and the values of charts define."""
+    """Yield the names of the StorageClasses that manifests, Helm charts and Terraform define."""
     yield from (obj.name for obj in (*repo.written, *repo.manifests) if obj.kind == "StorageClass")
     for chart in (*map(_charts.name_of, repo.releases), *_charts.list_preinstalled_charts(repo)):
         yield from DEFAULTS.get(chart, "").split()

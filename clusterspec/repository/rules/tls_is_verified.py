@@ -40,7 +40,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     applied = {obj.file for obj in repo.objects}
     yield from _check_charts(repo)
     for document in repo.documents:
-        if not _is_definition(document) and _is_in_scope(document.file, applied):
+        if not _only_describes_settings(document) and _is_in_scope(document.file, applied):
             for path, value in walk_values(document.body):
                 if setting := _find_insecure_setting(path, value):
                     expected = _KUBELET_FIX if "kubelet-insecure-tls" in setting else SATISFIES
@@ -84,7 +84,7 @@ def _check_commands(script: Script) -> Iterator[Violation]:
             )
 
 
-def _is_definition(document: Document) -> bool:
+def _only_describes_settings(document: Document) -> bool:
     """Whether a document is a CRD or dashboard, which mentions such settings without applying them."""
     return get(document.body, "kind") in _DESCRIPTIVE_KINDS
 

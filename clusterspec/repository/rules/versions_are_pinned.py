@@ -55,7 +55,7 @@ def _find_unpinned(repo: Repository) -> Iterator[Violation | Undetermined]:
             for finding in _check_image(
                 str(get(container, "image", default="")), obj.at(*path, "image"), str(obj)
             ):
-                yield replace(finding, minor=_is_run_by_hand(repo, obj))
+                yield replace(finding, minor=_is_test_or_one_off(repo, obj))
     for source in repo.foreign:
         revision = source.text("targetRevision") or "HEAD"
         if (
@@ -100,7 +100,7 @@ def _check_chart(release: HelmRelease) -> Iterator[Violation | Undetermined]:
         )
 
 
-def _is_run_by_hand(repo: Repository, obj: RenderedObject) -> bool:
+def _is_test_or_one_off(repo: Repository, obj: RenderedObject) -> bool:
     """Whether an object is a Helm test, or a one-off Pod or Job. A rebuild does not depend on these."""
     is_test = "test" in str(obj.get("metadata", "annotations", "helm.sh/hook"))
     return is_test or (obj.kind in ("Job", "Pod") and _parked.is_left_over(repo, obj.file))
