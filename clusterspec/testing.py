@@ -85,11 +85,7 @@ PROBES = (dns, http, kubernetes, lookup, pages, resources, tcp, tls)
 def feature_of(module: str | Path) -> str:
     """Return the path of a step module's feature: ``scenarios(feature_of(__file__))``.
 
-    The feature of ``steps/apps/wiki.py`` is ``features/apps/wiki.feature``.
-
-    Raises:
-        FileNotFoundError: there is no such feature.
-
+    The feature of ``steps/apps/wiki.py`` is ``features/apps/wiki.feature``. Raises FileNotFoundError if it is missing.
     """
     file = suites.resolve_path(Path(module))
     roots = [ancestor.parent for ancestor in file.parents if ancestor.name == suites.STEPS]

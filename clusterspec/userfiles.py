@@ -12,7 +12,6 @@ if TYPE_CHECKING:
 
 _MIB = 2**20
 MAX_FILE_BYTES = _MIB
-"""The maximum file size in bytes."""
 MAX_NESTING_DEPTH = 32
 """The maximum nesting depth of tables and lists, and the maximum number of parts in a dotted key."""
 # UTF-32 comes first, because its little-endian mark begins with that of UTF-16.
@@ -45,13 +44,7 @@ class Unreadable(ValueError):
 
 
 def read_text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:
-    """Read and decode a text file of at most ``limit`` bytes.
-
-    Raises:
-        OSError: the file cannot be read.
-        Unreadable: the file is too large or is not text.
-
-    """
+    """Read and decode a text file. Raises OSError, or Unreadable if it exceeds ``limit`` bytes or is not text."""
     with path.open("rb") as file:
         content = file.read(limit + 1)
     if len(content) > limit:

@@ -177,10 +177,10 @@ def check_step_definitions(
                     location, f"{len(defined)} definitions match “{step.name}”: {definition_locations}"
                 )
             elif step.type == "then" and not next(iter(defined)).has_assertion:
-                definition_location = next(iter(defined)).place(root)
+                defined_at = next(iter(defined)).place(root)
                 problem = LintProblem(
                     location,
-                    f"“{step.name}” asserts nothing: {definition_location} has no assert statement or eventually() call",
+                    f"“{step.name}” asserts nothing: {defined_at} has no assert statement or eventually() call",
                 )
             if problem and problem not in reported:
                 reported.add(problem)

@@ -33,11 +33,11 @@ from clusterspec.text import first_line
 
 
 class NotRun(Exception):
-    """A prerequisite of a scenario is missing; the text names it."""
+    """A prerequisite of a scenario is missing; the message names it."""
 
 
 class Unsupported(Exception):
-    """The target lacks something that a scenario needs; the text names it."""
+    """The target lacks something that a scenario needs; the message names it."""
 
 
 @dataclass(slots=True)

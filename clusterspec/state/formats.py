@@ -42,7 +42,6 @@ class Format:
         name: a noun for error messages, such as "fingerprint".
         version: the version that this release writes, and the newest that it reads.
         migrations: for each older version, the function that upgrades a document to the next version.
-        load: reads the document from a file; the default reads plain JSON.
         indented: write one value per line with sorted keys, for files that people read and diff.
         private: make the file readable only by its owner.
 

@@ -39,10 +39,8 @@ _QUOTED_CHARACTERS = 4000
 def compare_with_pod(url: str, trace: Trace, snapshot: Snapshot, ask: RequestPod) -> Finding | None:
     """Repeat a request directly at a ready pod, and return a finding for the pod or the route, if any.
 
-    Raises CannotObserve or LookupError if the request cannot be sent.
-
-    `trace` is the result of requesting the failed `url` through the ingress controller. `ask` sends a request from a
-    node.
+    `trace` is the result of requesting the failed `url` through the ingress controller. `ask` sends the new request.
+    Raises CannotObserve or LookupError if it cannot be sent.
     """
     parts = urlsplit(trace.url or url)
     pod, address, port = health.list_ready_backends(snapshot, parts.geturl())[0]

@@ -43,13 +43,8 @@ def assign_causes(
 ) -> Scenario:
     """Return a failed scenario with its causes: traced findings, the step's findings and known issues.
 
-    A scenario without a cause of its own may be marked as a consequence of a known issue.
-
-    Args:
-        scenario: The record of the failed scenario.
-        naming: Matches scenarios against the known issues.
-        settings: The cluster's inventory file, flattened to dotted keys.
-
+    A scenario without a cause of its own may be marked as a consequence of a known issue. `naming` matches scenarios
+    against the known issues, and `settings` is the inventory, flattened to dotted keys.
     """
     if any(cause.reason == HOST_OVERLOADED.reason for cause in scenario.diagnosis):
         return replace(scenario, causes=(HOST_OVERLOADED.reason,), root=HOST_OVERLOADED.reason)
@@ -110,13 +105,15 @@ def merge_causes(
     traced: Sequence[Finding], issues: Sequence[Finding], settings: Mapping[str, str]
 ) -> list[Finding]:
     """Merge traced findings with matching known issues, by the rules in the module docstring."""
-    hidden = [
+    hidden_patterns = [
         fill_template(pattern, settings) for issue in issues for pattern in discover()[issue.slug].hides
     ]
-    symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden)]
-    issue_of = {issue.object: issue for issue in issues}
+    symptoms = [cause for cause in traced if cause.shallow or cause.object.is_among(hidden_patterns)]
+    issues_by_object = {issue.object: issue for issue in issues}
     findings = [
-        _apply_known_issue(cause, issue_of.get(cause.object)) for cause in traced if cause not in symptoms
+        _apply_known_issue(cause, issues_by_object.get(cause.object))
+        for cause in traced
+        if cause not in symptoms
     ]
     remaining_issues = [issue for issue in issues if not any(_supersedes(cause, issue) for cause in findings)]
     confirmed = [issue for issue in remaining_issues if not issue.suspect]
@@ -124,7 +121,7 @@ def merge_causes(
     causes = [
         *(
             _with_symptoms(
-                _with_own_hosts(issue, findings),
+                _mark_certificate_hosts_down(issue, findings),
                 [symptom for symptom, explanation in explained if explanation is issue],
             )
             for issue in confirmed
@@ -190,12 +187,12 @@ def _is_host_specific(issue: Finding) -> bool:
 
 def _may_be_unrelated_error(symptom: Finding, symptoms: Sequence[Finding], first_issue: Finding) -> bool:
     """Whether an HTTP error may be unrelated: several hosts fail, and the issue is not about this host."""
-    several = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
+    has_several_errors = sum(other.rule is ERROR_ANSWER for other in symptoms) > 1
     issue_names = {first_issue.object.name, *first_issue.hosts}
-    return symptom.rule is ERROR_ANSWER and several and issue_names.isdisjoint(symptom.affects)
+    return symptom.rule is ERROR_ANSWER and has_several_errors and issue_names.isdisjoint(symptom.affects)
 
 
-def _with_own_hosts(issue: Finding, findings: Sequence[Finding]) -> Finding:
+def _mark_certificate_hosts_down(issue: Finding, findings: Sequence[Finding]) -> Finding:
     """Mark the hosts of a Certificate issue as down, even if tracing continued to a deeper cause."""
     down = [host for host in issue.hosts if any(host in finding.affects for finding in findings)]
     is_down = down and issue.object.kind == "Certificate"
@@ -220,8 +217,8 @@ def _is_for_other_host(issue: Finding, scenario: Scenario) -> bool:
         return False
     (host,) = issue.hosts
     observed = " ".join(step.observed for step in scenario.steps if step.error)
-    failed = re.findall(rf"[\w-]+\.{re.escape(host.partition('.')[2])}", observed)
-    return bool(failed) and host not in failed
+    failed_hosts = re.findall(rf"[\w-]+\.{re.escape(host.partition('.')[2])}", observed)
+    return bool(failed_hosts) and host not in failed_hosts
 
 
 def _summarize_violations(scenario: Scenario, slugs: Sequence[str]) -> list[Cause]:

@@ -62,11 +62,8 @@ _MAX_CHARACTERS = 20_000
 class Failure:
     """A failed step.
 
-    Attributes:
-        step: The record of the step that failed.
-        value: The last value that the step polled before it timed out; None if an assertion failed.
-        settings: The cluster's inventory file, flattened to dotted keys.
-
+    `value` is the last value that the step polled before it timed out, or None if an assertion failed. `settings` is
+    the inventory, flattened to dotted keys.
     """
 
     scenario: Scenario
@@ -90,7 +87,7 @@ class Failure:
 
     @property
     def got_only_responses(self) -> bool:
-        """Whether every request of the step got an HTTP response, so that TLS did not fail it."""
+        """Whether every request of the step got an HTTP response, which rules out a TLS failure."""
         responses = list(facts.find_instances(self.facts, Response))
         return bool(responses) and not list(facts.find_instances(self.facts, NetworkFailure))
 
@@ -110,8 +107,8 @@ class Failure:
 
     @property
     def _latest_observations(self) -> tuple[Observation, ...]:
-        so_far = self.scenario.steps[: self.scenario.steps.index(self.step) + 1]
-        return next((step.observations for step in reversed(so_far) if step.observations), ())
+        steps_until_failure = self.scenario.steps[: self.scenario.steps.index(self.step) + 1]
+        return next((step.observations for step in reversed(steps_until_failure) if step.observations), ())
 
     @property
     def facts(self) -> object:
@@ -156,10 +153,10 @@ def list_failed_urls(failure: Failure, snapshot: Snapshot | None) -> list[str]:
     if failure.asked is None:
         return []
     settings = failure.settings
-    own_hosts = {value for key, value in settings.items() if re.fullmatch(r"services\.[^.]+\.host", key)}
-    own_hosts.update(_routed_hosts(snapshot) if snapshot else ())
-    hosts = [host for host in _HOST.findall(failure.words) if host in own_hosts]
-    hosts = hosts or [host for host in failure.journey_hosts if host in own_hosts or snapshot is None]
+    cluster_hosts = {value for key, value in settings.items() if re.fullmatch(r"services\.[^.]+\.host", key)}
+    cluster_hosts.update(_routed_hosts(snapshot) if snapshot else ())
+    hosts = [host for host in _HOST.findall(failure.words) if host in cluster_hosts]
+    hosts = hosts or [host for host in failure.journey_hosts if host in cluster_hosts or snapshot is None]
     if failure.signs_in:
         keys = ("identity.issuer", f"relying_parties.{failure.party}.redirect_uri")
         hosts += [urlsplit(settings[key]).hostname or "" for key in keys if key in settings]
@@ -192,7 +189,7 @@ def is_scenario_object(ref: Ref) -> bool:
 
 
 def mentions_platform_object(failure: Failure) -> bool:
-    """Tell without a snapshot whether the step names a host or an object that is not the scenario's own."""
+    """Whether the step names a host or an object that the scenario did not create. Needs no snapshot."""
     mentioned = (Ref(*groups) for groups in _NAMESPACED_OBJECT.findall(failure.words) if groups[0])
     refs = (*_find_refs_in_value(failure.value), *mentioned)
     return any(SCENARIO_NAME_MARKER not in url for url in list_failed_urls(failure, None)) or not all(

@@ -92,12 +92,8 @@ class Trace:
 def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False) -> Trace:
     """Trace a request, which takes up to about 30 s. Raises CannotObserve if the client is unreachable.
 
-    Args:
-        url: The URL to request.
-        way: The expected network path.
-        name_only: Whether to stop after DNS resolution.
-        from_vip: Whether to skip DNS and the VPS, and request the VIP from the local network.
-
+    `name_only` stops after DNS resolution. `from_vip` skips DNS and the VPS, and requests the VIP from the local
+    network.
     """
     host = urlsplit(url).hostname or ""
     configured_path = way
@@ -126,7 +122,7 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
 
 
 def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) -> Trace:
-    """Return the trace of a website whose redirects loop or end in an error, or else the given one."""
+    """Return a failed trace if the website's redirects loop or end in an error; otherwise `request_trace`."""
     if request_trace.status not in http.REDIRECTS:
         return request_trace
     final_page = pages.follow(Pinned(way.client, address), url, way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
@@ -158,8 +154,8 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
         Link(Ref("Name", "", host), BROKEN, message),
     )
     remediation = f"Use a hostname under {way.domain}, or add a DNS record to the hostname's own zone."
-    outside = Finding.of(rules.HOST_OUTSIDE_ZONE, Ref("Name", "", host), message, remediation=remediation)
-    return Trace(hops, replace(outside, path=hops), "dns", inside=False)
+    finding = Finding.of(rules.HOST_OUTSIDE_ZONE, Ref("Name", "", host), message, remediation=remediation)
+    return Trace(hops, replace(finding, path=hops), "dns", inside=False)
 
 
 def _find_missing_record(host: str, way: Way) -> Trace:
@@ -251,19 +247,19 @@ def _request_at(url: str, client: Vantage, address: str, way: Way, previous_hops
     )
 
 
-def _evaluate_response(previous_hops: tuple[Link, ...], answer: Response | NetworkFailure) -> Trace:
+def _evaluate_response(previous_hops: tuple[Link, ...], response: Response | NetworkFailure) -> Trace:
     symptom: Symptom = "http"
-    if isinstance(answer, Untrusted | TlsFailed):
+    if isinstance(response, Untrusted | TlsFailed):
         symptom = "tls"
-    elif isinstance(answer, TimedOut) or getattr(answer, "status", 0) == HTTPStatus.GATEWAY_TIMEOUT:
+    elif isinstance(response, TimedOut) or getattr(response, "status", 0) == HTTPStatus.GATEWAY_TIMEOUT:
         symptom = "timeout"
-    works = _is_served(answer)
-    hop = Link(_CONTROLLER, OK if works else AFFECTED, str(answer))
+    works = _is_served(response)
+    hop = Link(_CONTROLLER, OK if works else AFFECTED, str(response))
     return Trace(
         (*previous_hops, hop),
         symptom="" if works else symptom,
         works=works,
-        status=getattr(answer, "status", 0),
+        status=getattr(response, "status", 0),
     )
 
 
@@ -272,9 +268,9 @@ def _build_failed_trace(previous_hops: tuple[Link, ...], hop_ref: Ref, rule: Rul
     return Trace(hops, replace(Finding.of(rule, hop_ref, message), path=hops), inside=False)
 
 
-def _is_served(answer: Response | NetworkFailure) -> bool:
+def _is_served(response: Response | NetworkFailure) -> bool:
     """Whether a response shows that the host is served. Ingress controllers return 404 for unknown hosts."""
-    status = answer.status if isinstance(answer, Response) else HTTPStatus.NOT_FOUND
+    status = response.status if isinstance(response, Response) else HTTPStatus.NOT_FOUND
     return status != HTTPStatus.NOT_FOUND and status < HTTPStatus.INTERNAL_SERVER_ERROR
 
 
@@ -295,13 +291,13 @@ def _get(client: Vantage, address: str, url: str, way: Way) -> Response | Networ
 def request_as_proxy(node: Vantage, address: str, port: int, url: str) -> Response | NetworkFailure:
     """Request a URL at a pod, with the headers of an ingress controller."""
     parts = urlsplit(url)
-    at_pod = parts._replace(netloc=f"{parts.hostname}:{port}").geturl()
+    pod_url = parts._replace(netloc=f"{parts.hostname}:{port}").geturl()
     headers = {"Host": parts.netloc, "X-Forwarded-Host": parts.netloc, "X-Forwarded-Proto": "https"}
-    # A server that does not trust its proxy refuses only requests that name a client.
+    # A server that does not trust its proxy rejects only requests that have a forwarded client address.
     headers |= dict.fromkeys(("X-Forwarded-For", "X-Real-IP"), _DOCUMENTATION_ADDRESS)
     return fail_if_stalled(
         http.get(
-            Pinned(node, address), at_pod, verify=False, headers=headers, timeout=ATTEMPT_TIMEOUT_SECONDS
+            Pinned(node, address), pod_url, verify=False, headers=headers, timeout=ATTEMPT_TIMEOUT_SECONDS
         )
     )
 

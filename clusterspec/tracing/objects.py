@@ -74,7 +74,7 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
         finding.message,
         finding.remediation,
         suspect=is_suspect,
-        # The time tells whether one of our negative tests has provoked the error.
+        # The timestamp shows whether one of clusterspec's negative tests provoked the error.
         since=finding.since if is_suspect and finding.rule is ERROR_LOGGED else "",
         change=str(root_cause.change or ""),
         path=build_cause_path(snapshot, root_cause, hops),

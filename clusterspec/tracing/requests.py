@@ -21,13 +21,7 @@ from clusterspec.tracing import gateways, objects
 class FailedRequest:
     """A failed request to a website.
 
-    Attributes:
-        host: The hostname, with the routes that publish it.
-        endpoint: The address and port that were requested, and the machine that sent the request.
-        path: The route rule that the request targeted.
-        seen: A description of the response or the network error.
-        symptom: The type of failure, such as "http", "tls" or "timeout".
-
+    `path` is the route rule that the request targeted, and `seen` describes the response or the network error.
     """
 
     host: PublishedHost
@@ -111,12 +105,8 @@ def attach_request_path(
 ) -> Finding:
     """Return a cause with the failed request as evidence, and with the request's path up to the cause.
 
-    Args:
-        cause: The finding that explains the failure.
-        failure: The failed request.
-        *behind: The objects after the route, such as the Service. Used if the cause has no path yet.
-        connected: Whether the TCP connection succeeded.
-
+    `behind` lists the objects after the route, such as the Service, and is used if the cause has no path yet.
+    `connected` is whether the TCP connection succeeded.
     """
     endpoint, path = failure.endpoint, failure.path
     network_links = [

@@ -36,14 +36,10 @@ def find_root_causes(
 ) -> tuple[Finding, ...]:
     """Return the confirmed causes of a failure, or else the possible ones.
 
-    Args:
-        failure: The failed step.
-        snapshot: The cluster's objects, or None if the API server does not respond.
-        needed: Name patterns of the objects that the scenario depends on.
-        network: The functions that probe the network, or None to skip network tracing.
-
+    `snapshot` is None if the API server does not respond. `needed` holds name patterns of the objects that the
+    scenario depends on. Without `network`, the network is not traced.
     """
-    causes = [*_refused_logins(failure)]
+    causes = [*_find_login_rejections(failure)]
     if network is not None:
         urls = failed_step.list_failed_urls(failure, snapshot)
         by_url = map_concurrently(lambda url: websites.find_url_causes(url, failure, snapshot, network), urls)
@@ -107,7 +103,7 @@ def list_unrelated_problems(
     problems = [
         root.finding
         for root in snapshot.derived(health.find_root_causes)
-        if root.finding and _is_a_problem(root)
+        if root.finding and _is_problem(root)
     ]
     unaccepted = health.apply_acceptances(problems, accepted, snapshot.taken.date()).open
     others = [finding for finding in unaccepted if finding.object not in reported_objects][
@@ -140,7 +136,7 @@ def find_permanent_failure(
     return None
 
 
-def _is_a_problem(root: health.Cause) -> bool:
+def _is_problem(root: health.Cause) -> bool:
     """Whether a root cause is a problem, or a warning that explains a problem."""
     return any(finding.level == "problem" for finding in (root.finding, *root.symptoms) if finding)
 
@@ -167,7 +163,7 @@ def _trace_objects(failure: Failure, snapshot: Snapshot, needed: Sequence[str]) 
     return [*outages, *(cause for cause in step_causes if not (outages and cause.rule is NOT_RECONCILED))]
 
 
-def _refused_logins(failure: Failure) -> Iterator[Finding]:
+def _find_login_rejections(failure: Failure) -> Iterator[Finding]:
     """Yield the error that an application or the identity provider has shown at a login."""
     for party, page in failed_step.find_login_rejections(failure):
         # A page's first line may be a mere heading, and a summary shows only that line.
@@ -204,7 +200,7 @@ def _drop_explained(causes: list[Finding]) -> list[Finding]:
 
 
 def _deduplicate(causes: Iterable[Finding]) -> tuple[Finding, ...]:
-    """Return one cause for each object and reason, with all that it affects; the confirmed ones first."""
+    """Merge the causes that have the same object and reason, and list the confirmed causes first."""
     merged: dict[Finding, Finding] = {}
     for cause in sorted(causes, key=lambda cause: cause.suspect):
         first = merged.get(cause, cause)

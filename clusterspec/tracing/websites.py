@@ -140,7 +140,7 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
     ):
         return unaccepted, path
     if broken_hop and trace.symptom != "dns":
-        # The request has not got as far as the application.
+        # The request did not reach the application.
         findings = [cause for cause in findings if not _is_behind_controller(cause, snapshot)]
     elif broken_hop and broken_hop.rule is NAME_NOT_PUBLISHED:
         # The DNS servers responded, so their Services are not suspects.
@@ -155,10 +155,10 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
 
 
 def _check_route_accepted(request: _Request, snapshot: Snapshot) -> list[Finding]:
-    """Return the route that would get the request, if no listener accepts it."""
+    """Return a finding if no Gateway listener accepts the route that would serve the request."""
     host = find_host(published_hosts(snapshot), request.host)
-    rule = host.path_for(urlsplit(request.url).path or "/") if host else None
-    finding = gateways.check_route_accepted(snapshot, host, rule.route) if host and rule else None
+    route_rule = host.path_for(urlsplit(request.url).path or "/") if host else None
+    finding = gateways.check_route_accepted(snapshot, host, route_rule.route) if host and route_rule else None
     return [objects.find_deepest_cause(snapshot, finding, request.hops)] if finding else []
 
 
@@ -204,16 +204,16 @@ def _test_pod_connections(
             node = snapshot.get(pod)["spec"]["nodeName"]
             outcomes[f"{pod} at port {port}"] = request.network.dial(node, address, port)
     evidence = tuple(f"{pod}, from its node: {outcome}" for pod, outcome in outcomes.items())
-    kinds = set(map(type, outcomes.values()))
-    if kinds == {Connected} and request.trace.symptom == "timeout":
+    outcome_types = set(map(type, outcomes.values()))
+    if outcome_types == {Connected} and request.trace.symptom == "timeout":
         policies = [cause for cause in suspects if cause.object.kind == "NetworkPolicy"]
         confirmed = [replace(policy, suspect=False).with_evidence(*evidence) for policy in policies]
         return confirmed or suspects
-    if kinds == {Refused} and (service := _first_service(path)):
+    if outcome_types == {Refused} and (service := _first_service(path)):
         message = "the Service's pods are ready but refuse connections on the targetPort"
-        to_service = (*path[: path.index(service)], Link(service.subject, BROKEN, message))
-        closed = Finding.of(TARGET_PORT_CLOSED, service.subject, message, *evidence)
-        return [replace(closed, path=to_service)]
+        path_to_service = (*path[: path.index(service)], Link(service.subject, BROKEN, message))
+        finding = Finding.of(TARGET_PORT_CLOSED, service.subject, message, *evidence)
+        return [replace(finding, path=path_to_service)]
     return suspects
 
 

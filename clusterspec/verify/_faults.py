@@ -1,4 +1,4 @@
-"""Reports the problems that one change has caused as one entry, with the others as its effects."""
+"""Merges the problems that one change caused into a single entry, which lists the other problems as effects."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class AttributedEntry(DigestEntry):
 
     @classmethod
     def of(cls, entry: DigestEntry) -> AttributedEntry:
-        """Return an entry as this class."""
+        """Convert a digest entry to this class, unless it already is one."""
         return (
             entry if isinstance(entry, cls) else cls(entry.cause, entry.scenarios, entry.root, entry.is_new)
         )
@@ -84,26 +84,26 @@ def merge_by_fault(
             groups.append([entry])
     groups.sort(key=lambda group: min(map(problems.index, group)))
     merged = [replace(group[0], is_carried=any(entry.is_carried for entry in group)) for group in groups]
-    separate: list[AttributedEntry] = []
+    separate_warnings: list[AttributedEntry] = []
     for warning in warnings:
         # A warning about data has no scenario, and its advice must stay visible.
         matching = (group for group in groups if warning.scenarios and _has_same_fault(group[0], warning))
-        next(matching, separate).append(warning)
+        next(matching, separate_warnings).append(warning)
     entries = (_add_effects(first, group[1:]) for first, group in zip(merged, groups, strict=True))
-    return sorted(entries, key=lambda entry: entry.is_carried), separate
+    return sorted(entries, key=lambda entry: entry.is_carried), separate_warnings
 
 
-def _add_effects(first: AttributedEntry, others: Sequence[AttributedEntry]) -> AttributedEntry:
-    alike = (entry for entry in (first, *others) if entry.reason == first.reason)
+def _add_effects(primary: AttributedEntry, others: Sequence[AttributedEntry]) -> AttributedEntry:
+    same_reason = (entry for entry in (primary, *others) if entry.reason == primary.reason)
     effects = [effect for entry in others for effect in _describe_effects(entry)]
     cause = replace(
-        first.cause,
-        affects=tuple(dict.fromkeys(host for entry in alike for host in entry.cause.affects)),
-        effects=tuple(dict.fromkeys((*effects, *first.cause.effects))),
-        evidence=(*first.cause.evidence, *(f"It causes: {entry.cause.headline}" for entry in others)),
+        primary.cause,
+        affects=tuple(dict.fromkeys(host for entry in same_reason for host in entry.cause.affects)),
+        effects=tuple(dict.fromkeys((*effects, *primary.cause.effects))),
+        evidence=(*primary.cause.evidence, *(f"It causes: {entry.cause.headline}" for entry in others)),
     )
-    scenarios = tuple(dict.fromkeys(scenario for entry in (first, *others) for scenario in entry.scenarios))
-    return replace(first, cause=cause, scenarios=scenarios)
+    scenarios = tuple(dict.fromkeys(scenario for entry in (primary, *others) for scenario in entry.scenarios))
+    return replace(primary, cause=cause, scenarios=scenarios)
 
 
 def _describe_effects(entry: AttributedEntry) -> list[str]:
@@ -114,7 +114,7 @@ def _describe_effects(entry: AttributedEntry) -> list[str]:
 
 
 def dismiss_provoked_suspect(entry: AttributedEntry, results: Iterable[Scenario]) -> AttributedEntry:
-    """Report only the failure if its suspect, such as a logged error, began during one of our negative tests."""
+    """Drop a suspected cause, such as a logged error, that began during one of clusterspec's negative tests."""
     cause = entry.cause
     may_be_provoked = cause.suspect and cause.reason != CHANGED_REASON and not cause.affects
     if not (may_be_provoked and began_during_negative_test(cause, results)):

@@ -1,4 +1,4 @@
-"""Summarizes how far Flux or Argo CD has got, because a commit makes them revisit many unrelated objects."""
+"""Summarizes Flux or Argo CD sync progress as a count, because a commit reconciles many unrelated objects."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from clusterspec import text
 from clusterspec.kube import argocd
 from clusterspec.verify.consumers import Delivery
 
-_COUNTED = (
+_CONTROLLERS = (
     ("Flux", {"Kustomization"}, "Kustomization", "applied"),
     ("Argo CD", argocd.APPLICATION_KINDS, "Application", "synced"),
 )
@@ -16,7 +16,7 @@ _COUNTED = (
 
 def describe_syncs(deliveries: Sequence[Delivery], pending: Collection[str]) -> str:
     """Return "waiting for Flux: 12 of 38 Kustomizations applied", or "" if the wait is for something else."""
-    for controller, kinds, noun, verb in _COUNTED:
+    for controller, kinds, noun, verb in _CONTROLLERS:
         # An object with several sources has one delivery for each.
         objects = {delivery.object for delivery in deliveries if delivery.object.kind in kinds}
         unfinished = objects & {

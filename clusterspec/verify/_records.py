@@ -1,7 +1,7 @@
-"""Keeps one record for each changed object, until the object is exercised, reverted or accepted.
+"""Tracks changed objects across verifications, until each is exercised by a test, reverted or accepted.
 
 A record holds the object's state before each of its open edits. `Series.rewind` puts those states back into the
-baseline, so that selection, coverage and blame treat the edits like those of the current change.
+baseline, so that scenario selection, coverage and attribution treat the edits as part of the current change.
 """
 
 from __future__ import annotations
@@ -35,16 +35,15 @@ class Edit:
     """One verified change to an object.
 
     Attributes:
-        baseline: The id of the run with which its verification compared.
-        run: The id of the first run of its verification.
-        taken: The time at which the baseline read the cluster.
+        baseline: The id of the baseline run of the verification that saw the edit.
+        run: The id of the first run of that verification.
+        taken: The time at which the baseline run read the cluster.
         key: The digest key of `state`.
         name: The object's name before the edit, which differs for a generated ConfigMap.
         state: The object before the edit; None if it did not exist.
         applier: The Kustomization or Application that applied the edit, if any.
         revisions: The revision that each source of the applier had before the edit.
-        was_red: Whether its verification found a new problem, which may have hidden another one.
-
+        was_red: Whether that verification found a new problem, which may have hidden another one.
     """
 
     baseline: str
@@ -81,12 +80,11 @@ class Outcome:
     """The results of a verification.
 
     Attributes:
-        run: The id of its first run.
+        run: The id of the verification's first run.
         blamed: The objects to which an open problem is attributed.
         warned: The objects to which an open warning is attributed.
         profile: The profile whose affected scenarios have all run, if any.
-        is_red: Whether it has found a new problem.
-
+        is_red: Whether the verification found a new problem.
     """
 
     run: str
@@ -100,12 +98,12 @@ class Outcome:
 
 
 def identify(ref: Ref) -> Ref:
-    """Return the name that all generations of an object share."""
+    """Return an object's reference without its Kustomize hash suffix, so that all its generations share it."""
     return Ref(ref.kind, ref.namespace, strip_kustomize_hash(ref.name))
 
 
 def is_derived(difference: Difference) -> bool:
-    """Whether a controller made a change without a commit or a person behind it."""
+    """Whether a controller generated a change, rather than a commit or a manual edit causing it."""
     is_generated = len(difference.declared_by) > 1 or difference.object.kind == "Secret"
     return is_generated and not (difference.range or difference.is_by_hand)
 
@@ -138,7 +136,7 @@ def read_original_values(before: Fingerprint, differences: Sequence[Difference])
 
 
 def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> bool:
-    """Whether all replaced values are back. A Secret's values are not recorded, so they are never known to be."""
+    """Whether all replaced values were restored. Always false for a changed Secret, whose values are not recorded."""
 
     def is_restored(identity: Ref, original: Mapping[str, str]) -> bool:
         ref = _find_generation(fingerprint, identity)
@@ -185,16 +183,10 @@ def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalV
 
 
 class Series:
-    """The open records as of one verification.
+    """The changed objects that earlier verifications left open, as seen by the current verification.
 
-    Args:
-        records: The stored records.
-        baseline: The id of the baseline run. Edits since then are part of the current change, and are ignored.
-        before: The fingerprint of the baseline run.
-        now: The current fingerprint.
-        snapshot: The current objects, which show whether pods have restarted.
-        checkout: The checkout of the cluster's repository.
-
+    `baseline` and `before` are the id and the fingerprint of the baseline run. Recorded edits since that run are part
+    of the current change, and are ignored. `snapshot` shows whether pods have restarted.
     """
 
     def __init__(
@@ -229,7 +221,7 @@ class Series:
         return not self._is_effective(diff.diff_object(original, baseline, ref or record.edits[0].name))
 
     def _is_effective(self, difference: Difference | None) -> bool:
-        """Whether edits have left a change. Without digests, only Git shows that a ConfigMap has its old values."""
+        """Whether edits add up to a real change. Without digests, only Git shows that a ConfigMap was restored."""
         if difference is None or not changes_behaviour(difference):
             return False
         if difference.fields or difference.action != "changed" or self._checkout is None:
@@ -237,7 +229,7 @@ class Series:
         return not commits._is_restored(difference, self._checkout)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 
     def rewind(self, is_open: Callable[[ObjectRecord, Edit], bool] = lambda *_: True) -> Fingerprint | None:
-        """Return the baseline as it would be without each record's first such edit and those that followed."""
+        """Return the baseline with each recorded object restored to its state before the first edit that `is_open`."""
         edits = {
             identity: edit
             for identity, record in self.records.items()
@@ -248,10 +240,10 @@ class Series:
         objects = {ref: state for ref, state in self._before.objects.items() if identify(ref) not in edits}
         objects |= {edit.name: edit.state for edit in edits.values() if edit.state}
         newest_first = sorted(edits.values(), key=lambda edit: edit.baseline, reverse=True)
-        oldest = {edit.applier: iter(edit.revisions) for edit in newest_first if edit.revisions}
+        oldest_revisions = {edit.applier: iter(edit.revisions) for edit in newest_first if edit.revisions}
         revisions = tuple(
             replace(revision, applied=old, attempted=old)
-            if (old := next(oldest.get(revision.applier, iter(())), ""))
+            if (old := next(oldest_revisions.get(revision.applier, iter(())), ""))
             else revision
             for revision in self._before.revisions
         )
@@ -259,7 +251,7 @@ class Series:
 
     @cached_property
     def differences(self) -> Mapping[Ref, Difference]:
-        """For each record whose object has not been reverted, the sum of its edits and of the current change."""
+        """The net difference of each recorded object that was not reverted: its edits plus the current change."""
         original = self.rewind()
         if original is None:
             return {}
@@ -285,19 +277,20 @@ class Series:
         return {ref for ref in dormant if activation.find_outdated_workload(self.differences[ref]) is None}
 
     def list_selected(self, profile: str, blamed: Collection[str]) -> tuple[list[Ref], list[Ref]]:
-        """Return the objects that select all scenarios that they affect, and those that select only journeys.
+        """Return the objects for which to run all affected scenarios, and the objects for which to run only journeys.
 
-        Scenarios that have run without exercising an object would not do so in another run, but the user may have
-        added a journey. A ``blamed`` object, whose problem persists, selects nothing: its scenarios would time out.
+        Built-in scenarios that ran without exercising an object would not exercise it in another run either, but the
+        user may have added a journey. A ``blamed`` object is omitted: its problem persists, so its scenarios would
+        time out.
         """
         unblamed = [identity for identity in self.differences if identity not in blamed]
-        complete = [
+        needing_all = [
             identity
             for identity in unblamed
             if identity in self.activated or self.records[identity].profile not in {profile, "conformance"}
         ]
-        with_all = [self.differences[identity].object for identity in complete]
-        return with_all, [self.differences[ref].object for ref in unblamed if ref not in complete]
+        for_all_scenarios = [self.differences[identity].object for identity in needing_all]
+        return for_all_scenarios, [self.differences[ref].object for ref in unblamed if ref not in needing_all]
 
     def update(self, differences: Sequence[Difference], outcome: Outcome) -> tuple[ObjectRecord, ...]:
         """Return the records that remain open after the current change."""
@@ -313,9 +306,13 @@ class Series:
         self, before: Fingerprint, differences: Sequence[Difference], outcome: Outcome
     ) -> Iterator[ObjectRecord]:
         changed = {identify(change.object): change for change in differences if changes_behaviour(change)}
-        evidence = {identify(entry.object): entry for entry in outcome.coverage}
+        coverage_by_object = {identify(entry.object): entry for entry in outcome.coverage}
         for identity in dict.fromkeys((*self._stored, *changed)):
-            record, change, entry = self.records.get(identity), changed.get(identity), evidence.get(identity)
+            record, change, entry = (
+                self.records.get(identity),
+                changed.get(identity),
+                coverage_by_object.get(identity),
+            )
             if not (_find_generation(self._now, identity) or self._now.lacks(identity) or change):
                 yield self._stored[identity]  # This run did not read the object.
             elif entry and (identity in self.differences if record else change and not is_derived(change)):
@@ -323,8 +320,8 @@ class Series:
                 if change:
                     edits = (*edits, self._make_edit(before, change, outcome))
                 if identity in {*outcome.blamed, *outcome.warned} or not _is_exercised(entry, outcome):
-                    completed = "" if identity in outcome.blamed else outcome.profile
-                    profile = _choose_profile(record if change is None else None, completed)
+                    completed_profile = "" if identity in outcome.blamed else outcome.profile
+                    profile = _choose_profile(record if change is None else None, completed_profile)
                     yield ObjectRecord(
                         identity, (*edits[:1], *edits[1:][-_MAX_EDITS:]), entry.is_dormant, profile
                     )
@@ -357,6 +354,6 @@ def _is_exercised(entry: ObjectCoverage, outcome: Outcome) -> bool:
     return entry.level == "exercised" and has_passed and bool(outcome.profile or not outcome.is_red)
 
 
-def _choose_profile(unchanged: ObjectRecord | None, completed: str) -> str:
-    earlier = unchanged.profile if unchanged else ""
-    return earlier if earlier == "conformance" or not completed else completed
+def _choose_profile(unchanged_record: ObjectRecord | None, completed_profile: str) -> str:
+    earlier_profile = unchanged_record.profile if unchanged_record else ""
+    return earlier_profile if earlier_profile == "conformance" or not completed_profile else completed_profile

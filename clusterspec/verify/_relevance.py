@@ -1,4 +1,4 @@
-"""Separates the findings and gaps that concern a change from those that do not."""
+"""Decides which findings and unchecked items (gaps) are relevant to a change."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.state_file import OpenProblem
 from clusterspec.websites import promises
 
-_FIRST_RESULT = "none is known, and no earlier run has checked this, so the problem may be old"
+_NO_EARLIER_RESULT_NOTE = "none is known, and no earlier run has checked this, so the problem may be old"
 _INTERNET_GAP = "access from the internet"
 """The subject of a gap that names every host, although it only describes the machine that runs the checks."""
-_JUDGED_BY_CHANGE = frozenset({POD_DRY_RUN, promises.URGENT_ALERTS, promises.STILL_SERVED})
+_ALREADY_COMPARED_SCENARIOS = frozenset({POD_DRY_RUN, promises.URGENT_ALERTS, promises.STILL_SERVED})
 """`Comparison` has already related the findings of these scenarios to the change."""
 
 
@@ -29,7 +29,7 @@ def is_unrelated(attribution: Attribution, entry: DigestEntry) -> bool:
     earlier, scenarios = comparison.earlier, entry.scenarios
     if earlier is None or comparison.before is None or not scenarios:
         return False
-    if comparison.has_snapshot_check(scenarios) or not _JUDGED_BY_CHANGE.isdisjoint(scenarios):
+    if comparison.has_snapshot_check(scenarios) or not _ALREADY_COMPARED_SCENARIOS.isdisjoint(scenarios):
         return False
     if any(earlier.last_result(name) or comparison.is_unresolved(name, entry.cause) for name in scenarios):
         return False
@@ -39,7 +39,7 @@ def is_unrelated(attribution: Attribution, entry: DigestEntry) -> bool:
 def convert_to_warning(entry: DigestEntry) -> DigestEntry:
     """Return an unrelated finding as a warning, so that it is seen once in full."""
     return replace(
-        entry, cause=replace(entry.cause, warning=True, change=_FIRST_RESULT, commit="", revert="")
+        entry, cause=replace(entry.cause, warning=True, change=_NO_EARLIER_RESULT_NOTE, commit="", revert="")
     )
 
 
@@ -54,7 +54,7 @@ def _find_open_problems(comparison: Comparison, entry: DigestEntry) -> list[Open
 
 
 def stops_scenarios(comparison: Comparison, entry: DigestEntry) -> bool:
-    """Whether a problem is a reason to run no more scenarios. An open one would hide every later fault."""
+    """Whether a problem should stop the run. An already open problem must not, or it would hide every later fault."""
     return not _find_open_problems(comparison, entry)
 
 
@@ -66,17 +66,17 @@ def list_objects_with_open_problems(comparison: Comparison, observed: Sequence[D
 
 def build_selection_options(comparison: Comparison, profile: str, blamed: Collection[str]) -> list[str]:
     """Return the pytest options that select the scenarios of the objects that earlier changes left open."""
-    with_all, with_journeys = comparison.series.list_selected(profile, blamed)
+    for_all_scenarios, for_journeys = comparison.series.list_selected(profile, blamed)
     return [
-        *(f"--also-touched={ref}" for ref in with_all),
-        *(f"--journeys-of={ref}" for ref in with_journeys),
+        *(f"--also-touched={ref}" for ref in for_all_scenarios),
+        *(f"--journeys-of={ref}" for ref in for_journeys),
     ]
 
 
 def filter_constant_gaps(gaps: Sequence[NotJudged], comparison: Comparison) -> tuple[NotJudged, ...]:
-    """Return the gaps that the baseline had too, and that name nothing on which the change has an effect."""
+    """Return the gaps that the baseline also had, and that name no object or host that the change affects."""
     results = comparison.earlier.run.scenarios if comparison.earlier else ()
-    earlier = {gap.why: set(gap.names) for result in results for gap in result.not_judged}
+    baseline_names_by_reason = {gap.why: set(gap.names) for result in results for gap in result.not_judged}
     changed_kinds = {difference.object.kind for difference in comparison.differences}
 
     def is_affected(name: str) -> bool:
@@ -88,8 +88,8 @@ def filter_constant_gaps(gaps: Sequence[NotJudged], comparison: Comparison) -> t
         for gap in gaps
         if gap.what.startswith(_INTERNET_GAP)
         or (
-            gap.why in earlier
-            and earlier[gap.why].issuperset(gap.names)
+            gap.why in baseline_names_by_reason
+            and baseline_names_by_reason[gap.why].issuperset(gap.names)
             and not any(map(is_affected, gap.names))
         )
     )

@@ -26,14 +26,14 @@ def update_reports(
 
     Yields a note for each file that could not be written.
     """
-    offered = {entry.cause.revert for entry in (*verification.problems, *verification.warnings)}
+    offered_reverts = {entry.cause.revert for entry in (*verification.problems, *verification.warnings)}
     for run_id in dict.fromkeys(run_ids):
         folder = store.run_folder(out, run_id)
         if not (folder / store.RUN_FILE).is_file():
             continue  # the run has a note that says why it was not saved
         try:
             saved = store.load(folder)
-            run = _withhold_reverts(saved, offered)
+            run = _withhold_reverts(saved, offered_reverts)
             if run != saved:
                 record = json.dumps(codec.to_json(run), ensure_ascii=False)
                 store.write(folder / store.RUN_FILE, record, redactor, list)
@@ -45,9 +45,11 @@ def update_reports(
             yield from publish.write_reports(out, folder, run, redactor, change=change)[0]
 
 
-def _withhold_reverts(run: Run, offered: Collection[str]) -> Run:
+def _withhold_reverts(run: Run, offered_reverts: Collection[str]) -> Run:
     def withhold(causes: Sequence[Cause]) -> tuple[Cause, ...]:
-        return tuple(cause if cause.revert in offered else replace(cause, revert="") for cause in causes)
+        return tuple(
+            cause if cause.revert in offered_reverts else replace(cause, revert="") for cause in causes
+        )
 
     scenarios = (
         replace(
@@ -63,9 +65,9 @@ def _withhold_reverts(run: Run, offered: Collection[str]) -> Run:
 
 
 def _build_change_report(verification: Verification) -> ChangeReport:
-    older = (*verification.still_there, *verification.unrelated)
+    older_causes = (*verification.still_there, *verification.unrelated)
     remarks = replace(verification, still_there=(), unrelated=()).remarks()
     return ChangeReport(
         replace(verification, notes=(*verification.notes, *remarks)),
-        tuple(DigestEntry(replace(cause, revert=""), ()) for cause in older),
+        tuple(DigestEntry(replace(cause, revert=""), ()) for cause in older_causes),
     )

@@ -1,4 +1,4 @@
-"""Recognizes the reverts and repairs of open problems, and withholds a revert command that would undo one."""
+"""Detects reverts and fixes of open problems, and withholds a revert command that would undo such a fix."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def has_reverted_candidate(problem: OpenProblem, fingerprint: Fingerprint, check
 
 
 def _digest_spec(fingerprint: Fingerprint, ref: Ref) -> str:
-    """Return the digest of `OpenProblem.original_specs`."""
+    """Hash an object's significant fields, in the format of `OpenProblem.original_specs`."""
     if ref not in fingerprint.objects:
         return ""
     fields = sorted(
@@ -75,10 +75,8 @@ def find_reverted_edits(comparison: Comparison, checkout: Checkout) -> list[Edit
 class Repairs:
     """The changes that have resolved a problem, or may have.
 
-    Attributes:
-        commits: The ids of such commits, including those of earlier verifications.
-        objects: The objects that the current change has edited in this way.
-
+    `commits` holds the ids of such commits, including those from earlier verifications. `objects` holds the objects
+    that the current change has repaired.
     """
 
     commits: tuple[str, ...]
@@ -116,18 +114,25 @@ class Repairs:
 
 
 def _iter_repairs(
-    comparison: Comparison, checkout: Checkout, problems: Sequence[AttributedEntry], mended: Sequence[Cause]
+    comparison: Comparison,
+    checkout: Checkout,
+    problems: Sequence[AttributedEntry],
+    resolved_causes: Sequence[Cause],
 ) -> Iterator[Difference]:
     before, now, state = comparison.before, comparison.now, comparison.state
     if before is None or comparison.earlier is None:
         return
-    stored = [
+    earlier_problems = [
         problem
         for problem in (*state.problems, *state.warnings)
         if problem.baseline != comparison.earlier.run.id
     ]
-    untracked = [cause for cause in mended if all(cause.object != problem.cause.object for problem in stored)]
-    for problem in (*stored, *map(OpenProblem, untracked)):
+    untracked = [
+        cause
+        for cause in resolved_causes
+        if all(cause.object != problem.cause.object for problem in earlier_problems)
+    ]
+    for problem in (*earlier_problems, *map(OpenProblem, untracked)):
         # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
         if problem.cause.commit and _reverts.is_reverted(
             checkout, problem.cause.commit, _list_revisions(now)
@@ -145,9 +150,14 @@ def _iter_repairs(
             if is_observed or related
             else origin.find_changes(before, now, problem.cause) or comparison.differences
         )
-    # An edit from a red verification may have had a problem that was never seen.
-    explained = {name for entry in problems for name in entry.objects}
+    # If an edit's verification failed, the failure may have hidden another problem, which this change may fix.
+    explained_objects = {name for entry in problems for name in entry.objects}
     for change in comparison.differences:
         record = comparison.series.records.get(identify(change.object))
-        if record and record.edits[-1].was_red and not record.profile and record.object not in explained:
+        if (
+            record
+            and record.edits[-1].was_red
+            and not record.profile
+            and record.object not in explained_objects
+        ):
             yield change

@@ -20,26 +20,31 @@ def find_write_span(inputs: ChangedInputs, setting: EditedConfig) -> tuple[datet
     return _estimate_write(inputs, setting)
 
 
-def _estimate_write(inputs: ChangedInputs, setting: EditedConfig) -> tuple[datetime | None, datetime | None]:
+def _estimate_write(inputs: ChangedInputs, config: EditedConfig) -> tuple[datetime | None, datetime | None]:
     """Return the span of the reconciliation that wrote an object, or no times if it changed nothing.
 
     kustomize-controller stamps its history after the health checks. With ``wait: true``, that is after the release.
     """
-    kustomization = flux.Kustomization(inputs.snapshot.get(setting.applier or setting.object))
+    kustomization = flux.Kustomization(inputs.snapshot.get(config.applier or config.object))
     fetched = flux.Source(inputs.snapshot.get(kustomization.source)).fetched
     history = kustomization.history
     if not history or history[0].revision != kustomization.attempted:
         return fetched, kustomization.reconciled
     entry = filter_mappings(mapping_or_empty(kustomization.item, "status").get("history"))[0]
-    ended = text.parse_utc_time(flux.get_string(entry, "firstReconciled"))
-    previous = history[1].last if history[1:] else None
-    baseline = text.parse_utc_time(inputs.change.before.taken) if inputs.change.before else None
-    if ended and ended == history[0].last:
-        return (ended - extract_timedelta(entry.get("lastReconciledDuration"))).replace(microsecond=0), ended
-    if ended and previous and previous > ended:
+    end_time = text.parse_utc_time(flux.get_string(entry, "firstReconciled"))
+    previous_time = history[1].last if history[1:] else None
+    baseline_time = text.parse_utc_time(inputs.change.before.taken) if inputs.change.before else None
+    if end_time and end_time == history[0].last:
+        return (end_time - extract_timedelta(entry.get("lastReconciledDuration"))).replace(
+            microsecond=0
+        ), end_time
+    if end_time and previous_time and previous_time > end_time:
         # A revert reuses the entry of the earlier, identical content.
-        ended = history[0].last
-    elif ended and baseline and ended < baseline:
+        end_time = history[0].last
+    elif end_time and baseline_time and end_time < baseline_time:
         return None, None
     # A later reconciliation has overwritten the duration.
-    return fetched if fetched and ended and fetched <= ended else previous or baseline, ended
+    return (
+        fetched if fetched and end_time and fetched <= end_time else previous_time or baseline_time,
+        end_time,
+    )

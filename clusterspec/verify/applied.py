@@ -34,7 +34,7 @@ class Outcome:
 
 def classify_deliveries(observation: ClusterObservation) -> Outcome:
     """Classify the consumers by their state in the last observation."""
-    stopped = [
+    stalled = [
         delivery
         for delivery in observation.deliveries
         if delivery.stage in {"failed", "held"}
@@ -46,11 +46,11 @@ def classify_deliveries(observation: ClusterObservation) -> Outcome:
         if delivery.stage in {"applied", "checking"} and not is_running(delivery)
     ]
     affected = [
-        delivery for delivery in stopped if delivery.may_be_concerned or _is_redeclared(observation, delivery)
+        delivery for delivery in stalled if delivery.may_be_concerned or _is_redeclared(observation, delivery)
     ]
     unaffected = [
         delivery
-        for delivery in (*stopped, *applied)
+        for delivery in (*stalled, *applied)
         if delivery.why and delivery.stage != "checking" and delivery not in affected
     ]
     missing_history = _explain_unknown_files(observation.change)

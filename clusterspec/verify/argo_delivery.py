@@ -47,24 +47,26 @@ def iter_sync_states(
 
 
 def _compute_deliveries(
-    snapshot: Snapshot, wanted: CommitPredicate | None, change: Change
+    snapshot: Snapshot, includes_change: CommitPredicate | None, change: Change
 ) -> Iterator[Delivery]:
-    by_ref = {ref: argocd.Application(item) for ref, item in iter_applications(snapshot)}
-    if wanted is None:
-        for ref, application in by_ref.items():
+    applications = {ref: argocd.Application(item) for ref, item in iter_applications(snapshot)}
+    if includes_change is None:
+        for ref, application in applications.items():
             yield _build_delivery(ref, application, (), *application.stage(lags=False), frozenset())
         return
-    branches = _Branches(snapshot, by_ref.values(), wanted, change)
-    statuses = [_evaluate_application(ref, application, branches) for ref, application in by_ref.items()]
+    branches = _Branches(snapshot, applications.values(), includes_change, change)
+    deliveries = [
+        _evaluate_application(ref, application, branches) for ref, application in applications.items()
+    ]
     # When a comparison fails, Argo CD reports no commit, so the failure is the only sign that the commit arrived.
     if not branches.is_fetched and not any(
-        status.stage == "failed" and status.may_be_concerned for status in statuses
+        delivery.stage == "failed" and delivery.may_be_concerned for delivery in deliveries
     ):
-        statuses = [
-            replace(status, stage="under way", why="the Application does not have the commit yet")
-            for status in statuses
+        deliveries = [
+            replace(delivery, stage="under way", why="the Application does not have the commit yet")
+            for delivery in deliveries
         ]
-    yield from statuses
+    yield from deliveries
     for ref, item in snapshot.of(argocd.APPLICATION_SET_KIND).items():
         generators = [
             generator
@@ -73,7 +75,7 @@ def _compute_deliveries(
         ]
         if generators:
             generated_applications = [
-                candidate.item for candidate in by_ref.values() if argo_sets.owns(ref, candidate.item)
+                candidate.item for candidate in applications.values() if argo_sets.owns(ref, candidate.item)
             ]
             stage, reason, files = argo_sets.determine_stage(item, generators, generated_applications, change)
             yield Delivery(ref, _format_source(generators[0]), stage, reason, files=files)
@@ -96,9 +98,7 @@ def _list_commits(application: argocd.Application, source: argocd.Source) -> tup
 class _Branches:
     """Determines which tracked branches contain the change, whether or not Argo CD has fetched it yet.
 
-    Attributes:
-        is_fetched: at least one Argo CD or Flux source reports the commit.
-
+    `is_fetched` is true if at least one Argo CD or Flux source reports the commit.
     """
 
     def __init__(
@@ -114,29 +114,31 @@ class _Branches:
             for application in self._applications
             for source in _list_git_sources(application)
         ]
-        reached = [(source, commits) for source, commits in source_commits if any(map(wanted, commits))]
+        sources_with_commit = [
+            (source, commits) for source, commits in source_commits if any(map(wanted, commits))
+        ]
         fetched_by_flux = [
             flux_source
             for flux_source in flux_sources.iter_root_sources(snapshot)
             if any(map(wanted, flux_source.commits))
         ]
-        self.is_fetched = bool(reached or fetched_by_flux)
-        self._branches_with_commit = {source.target for source, _ in reached} | {
+        self.is_fetched = bool(sources_with_commit or fetched_by_flux)
+        self._branches_with_commit = {source.target for source, _ in sources_with_commit} | {
             flux_source.branch for flux_source in fetched_by_flux
         }
         # One repository may have several addresses; its commits are the same under each.
-        shared = {commit for _, commits in reached for commit in commits}
-        shared.update(commit for flux_source in fetched_by_flux for commit in flux_source.commits)
+        known_commits = {commit for _, commits in sources_with_commit for commit in commits}
+        known_commits.update(commit for flux_source in fetched_by_flux for commit in flux_source.commits)
         history = change.history if change.files is not None else None
         self._repositories = {
             normalize_repository_url(source.url)
             for source, commits in source_commits
-            if not shared.isdisjoint(commits)
+            if not known_commits.isdisjoint(commits)
             or (history and commits and history.contains(change.commit, commits[0]))
         }
         if not self._repositories and not self.is_fetched:
-            unknown = (source for source, commits in source_commits if not (history and commits))
-            self._repositories = {normalize_repository_url(source.url) for source in unknown}
+            unidentified_sources = (source for source, commits in source_commits if not (history and commits))
+            self._repositories = {normalize_repository_url(source.url) for source in unidentified_sources}
         self._tracked_branches = {
             source.target
             for source, _ in source_commits
@@ -196,8 +198,8 @@ def _evaluate_application(ref: Ref, application: argocd.Application, branches: _
         if changed_sources
         else frozenset[str]()
     )
-    lags = not all(_has_compared(application, source, branches) for source in changed_sources)
-    stage, reason = application.stage(lags=lags)
+    is_behind = not all(_has_compared(application, source, branches) for source in changed_sources)
+    stage, reason = application.stage(lags=is_behind)
     if (
         stage == "applied"
         and files
@@ -234,17 +236,17 @@ def _check_removals_and_hooks(
     application: argocd.Application, changed_sources: Sequence[argocd.Source], files: FileSet, change: Change
 ) -> tuple[SyncStage, str]:
     """Check the parts of a change that trigger no sync in Argo CD: removed objects and changed hooks."""
-    left_over, has_synced = application.left_over, application.has_synced_all
+    orphaned, has_synced = application.left_over, application.has_synced_all
     if files is None:
-        unpruned = [] if has_synced else left_over
+        unpruned = [] if has_synced else orphaned
     else:
         folders = [source.path for source in changed_sources if source.path]
-        unpruned = argo_files.find_removed_objects(left_over, files, folders, change) if left_over else []
+        unpruned = argo_files.find_removed_objects(orphaned, files, folders, change) if orphaned else []
         # An object that chart values disable does not appear in any changed manifest.
         if not (unpruned or has_synced) and any(
             "helm" in entry.fields or entry.chart for entry in application.compared
         ):
-            unpruned = left_over
+            unpruned = orphaned
     if unpruned:
         return "held", f"it does not prune, so it has left {_format_objects(unpruned)}"
     if files and not has_synced:
@@ -260,7 +262,7 @@ def _check_removals_and_hooks(
             return "held", f"only a hook differs ({join_with_and(hooks)}), which does not trigger a sync"
     return (
         "applied",
-        f"the Application has not pruned {_format_objects(left_over)}" if left_over else "",
+        f"the Application has not pruned {_format_objects(orphaned)}" if orphaned else "",
     )
 
 

@@ -36,12 +36,12 @@ def find_application_files(
 
     ``followed`` lists the Application's sources that track the branch containing the change.
     """
-    references = {f"${source.fields['ref']}" for source in followed if source.fields.get("ref")}
-    values = [
+    ref_variables = {f"${source.fields['ref']}" for source in followed if source.fields.get("ref")}
+    value_files = [
         path.partition("/")[2]
         for source in application.compared
         for path in _value_files(source)
-        if path.partition("/")[0] in references
+        if path.partition("/")[0] in ref_variables
     ]
     # A source with a ref and no path only provides value files to other sources.
     source_files = (
@@ -49,7 +49,7 @@ def find_application_files(
         for source in followed
         if source.path or not source.fields.get("ref")
     )
-    return union_files((*source_files, change.within(*values) if values else frozenset()))
+    return union_files((*source_files, change.within(*value_files) if value_files else frozenset()))
 
 
 def _find_source_files(source: argocd.Source, change: Change) -> FileSet:
@@ -60,8 +60,10 @@ def _find_source_files(source: argocd.Source, change: Change) -> FileSet:
     if "plugin" in source.fields:
         return change.within(folder) or None
     if _resolve_path(folder, "Chart.yaml") in tree:
-        values = (_resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$"))
-        return union_files((change.built_from(folder), change.within(*values), overrides))
+        value_files = (
+            _resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$")
+        )
+        return union_files((change.built_from(folder), change.within(*value_files), overrides))
     if any(_resolve_path(folder, name) in tree for name in _KUSTOMIZATIONS):
         components = mapping_or_empty(source.fields, "kustomize").get("components") or ()
         return union_files(
@@ -126,9 +128,9 @@ def changed_hooks(files: Iterable[str], synced: str, change: Change) -> list[str
     """Return the files with a sync hook that is new or changed since the last synced commit."""
     if (history := change.history) is None:
         return []
-    before = synced if history.has([synced]) else change.since
+    base_commit = synced if history.has([synced]) else change.since
 
-    def hooks(commit: str, file: str) -> list[object]:
+    def read_hooks(commit: str, file: str) -> list[object]:
         content = _read_file(history, commit, file)
         if not _HOOK.search(content):
             return []
@@ -142,7 +144,7 @@ def changed_hooks(files: Iterable[str], synced: str, change: Change) -> list[str
     return [
         file
         for file in sorted(files)
-        if any(manifest not in hooks(before, file) for manifest in hooks(change.commit, file))
+        if any(manifest not in read_hooks(base_commit, file) for manifest in read_hooks(change.commit, file))
     ]
 
 

@@ -44,13 +44,13 @@ def determine_stage(
     ``generators`` are the Git generators that read the changed branch.
     """
     if change.history is None or change.files is None:
-        unknown = (
+        unknown_reason = (
             "without a checkout, it is not known whether the change affects the ApplicationSet's generator"
         )
         return (
             ("applied", "", None)
             if _has_controller_written(applications, change.earlier)
-            else ("held", unknown, None)
+            else ("held", unknown_reason, None)
         )
     paths_before, paths_after = (
         {*_match_generator_paths(generators, change.history.tree(commit))}
@@ -130,7 +130,7 @@ def _matches_file(pattern: str, file: str) -> bool:
 
 
 def _has_application(
-    generator_path: str, applications: Iterable[JsonObject], others: Collection[str]
+    generator_path: str, applications: Iterable[JsonObject], other_generator_paths: Collection[str]
 ) -> bool:
     """Whether an Application's path lies under a generator path, and not under a more specific other one."""
     folder = _get_folder(generator_path)
@@ -140,7 +140,9 @@ def _has_application(
         for source in argocd.Application(item).compared
     )
     nested_folders = [
-        other for other in map(_get_folder, others) if globs.matches_path_or_parent(folder, other)
+        other
+        for other in map(_get_folder, other_generator_paths)
+        if globs.matches_path_or_parent(folder, other)
     ]
     return any(
         globs.matches_path_or_parent(folder, path)

@@ -38,12 +38,7 @@ _LOGIN_MISMATCH_KINDS = frozenset({"Client", "IdentityProvider"})
 class Attribution:
     """Finds the change behind a problem.
 
-    Attributes:
-        comparison: The cluster's current state compared with the run before the change.
-        checkout: The Git checkout of the cluster's repository.
-        scenarios: The current scenario results.
-        starts: Returns the objects that a scenario directly depends on.
-
+    `scenarios` holds the current results. `starts` returns the objects that a scenario directly depends on.
     """
 
     comparison: Comparison
@@ -57,33 +52,39 @@ class Attribution:
         if baseline is None:
             return entry
         before = self._rewind(entry) or baseline
-        found = self._trace(before, entry)
+        finding_origin = self._trace(before, entry)
         all_changes = (
             self.comparison.differences if before is baseline else diff.list_differences(before, now)
         )
-        current = {identify(change.object) for change in self.comparison.differences}
-        unchecked = [change for change in all_changes if identify(change.object) not in current]
-        if found and not (unchecked and self._is_repair(found.changes, current)):
+        changed_now = {identify(change.object) for change in self.comparison.differences}
+        earlier_changes = [change for change in all_changes if identify(change.object) not in changed_now]
+        if finding_origin and not (earlier_changes and self._is_repair(finding_origin.changes, changed_now)):
             is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
-            cause = _with_change(cause, found.changes, found.blame, "" if is_known else _MAY_BE_OLDER)
-            attributed = _attach(entry, _advise(cause, entry, found.changes), before, found)
+            cause = _with_change(
+                cause, finding_origin.changes, finding_origin.blame, "" if is_known else _MAY_BE_OLDER
+            )
+            attributed = _build_attributed_entry(
+                entry, _add_review_advice(cause, entry, finding_origin.changes), before, finding_origin
+            )
             return replace(attributed, is_on_path=True)
         # The revert or the repair of an earlier change is on the path, but has probably only uncovered the problem.
-        repair = found or (origin.FindingOrigin() if before is baseline else self._trace(baseline, entry))
-        if not (repair or self._was_checked_before(entry)):
+        repair_origin = finding_origin or (
+            origin.FindingOrigin() if before is baseline else self._trace(baseline, entry)
+        )
+        if not (repair_origin or self._was_checked_before(entry)):
             return entry
-        others = _prefer_significant(_filter_deliberate(all_changes) or all_changes)
-        changes = [*{change.object: change for change in (*others, *found.changes)}.values()]
-        blame = self._find_commit(changes) if changes else repair.blame
-        if not (changes or repair):
+        candidates = _prefer_significant(_filter_deliberate(all_changes) or all_changes)
+        changes = [*{change.object: change for change in (*candidates, *finding_origin.changes)}.values()]
+        blame = self._find_commit(changes) if changes else repair_origin.blame
+        if not (changes or repair_origin):
             blame = self._find_commit_by_revision(baseline)
-        if not (changes or repair or blame.range):
+        if not (changes or repair_origin or blame.range):
             return entry
-        found = origin.FindingOrigin(tuple(changes or repair.changes), blame)
-        cause = _with_change(cause, found.changes, blame, "" if repair else _OFF_PATH)
+        finding_origin = origin.FindingOrigin(tuple(changes or repair_origin.changes), blame)
+        cause = _with_change(cause, finding_origin.changes, blame, "" if repair_origin else _OFF_PATH)
         # The revert that is on the path remains a candidate, so another commit is not certain enough to undo.
-        cause = replace(cause, revert="") if repair else cause
-        return _attach(entry, cause, before if changes else baseline, found)
+        cause = replace(cause, revert="") if repair_origin else cause
+        return _build_attributed_entry(entry, cause, before if changes else baseline, finding_origin)
 
     def attribute_warning(self, entry: DigestEntry) -> DigestEntry:
         """Return a warning with its commit, if it names or depends on a changed object.
@@ -98,9 +99,9 @@ class Attribution:
             changes = _prefer_significant(origin.find_changes(before, now, cause))
         if not any(map(unresolved.affects_behaviour, changes)):
             return entry
-        found = origin.FindingOrigin(tuple(changes), self._find_commit(changes))
-        cause = replace(_with_change(cause, changes, found.blame), revert="")
-        return replace(_attach(entry, cause, before, found), is_on_path=True)
+        finding_origin = origin.FindingOrigin(tuple(changes), self._find_commit(changes))
+        cause = replace(_with_change(cause, changes, finding_origin.blame), revert="")
+        return replace(_build_attributed_entry(entry, cause, before, finding_origin), is_on_path=True)
 
     def _find_mentioned_changes(self, cause: Cause) -> list[Difference]:
         """Return the changed objects that a finding is about, or that it names. A route is named by its hosts."""
@@ -115,9 +116,9 @@ class Attribution:
         return [change for change in self.comparison.differences if is_mentioned(change.object)]
 
     def _rewind(self, entry: DigestEntry) -> Fingerprint | None:
-        """Return the baseline without the earlier edits that no result has cleared of this problem.
+        """Return the baseline from before the earlier edits that no result has ruled out as this problem's cause.
 
-        Edits that this change reverts are left out too, so that they and their revert cancel out.
+        Edits that the current change reverts are rewound too, so that each edit and its revert cancel out.
         """
         series = self.comparison.series
         if not series.records:
@@ -142,13 +143,13 @@ class Attribution:
             else [earlier.run]
         )
         for run in runs:
-            failures = [old for result in run.scenarios for old in unresolved.list_failures(result)]
+            failures = [failure for result in run.scenarios for failure in unresolved.list_failures(result)]
             is_hidden = any(
                 not (
-                    hosts.isdisjoint((*old.affects, *old.hosts))
-                    and subjects.isdisjoint((old.object, *old.effects))
+                    hosts.isdisjoint((*failure.affects, *failure.hosts))
+                    and subjects.isdisjoint((failure.object, *failure.effects))
                 )
-                for old in failures
+                for failure in failures
             )
             for result in () if is_hidden or not unresolved.is_in_run_scope(run, cause) else run.scenarios:
                 # A check covers many objects, whereas a journey ends at its first failure.
@@ -173,11 +174,11 @@ class Attribution:
             for name in _undoing.list_blamed_objects(problem)
         }
 
-    def _is_repair(self, changes: Sequence[Difference], current: set[Ref]) -> bool:
-        """Whether the current change has made these edits, and only to the objects of open problems."""
+    def _is_repair(self, changes: Sequence[Difference], changed_now: set[Ref]) -> bool:
+        """Whether all these edits belong to the current change and affect only objects blamed for open problems."""
         return (
             bool(changes)
-            and {identify(change.object) for change in changes} <= current & self._list_blamed_objects()
+            and {identify(change.object) for change in changes} <= changed_now & self._list_blamed_objects()
         )
 
     def _trace(self, before: Fingerprint, entry: DigestEntry) -> origin.FindingOrigin:
@@ -250,7 +251,7 @@ class Attribution:
             earlier and earlier.last_result(promises.STILL_SERVED),
             next((result for result in self.scenarios if result.id == promises.STILL_SERVED), None),
         )
-        then, now = (
+        old_requests, new_requests = (
             {
                 response.seen
                 for response in served.load_served_entries(record)
@@ -258,7 +259,7 @@ class Attribution:
             }
             for record in records
         )
-        return not then or then != now
+        return not old_requests or old_requests != new_requests
 
     def _find_commit(self, changes: Sequence[Difference]) -> Blame:
         """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
@@ -275,13 +276,13 @@ class Attribution:
     def _find_commit_by_revision(self, before: Fingerprint) -> Blame:
         """Find the commit from the applied revisions, for invisible changes such as a Secret's value."""
         now = self.comparison.now
-        moved = (
+        revision_changes = (
             (revision.applier, diff.find_revision_change(before, now, revision.applier))
             for revision in now.revisions
         )
         blames = (
             commits.blame_folder(Difference(applier, "changed", revisions=revisions), self.checkout)
-            for applier, revisions in moved
+            for applier, revisions in revision_changes
             if revisions
         )
         unique_blames = {
@@ -302,19 +303,19 @@ def _filter_deliberate(changes: Sequence[Difference]) -> list[Difference]:
     return [difference for difference in changes if difference.range or difference.is_by_hand]
 
 
-def _attach(
-    entry: DigestEntry, cause: Cause, before: Fingerprint, found: origin.FindingOrigin
+def _build_attributed_entry(
+    entry: DigestEntry, cause: Cause, before: Fingerprint, finding_origin: origin.FindingOrigin
 ) -> AttributedEntry:
     return replace(
         AttributedEntry.of(entry),
         cause=cause,
-        original_values=_records.read_original_values(before, found.changes),
-        commits=tuple(commit.id for commit in found.blame.candidates),
+        original_values=_records.read_original_values(before, finding_origin.changes),
+        commits=tuple(commit.id for commit in finding_origin.blame.candidates),
     )
 
 
-def _advise(cause: Cause, entry: DigestEntry, changes: Sequence[Difference]) -> Cause:
-    """Begin the advice with the change, unless a rule has found the mistake in an object."""
+def _add_review_advice(cause: Cause, entry: DigestEntry, changes: Sequence[Difference]) -> Cause:
+    """Prefix the remediation with advice to review the change, unless a rule has already located the mistake."""
     if origin.parse_finding_object(cause.object).kind in _LOGIN_MISMATCH_KINDS:
         return _blame_changed_side(cause, changes)
     advice = "" if _LOG_ADVICE.fullmatch(cause.remediation) else cause.remediation
@@ -340,23 +341,26 @@ def _prefer_significant(changes: Iterable[Difference]) -> list[Difference]:
 def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, caveat: str = "") -> Cause:
     descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
-    rest = (
+    omitted = (
         [text.pluralize(len(descriptions) - _CHANGES_SHOWN, "more object")]
         if descriptions[_CHANGES_SHOWN:]
         else []
     )
-    limit = _KEPT_SERVICE_ACCOUNT if blame.range and any(map(_adds_service_account, changes)) else ""
-    parts = (caveat, *descriptions[:_CHANGES_SHOWN], *rest, when, str(blame), limit)
+    revert_caveat = _KEPT_SERVICE_ACCOUNT if blame.range and any(map(_adds_service_account, changes)) else ""
+    parts = (caveat, *descriptions[:_CHANGES_SHOWN], *omitted, when, str(blame), revert_caveat)
     return replace(
         cause,
         change="; ".join(filter(None, parts)),
         commit=blame.commit.id if blame.commit else "",
-        revert="" if limit else blame.revert,
+        revert="" if revert_caveat else blame.revert,
     )
 
 
 def _adds_service_account(change: Difference) -> bool:
-    """The API server copies the field to the deprecated `serviceAccount`, and restores it from there."""
+    """Whether a change adds `serviceAccountName`, which a revert cannot remove.
+
+    The API server copies the field to the deprecated `serviceAccount`, and restores it from there.
+    """
     return change.action == "changed" and any(
         field.action == "added" and field.path.endswith("template.spec.serviceAccountName")
         for field in change.fields

@@ -39,12 +39,8 @@ class Baseline:
     Without a target, the baseline is the newest run in which the objects differed, so a check after the change does
     not hide it. If a verification has already seen the current objects, its baseline is reused.
 
-    Args:
-        out: The directory of the saved runs.
-        cluster: The name of the cluster.
-        target: The commit to verify, if any.
-        before: The run made just before executing a user's command. If given, it is the baseline.
-
+    `out` is the directory of the saved runs, and `target` is the commit to verify. `before` is the run made just
+    before executing a user's command; if given, it is the baseline.
     """
 
     def __init__(

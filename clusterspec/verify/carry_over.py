@@ -1,4 +1,4 @@
-"""Completes a verdict with lost data and the open problems of earlier verifications, and saves them for the next."""
+"""Adds data losses and the unresolved problems of earlier verifications to a verdict, and saves the state file."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ _REPORTED_ONCE = frozenset({LOGIN_ADDED.reason, NEW_ERROR_LOGGED.reason, UNPUBLI
 """Warnings that only the first check after a change can report."""
 _RECENT_RUNS = 4
 
-_Tracked = tuple[AttributedEntry | None, OpenProblem | None]
+_TrackedEntry = tuple[AttributedEntry | None, OpenProblem | None]
 """An entry to report, and its record for the next verification."""
 
 
@@ -51,7 +51,6 @@ class CarryOver:
 
     Attributes:
         out: The directory of the saved runs.
-        cluster: The name of the cluster.
         allowed_losses: The PVCs, as "namespace/name", whose data the user intends to delete.
         first_run: The id of this verification's first run; by default, that of the newest run.
         accepts_changes: Whether to close the records and warnings of all changes that have no open problem.
@@ -81,14 +80,14 @@ class CarryOver:
                 *(replace(entry, cause=replace(entry.cause, warning=False)) for entry in regressions),
             )
         ]
-        problems, open_problems = _split(self._iter_problems(observed, newest_run))
+        problems, open_problems = _split_tracked(self._iter_problems(observed, newest_run))
         reported = {get_finding_key(entry.cause) for entry in problems}
         new_warnings = [
             AttributedEntry.of(entry)
             for entry in (*data.warnings, *verification.warnings)
             if get_finding_key(entry.cause) not in reported
         ]
-        warnings, open_warnings = _split(self._iter_warnings(new_warnings, reported, newest_run))
+        warnings, open_warnings = _split_tracked(self._iter_warnings(new_warnings, reported, newest_run))
         outcome = _records.Outcome(
             self.first_run or newest_run,
             verification.coverage.objects,
@@ -125,9 +124,9 @@ class CarryOver:
             [repairs.guard(entry, comparison.now, self.checkout) for entry in entries]
             for entries in (problems, warnings)
         )
-        return self._present(replace(verification, notes=tuple(notes)), problems, warnings)
+        return self._build_final_verdict(replace(verification, notes=tuple(notes)), problems, warnings)
 
-    def _present(
+    def _build_final_verdict(
         self, verification: Verification, problems: list[AttributedEntry], warnings: list[AttributedEntry]
     ) -> Verification:
         reported = {get_finding_key(entry.cause) for entry in problems}
@@ -142,15 +141,15 @@ class CarryOver:
             ]
             problems = [_faults.dismiss_provoked_suspect(entry, results) for entry in problems]
         problems, warnings = _faults.merge_by_fault(problems, warnings)
-        carried = sum(entry.is_carried for entry in problems)
+        carried_count = sum(entry.is_carried for entry in problems)
         return replace(
             verification,
             colour="red" if problems else verification.colour,
             problems=tuple(
-                replace(entry, is_new=not entry.is_carried and (entry.is_new or bool(carried)))
+                replace(entry, is_new=not entry.is_carried and (entry.is_new or bool(carried_count)))
                 for entry in problems
             ),
-            carried=carried,
+            carried=carried_count,
             warnings=tuple(warnings),
             # Whether the change has caused these is unknown.
             unobserved=tuple(
@@ -191,47 +190,55 @@ class CarryOver:
     def _is_suppressed(self, cause: Cause) -> bool:
         return data_changes.is_suppressed(self.observation.snapshot, cause, self.accepted)
 
-    def _iter_problems(self, observed: Sequence[AttributedEntry], newest_run: str) -> Iterator[_Tracked]:
+    def _iter_problems(self, observed: Sequence[AttributedEntry], newest_run: str) -> Iterator[_TrackedEntry]:
         stored = self.observation.comparison.state.problems
         for entry in observed:
-            known = next((problem for problem in stored if _is_reported(problem, entry)), None)
-            if known is None:
-                yield self._open(entry, newest_run)
-            elif self._has_new_cause(entry, known):
+            open_problem = next((problem for problem in stored if _is_reported(problem, entry)), None)
+            if open_problem is None:
+                yield self._track_new_problem(entry, newest_run)
+            elif self._has_new_cause(entry, open_problem):
                 yield entry, _make_record(entry, self._baseline_id, newest_run)
             else:
-                yield self._carry(entry, known), replace(known, last_seen=newest_run)
+                yield self._carry_over(entry, open_problem), replace(open_problem, last_seen=newest_run)
         for problem in stored:
             if not any(_is_reported(problem, entry) for entry in observed):
                 is_open, cause = self._recheck(problem)
                 is_shown = cause and not self._is_suppressed(cause)
                 entry = (
-                    self._carry(AttributedEntry(cause, problem.scenarios), problem)
+                    self._carry_over(AttributedEntry(cause, problem.scenarios), problem)
                     if cause and is_shown
                     else None
                 )
                 yield entry, problem if is_open else None
 
-    def _has_new_cause(self, entry: AttributedEntry, known: OpenProblem) -> bool:
-        """Whether the change behind a known problem has been undone, and the current one has caused it again."""
+    def _has_new_cause(self, entry: AttributedEntry, open_problem: OpenProblem) -> bool:
+        """Whether the change behind an open problem was undone, and the current change caused the problem again."""
         comparison = self.observation.comparison
-        if known.baseline == self._baseline_id or comparison.before is None or not self._is_reverted(known):
+        if (
+            open_problem.baseline == self._baseline_id
+            or comparison.before is None
+            or not self._is_reverted(open_problem)
+        ):
             return False
-        if _undoing.is_reverted(known, comparison.before, self.checkout):
+        if _undoing.is_reverted(open_problem, comparison.before, self.checkout):
             return bool(entry.cause.change) and self._is_introduced(entry)
-        if _records.keeps_changed_value(comparison.before, comparison.now, known.original_values):
+        if _records.keeps_changed_value(comparison.before, comparison.now, open_problem.original_values):
             return False  # The revert is in Git, but has not changed the field in the cluster.
         edited = entry.objects & {identify(change.object) for change in comparison.differences}
         # The same symptom can outlast a revert, as in a DNS cache, so an edit nearby does not make it new.
-        is_close = not edited.isdisjoint({entry.cause.object, *_undoing.list_blamed_objects(known)})
-        return entry.is_on_path and bool(edited) and (is_close or not is_among(entry.cause, [known.cause]))
+        is_close = not edited.isdisjoint({entry.cause.object, *_undoing.list_blamed_objects(open_problem)})
+        return (
+            entry.is_on_path
+            and bool(edited)
+            and (is_close or not is_among(entry.cause, [open_problem.cause]))
+        )
 
     def _is_introduced(self, entry: DigestEntry) -> bool:
         comparison = self.observation.comparison
         return all(comparison.is_introduced(scenario, entry.cause) for scenario in entry.scenarios)
 
-    def _open(self, entry: AttributedEntry, newest_run: str) -> _Tracked:
-        """Attribute a problem to the change that began it. Also return its record, unless it may be older."""
+    def _track_new_problem(self, entry: AttributedEntry, newest_run: str) -> _TrackedEntry:
+        """Attribute a problem to the change that introduced it. Its record is None if it may predate all changes."""
         comparison, cause = self.observation.comparison, entry.cause
         earlier, before = comparison.earlier, comparison.before
         if earlier is None:
@@ -239,19 +246,21 @@ class CarryOver:
         if not self._is_introduced(entry):
             spans = (comparison.find_unverified_change(scenario, cause) for scenario in entry.scenarios)
             if span := next(filter(None, spans), None):
-                source = origin.trace_finding(*span, cause, self.checkout)
-                first = _make_record(
+                finding_origin = origin.trace_finding(*span, cause, self.checkout)
+                record = _make_record(
                     replace(
                         entry,
-                        cause=data_changes.describe_change(cause, source.changes, source.blame),
-                        original_values=_records.read_original_values(span[0], source.changes),
-                        commits=tuple(commit.id for commit in source.blame.candidates),
+                        cause=data_changes.describe_change(
+                            cause, finding_origin.changes, finding_origin.blame
+                        ),
+                        original_values=_records.read_original_values(span[0], finding_origin.changes),
+                        commits=tuple(commit.id for commit in finding_origin.blame.candidates),
                         is_carried=True,
                     ),
                     self._baseline_id,
                     newest_run,
                 )
-                return self._carry(entry, first), first
+                return self._carry_over(entry, record), record
             if before and unresolved.is_edited(before, comparison.now, cause):
                 cause = replace(cause, change=f"{_EDITED}; {cause.change}", revert="")
                 entry = replace(entry, cause=cause, is_carried=True)
@@ -264,31 +273,38 @@ class CarryOver:
             return entry, None
         return entry, _make_record(entry, self._baseline_id, newest_run)
 
-    def _carry(self, entry: AttributedEntry, known: OpenProblem) -> AttributedEntry:
-        """Return an observation with the attribution of its open problem."""
-        comparison, first = self.observation.comparison, known.cause
-        is_repeated, change, revert = known.baseline == self._baseline_id, first.change, first.revert
-        if not is_repeated or (known.is_older and not change.startswith(_EDITED)):
-            is_reverted = self._is_reverted(known)
+    def _carry_over(self, entry: AttributedEntry, open_problem: OpenProblem) -> AttributedEntry:
+        """Return an observed problem with the change, commit and revert command stored for its open problem."""
+        comparison, original_cause = self.observation.comparison, open_problem.cause
+        is_repeated, change, revert = (
+            open_problem.baseline == self._baseline_id,
+            original_cause.change,
+            original_cause.revert,
+        )
+        if not is_repeated or (open_problem.is_older and not change.startswith(_EDITED)):
+            is_reverted = self._is_reverted(open_problem)
             edits = (
                 origin.find_changes(comparison.before, comparison.now, entry.cause)
                 if comparison.before
                 else []
             )
-            later = [] if is_reverted else [f"then {edit.object}: {edit.what}" for edit in edits[:1]]
+            later_edits = [] if is_reverted else [f"then {edit.object}: {edit.what}" for edit in edits[:1]]
             change = "; ".join(
-                filter(None, (_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change, *later))
+                filter(
+                    None,
+                    (_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change, *later_edits),
+                )
             )
             # A rollback to a Deployment's revision would also discard every edit since.
-            is_outdated = not revert.startswith("git ") and self._has_further_edits(known)
+            is_outdated = not revert.startswith("git ") and self._has_further_edits(open_problem)
             revert = "" if is_reverted or is_outdated else revert
         return replace(
             entry,
-            cause=replace(entry.cause, change=change, commit=first.commit, revert=revert),
-            original_values={name: {} for name in _undoing.list_blamed_objects(known)},
-            commits=known.commits or tuple(filter(None, [first.commit])),
-            is_on_path=known.is_on_path,
-            is_carried=known.is_older or not is_repeated,
+            cause=replace(entry.cause, change=change, commit=original_cause.commit, revert=revert),
+            original_values={name: {} for name in _undoing.list_blamed_objects(open_problem)},
+            commits=open_problem.commits or tuple(filter(None, [original_cause.commit])),
+            is_on_path=open_problem.is_on_path,
+            is_carried=open_problem.is_older or not is_repeated,
         )
 
     def _has_further_edits(self, problem: OpenProblem) -> bool:
@@ -299,13 +315,15 @@ class CarryOver:
         )
 
     def _iter_warnings(
-        self, observed: Sequence[AttributedEntry], problems: Collection[tuple[str, str]], newest_run: str
-    ) -> Iterator[_Tracked]:
+        self, observed: Sequence[AttributedEntry], problem_keys: Collection[tuple[str, str]], newest_run: str
+    ) -> Iterator[_TrackedEntry]:
         stored = self.observation.comparison.state.warnings
         for entry in observed:
-            known = next((warning for warning in stored if is_among(entry.cause, [warning.cause])), None)
-            if known and entry.scenarios and not self._is_reverted(known):
-                yield self._carry(entry, known), replace(known, last_seen=newest_run)
+            open_warning = next(
+                (warning for warning in stored if is_among(entry.cause, [warning.cause])), None
+            )
+            if open_warning and entry.scenarios and not self._is_reverted(open_warning):
+                yield self._carry_over(entry, open_warning), replace(open_warning, last_seen=newest_run)
             else:
                 # An application logs many errors once, when it starts.
                 is_noise = entry.reason == NEW_ERROR_LOGGED.reason and (
@@ -315,11 +333,11 @@ class CarryOver:
                 yield entry, _make_record(entry, self._baseline_id, newest_run) if is_tracked else None
         for warning in stored:
             cause = warning.cause
-            is_replaced = get_finding_key(cause) in problems or is_among(
+            is_replaced = get_finding_key(cause) in problem_keys or is_among(
                 cause, [new.cause for new in observed]
             )
             if not (is_replaced or self._is_suppressed(cause) or self._has_warning_ended(warning)):
-                yield self._carry(AttributedEntry(cause, warning.scenarios), warning), warning
+                yield self._carry_over(AttributedEntry(cause, warning.scenarios), warning), warning
 
     def _has_warning_ended(self, warning: OpenProblem) -> bool:
         if self._is_reverted(warning):
@@ -335,7 +353,7 @@ class CarryOver:
         return False
 
     def _recheck(self, problem: OpenProblem) -> tuple[bool, Cause | None]:
-        """Return whether a problem that the verdict lacks is still open, and the finding to report, if any."""
+        """For a stored problem that was not observed, return whether it is still open, and any finding to report."""
         observation, cause = self.observation, problem.cause
         subject, now = origin.parse_finding_object(cause.object), observation.comparison.now
         if observation.pending or observation.snapshot.namespace not in {"", subject.namespace}:
@@ -369,7 +387,7 @@ class CarryOver:
         return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
 
 
-def _split(tracked: Iterator[_Tracked]) -> tuple[list[AttributedEntry], list[OpenProblem]]:
+def _split_tracked(tracked: Iterator[_TrackedEntry]) -> tuple[list[AttributedEntry], list[OpenProblem]]:
     pairs = [*tracked]
     return [entry for entry, _ in pairs if entry], [problem for _, problem in pairs if problem]
 

@@ -49,12 +49,10 @@ class Change:
     """The difference between two commits, as checked by ``clusterspec verify``.
 
     Attributes:
-        history: The Git checkout, if there is one.
         since: The commit before the change.
         commit: The last commit of the change.
         files: The changed files, with both names of a renamed file; None unless a checkout has both commits.
-        comparison: The latest cluster snapshot compared with the baseline (the last saved run before the change);
-            None before the first snapshot.
+        comparison: The latest cluster snapshot compared with the baseline; None before the first snapshot.
         asked: The time at which the verification began.
 
     """
@@ -102,11 +100,8 @@ class Change:
     ) -> BuildInputs | None:
         """Return the repository files needed to build some paths of an artifact, or None if they are unknown.
 
-        Args:
-            places: The folders, charts or files to build, as paths in the artifact.
-            routes: How repository files are copied into the artifact. By default, their paths are unchanged.
-            whole: Whether to treat every file of the artifact as an input.
-
+        `places` are the folders, charts or files to build. `routes` describe how repository files are copied into the
+        artifact; by default, their paths are unchanged. With `whole`, every file of the artifact counts as an input.
         """
         key = places, routes, whole
         if key not in self._inputs_cache:
@@ -117,13 +112,15 @@ class Change:
                     self._inputs_cache[key] = self._read(artifact, places, len(routes), whole=whole)
         return self._inputs_cache[key]
 
-    def _read(self, artifact: Artifact, places: tuple[str, ...], routes: int, *, whole: bool) -> BuildInputs:
-        files_by_route, generated = [set[str]() for _ in range(routes)], dict[str, set[str]]()
+    def _read(
+        self, artifact: Artifact, artifact_paths: tuple[str, ...], route_count: int, *, whole: bool
+    ) -> BuildInputs:
+        files_by_route, generated = [set[str]() for _ in range(route_count)], dict[str, set[str]]()
         present = set[str]()
         for commit in (self.since, self.commit):
             tree = artifact.tree(commit)
             present.clear()
-            for inputs in (KustomizeInputs(artifact, location, (commit,)) for location in places):
+            for inputs in (KustomizeInputs(artifact, location, (commit,)) for location in artifact_paths):
                 for path in tree if whole else inputs.read:
                     for route, file in tree[path]:
                         files_by_route[route].add(file)

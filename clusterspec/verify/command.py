@@ -49,9 +49,7 @@ def query_identity(access: Kubeconfig) -> str | None:
 def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -> str:
     """Run a command with a kubeconfig that holds only this cluster. Return its error, or "" on success.
 
-    Raises:
-        UserError: the cluster does not have this identity, or the command selects another cluster.
-
+    Raises ``UserError`` if the cluster does not have this identity, or the command selects another cluster.
     """
     command, identities = Command(words, os.environ, Path.cwd()), Identities(_WORKSTATION)
     if identity and (actual := identities.query(access)) != identity:

@@ -35,11 +35,7 @@ _HINTS = {
 class Forge:
     """A client for the commit status API of a Git hosting service.
 
-    Attributes:
-        api: The base URL of the API.
-        repository: The repository, as "owner/name".
-        link: The URL of the CI run that the status links to, or "".
-
+    `api` is its base URL, `repository` is "owner/name", and `link` is the URL of the CI run to link to, or "".
     """
 
     api: str
@@ -51,11 +47,8 @@ class Forge:
     def from_url(cls, address: str, environment: Mapping[str, str]) -> Forge:
         """Create a client from a repository's web URL, or from the current CI workflow if the URL is "".
 
-        The repository's API URL is also accepted, and is required for GitHub Enterprise Server.
-
-        Raises:
-            UserError: the address or the token is missing or malformed.
-
+        The repository's API URL is also accepted, and is required for GitHub Enterprise Server. Raises ``UserError``
+        if the address or the token is missing or malformed.
         """
         workflow_url = "/".join(
             environment.get(name, "") for name in ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY")

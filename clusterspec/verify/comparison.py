@@ -43,9 +43,8 @@ class Comparison:
     Attributes:
         earlier: The baseline run, if any.
         before: The fingerprint of the baseline run, if known.
-        now: The current fingerprint.
         repeated: The baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
-        state: What earlier verifications have left open.
+        state: The open problems and records from the state file.
         series: The changed objects of earlier verifications that are still open.
 
     """
@@ -91,8 +90,10 @@ class Comparison:
         if self.repeated is None:
             return True
         verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
-        seen = findings.RunFinding(cause.object, cause.reason, scenarios)
-        return findings.would_have_shown(seen, findings.extract_from_results(self.repeated.results), verdicts)
+        finding = findings.RunFinding(cause.object, cause.reason, scenarios)
+        return findings.would_have_shown(
+            finding, findings.extract_from_results(self.repeated.results), verdicts
+        )
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:
@@ -216,13 +217,15 @@ class Comparison:
     def _rejects_more_pods(self, scenario: str, cause: Cause) -> bool:
         """Whether the change made a quota or webhook reject the pods of further workloads."""
         is_dry_run = scenario == POD_DRY_RUN
-        last = self.earlier.last_result(scenario) if self.earlier and is_dry_run else None
-        old_causes = (old for old in (last.diagnosis if last else ()) if old.object == cause.object)
+        last_result = self.earlier.last_result(scenario) if self.earlier and is_dry_run else None
+        old_causes = (
+            old for old in (last_result.diagnosis if last_result else ()) if old.object == cause.object
+        )
         # A run of an earlier release may not list the workloads.
         rejected_before = {workload for old in old_causes for workload in old.effects}
-        further = tuple(workload for workload in cause.effects if workload not in rejected_before)
-        return bool(rejected_before and further) and self._may_have_caused_rejection(
-            replace(cause, effects=further)
+        newly_rejected = tuple(workload for workload in cause.effects if workload not in rejected_before)
+        return bool(rejected_before and newly_rejected) and self._may_have_caused_rejection(
+            replace(cause, effects=newly_rejected)
         )
 
     def _is_on_a_changed_path(self, cause: Cause) -> bool:

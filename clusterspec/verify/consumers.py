@@ -45,12 +45,9 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Delivery:
-    """The sync state of one consumer.
+    """The sync state of one consumer (`object`) with respect to its source.
 
     Attributes:
-        object: The consumer.
-        source: The name of the consumer's source.
-        stage: The sync progress, such as "applied", "behind" or "failed".
         why: The reason for the stage; for "applied", anything that was deliberately left undone.
         folder: The consumer's path in the source.
         files: The changed files that affect the consumer; None if unknown.

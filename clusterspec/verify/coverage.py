@@ -21,8 +21,8 @@ class ObjectCoverage:
     """The evidence for one changed object.
 
     Attributes:
-        detail: What was observed, such as "only became Ready".
-        next_step: What would exercise the object; "" if something has.
+        detail: The observation, such as "only became Ready".
+        next_step: Advice on how to exercise the object; "" if it was exercised.
         scenarios: The ids of the scenarios that exercised the object.
         is_dormant: Whether no pod or Job has started with the new version.
         is_earlier: Whether only an earlier change has edited the object.
@@ -49,10 +49,7 @@ class ObjectCoverage:
 class Coverage:
     """The evidence for a change.
 
-    Attributes:
-        objects: The changed objects, weakest evidence first.
-        unknown_reason: Why the changed objects are not known; "" if they are.
-
+    `objects` is sorted weakest evidence first. `unknown_reason` says why the changed objects are unknown, or is "".
     """
 
     objects: tuple[ObjectCoverage, ...] = ()

@@ -1,4 +1,4 @@
-"""Assigns each changed object its strongest evidence, and says what would test the objects that nothing exercised."""
+"""Determines how well each changed object was tested, and suggests how to test the objects that were not."""
 
 from __future__ import annotations
 
@@ -37,14 +37,9 @@ def measure_coverage(
 ) -> Coverage:
     """Return the coverage of the changed objects, including those that earlier verifications left open.
 
-    Args:
-        snapshot: The cluster's objects after the change.
-        comparison: The changes since the baseline.
-        scenarios: The results of all checks and scenarios.
-        find_starts: Returns the objects that a scenario is about.
-        new_failures: The ids of the scenarios that the change broke. One that failed before as well tests nothing.
-        advice: How to run the scenarios that this verification did not run; "" if all relevant ones ran.
-
+    `find_starts` returns the objects that a scenario is about. `new_failures` holds the ids of the scenarios that the
+    change broke; a scenario that also failed before tests nothing. `advice` says how to run the scenarios that this
+    verification skipped, or is "" if all relevant ones ran.
     """
     if comparison.before is None:
         return Coverage(unknown_reason="the changed objects are unknown without a baseline")
@@ -70,13 +65,13 @@ def measure_coverage(
     if not changes:
         return Coverage(unknown_reason=unknown_reason)
     activation = Activation(snapshot, comparison.now)
-    current = _Assessor(snapshot, activation, trace_usage(comparison.now), advice)
-    entries = {change.object: current.assess(change) for change in changes if change.action != "removed"}
+    assessor = _CoverageAssessor(snapshot, activation, trace_usage(comparison.now), advice)
+    entries = {change.object: assessor.assess(change) for change in changes if change.action != "removed"}
     if removals := [change for change in changes if change.action == "removed"]:
-        former = _Assessor(
+        removal_assessor = _CoverageAssessor(
             snapshot, activation, trace_usage(comparison.series.rewind() or comparison.before), advice
         )
-        entries |= {change.object: former.assess_removal(change) for change in removals}
+        entries |= {change.object: removal_assessor.assess_removal(change) for change in removals}
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
     objects = (replace(entry, is_earlier=identify(ref) not in edited) for ref, entry in entries.items())
@@ -104,7 +99,7 @@ def _inherit_from_generated(entries: dict[Ref, ObjectCoverage], changes: Sequenc
         )
 
 
-class _Assessor:
+class _CoverageAssessor:
     def __init__(self, snapshot: Snapshot, activation: Activation, usage: Usage, advice: str) -> None:
         self._snapshot, self._activation, self._usage, self._advice = snapshot, activation, usage, advice
 
@@ -115,20 +110,25 @@ class _Assessor:
         if workloads and all(workload.kind in BATCH_KINDS for workload in workloads):
             return self._assess_batch(change, workloads)
         is_idle = ref.kind in CONTROLLER_KINDS and not self._activation.is_ready(ref)
-        if not is_idle and (used := self._find_use(ref)):
-            return used
+        if not is_idle and (coverage := self._find_use(ref)):
+            return coverage
         if self._activation.is_ready(ref):
-            return ObjectCoverage(ref, "ready", "only became Ready", self._advise(ref))
-        if ready := next(filter(self._activation.is_ready, workloads), None):
-            return ObjectCoverage(ref, "ready", f"{ready} is Ready, but was not used", self._advise(ready))
+            return ObjectCoverage(ref, "ready", "only became Ready", self._suggest_next_step(ref))
+        if ready_workload := next(filter(self._activation.is_ready, workloads), None):
+            return ObjectCoverage(
+                ref,
+                "ready",
+                f"{ready_workload} is Ready, but was not used",
+                self._suggest_next_step(ready_workload),
+            )
         detail = "has no Ready pod" if is_idle else "applied, but not seen in use since the change"
-        return ObjectCoverage(ref, "not-run", detail, self._advise(ref))
+        return ObjectCoverage(ref, "not-run", detail, self._suggest_next_step(ref))
 
     def assess_removal(self, change: Difference) -> ObjectCoverage:
         if outdated := self._find_outdated(change):
             return outdated
-        if used := self._find_use(change.object):
-            return replace(used, detail=f"removed; its application: {used.detail}")
+        if coverage := self._find_use(change.object):
+            return replace(coverage, detail=f"removed; its application: {coverage.detail}")
         return ObjectCoverage(
             change.object, "not-run", "removed", "If nothing still needs it, pass --accept-changes."
         )
@@ -146,8 +146,8 @@ class _Assessor:
     def _assess_batch(self, change: Difference, workloads: Sequence[Ref]) -> ObjectCoverage:
         ref = change.object
         for workload in workloads:
-            if workload in self._usage.scenarios and (used := self._find_use(workload)):
-                return replace(used, object=ref)
+            if workload in self._usage.scenarios and (coverage := self._find_use(workload)):
+                return replace(coverage, object=ref)
             if job := self._activation.find_completed_job(workload, change):
                 return ObjectCoverage(ref, "exercised", f"{job} completed after the change")
         workload = workloads[0]
@@ -175,10 +175,10 @@ class _Assessor:
             return ObjectCoverage(ref, "exercised", detail, scenarios=tuple(names))
         if host := self._usage.answering_hosts.get(ref):
             detail = f"only responded to an anonymous request to {host}"
-            return ObjectCoverage(ref, "answered", detail, self._advise(ref))
+            return ObjectCoverage(ref, "answered", detail, self._suggest_next_step(ref))
         return None
 
-    def _advise(self, ref: Ref) -> str:
+    def _suggest_next_step(self, ref: Ref) -> str:
         if host := self._usage.find_host(ref):
             action = f"uses {host}"
         elif ref.kind in {*CONTROLLER_KINDS, "Service"}:

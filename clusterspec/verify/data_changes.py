@@ -129,14 +129,17 @@ def _list_expected_volumes(comparison: Comparison) -> list[Binding]:
         fingerprints += (
             other for other in unverified if other.cluster and other.cluster == comparison.now.cluster
         )
-    seen = (
+    observed_bindings = (
         binding
         for fingerprint in reversed(fingerprints)
         if fingerprint
         for binding in _list_bindings(fingerprint)
     )
     # The newest record wins, because the reclaim policy can change.
-    newest = {(name, volume.name, volume.uid): (name, volume) for name, volume in (*state.volumes, *seen)}
+    newest = {
+        (name, volume.name, volume.uid): (name, volume)
+        for name, volume in (*state.volumes, *observed_bindings)
+    }
     allowed = {(name, volume.name, volume.uid) for name, volume in state.allowed_losses}
     return [binding for key, binding in newest.items() if key not in allowed]
 

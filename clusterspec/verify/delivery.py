@@ -27,11 +27,11 @@ def list_sources(snapshot: Snapshot) -> list[Source]:
     """Return the repositories that Flux or Argo CD deploys from, merging entries with the same name."""
     by_name: dict[str, Source] = {}
     for source in (*flux_sources.iter_root_sources(snapshot), *argo_delivery.iter_sources(snapshot)):
-        earlier = by_name.get(source.name, source)
+        existing = by_name.get(source.name, source)
         by_name[source.name] = replace(
             source,
-            has_failed=earlier.has_failed or source.has_failed,
-            commits=tuple(dict.fromkeys(filter(None, (*earlier.commits, *source.commits)))),
+            has_failed=existing.has_failed or source.has_failed,
+            commits=tuple(dict.fromkeys(filter(None, (*existing.commits, *source.commits)))),
         )
     return list(by_name.values())
 
@@ -44,12 +44,8 @@ def list_sync_states(
 ) -> list[Delivery]:
     """Return the sync state of the Kustomizations, HelmReleases, Applications and ApplicationSets.
 
-    Args:
-        snapshot: The cluster's objects.
-        wanted: Tells whether a commit contains the change under verification; None if no commit is verified.
-        unhealthy: The Kustomizations whose health checks cannot pass, because one of their objects has failed.
-        change: The Git change under verification.
-
+    `wanted` is None if no commit is being verified. `unhealthy` holds the Kustomizations whose health checks cannot
+    pass, because one of their objects has failed.
     """
     return [
         *flux_delivery.list_flux_sync_states(snapshot, wanted, change, unhealthy, list_sources(snapshot)),

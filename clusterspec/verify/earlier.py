@@ -33,11 +33,8 @@ _MAX_RUNS_SEARCHED = 20
 class BaselineRun:
     """The last run that checked the cluster's objects before a change.
 
-    Attributes:
-        run: The record of that run.
-        fingerprint: That run's summary of the desired state of all objects, if it was saved.
-        folders: The folders of the runs before the change, newest first. They are searched for scenario results.
-
+    `fingerprint` is None if the run did not save one. `folders` holds the runs before the change, newest first; they
+    are searched for scenario results.
     """
 
     run: Run

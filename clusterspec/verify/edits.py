@@ -27,10 +27,8 @@ _ASSIGNMENT = re.compile(r"(\w+)=(.*)", re.DOTALL)
 class Edit:
     """The edit of one object.
 
-    Attributes:
-        keys: The changed data keys or top-level spec fields.
-        files: The files that contain the edit; None if the edit is visible only in the cluster.
-
+    `keys` are the changed data keys or top-level spec fields. `files` contain the edit, and are None if it is visible
+    only in the cluster.
     """
 
     keys: frozenset[str] = frozenset()

@@ -78,13 +78,13 @@ def _read_status(snapshot: Snapshot, ref: Ref) -> Delivery:
 
 
 def _hold_if_blocked(
-    snapshot: Snapshot, ref: Ref, by_ref: Mapping[Ref, Delivery], unhealthy: Collection[Ref]
+    snapshot: Snapshot, ref: Ref, deliveries: Mapping[Ref, Delivery], unhealthy: Collection[Ref]
 ) -> Delivery:
     """Mark a Kustomization as held if it depends, even indirectly, on one that cannot become ready."""
-    queue, seen = [ref] if by_ref[ref].stage == "waiting" else [], {ref}
+    queue, seen = [ref] if deliveries[ref].stage == "waiting" else [], {ref}
     while queue:
         for dependency in flux.Kustomization(snapshot.get(queue.pop())).dependencies:
-            stage = by_ref[dependency].stage if dependency in by_ref else None
+            stage = deliveries[dependency].stage if dependency in deliveries else None
             has_failed = flux.Resource(snapshot.get(dependency)).has_failed
             if stage == "waiting" and dependency not in seen:
                 seen.add(dependency)
@@ -93,9 +93,9 @@ def _hold_if_blocked(
                 stage in {"checking", "applied"} and (has_failed or dependency in unhealthy)
             ):
                 return replace(
-                    by_ref[ref], stage="held", why=f"it depends on {dependency}, which is not ready"
+                    deliveries[ref], stage="held", why=f"it depends on {dependency}, which is not ready"
                 )
-    return by_ref[ref]
+    return deliveries[ref]
 
 
 def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Delivery:
@@ -104,15 +104,15 @@ def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Del
         flux.Kustomization(inputs.snapshot.get(delivery.object)),
         inputs.contents[delivery.object],
     )
-    edited_settings = inputs.settings((ref, "") for ref in kustomization.substitutes_from)
-    settings = [setting for setting in edited_settings if _may_use(inputs.change, content, setting)]
+    edited_configs = inputs.settings((ref, "") for ref in kustomization.substitutes_from)
+    used_configs = [setting for setting in edited_configs if _may_use(inputs.change, content, setting)]
     source_files, source_lag = inputs.find_source_edits(kustomization.source)
     files = union_files(
         (
             content.files,
             source_files,
             inputs.find_spec_edits(delivery.object),
-            *(edited.edit.files for edited in settings),
+            *(edited.edit.files for edited in used_configs),
         )
     )
     delivery = replace(delivery, files=files)
@@ -120,7 +120,7 @@ def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Del
         return delivery
     lag = source_lag or inputs.lag(content)
     stale_input = (
-        _describe_stale_input(inputs, delivery.object, settings)
+        _describe_stale_input(inputs, delivery.object, used_configs)
         if delivery.stage in {"applied", "checking"}
         else ""
     )
@@ -131,20 +131,20 @@ def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Del
         return replace(delivery, stage=lag[0], why=lag[1])
     if stale_input:
         command = f"flux reconcile kustomization {delivery.object.name} -n {delivery.object.namespace}"
-        is_watched = any(flux.is_watched(inputs.snapshot.get(edited.object)) for edited in settings)
+        is_watched = any(flux.is_watched(inputs.snapshot.get(edited.object)) for edited in used_configs)
         due = None if is_watched else kustomization.due
         return replace(delivery, stage="behind", why=f"it has not read {stale_input} (`{command}`)", due=due)
     return delivery
 
 
-def _may_use(change: Change, content: SourceFiles, setting: EditedConfig) -> bool:
+def _may_use(change: Change, content: SourceFiles, config: EditedConfig) -> bool:
     """Whether a Kustomization's manifests may refer to one of the edited substitution variables."""
-    if content.reading is None or ANY_KEY in setting.edit.keys:
+    if content.reading is None or ANY_KEY in config.edit.keys:
         return True
-    return not content.reading.files.isdisjoint(change.find_variable_users(setting.edit.keys))
+    return not content.reading.files.isdisjoint(change.find_variable_users(config.edit.keys))
 
 
-def _describe_stale_input(inputs: ChangedInputs, ref: Ref, settings: Sequence[EditedConfig]) -> str:
+def _describe_stale_input(inputs: ChangedInputs, ref: Ref, configs: Sequence[EditedConfig]) -> str:
     """Describe an input that changed without triggering a reconciliation, or return ""."""
     kustomization, content = flux.Kustomization(inputs.snapshot.get(ref)), inputs.contents[ref]
     source, reconciled_at = flux.Source(inputs.snapshot.get(kustomization.source)), kustomization.reconciled
@@ -153,17 +153,15 @@ def _describe_stale_input(inputs: ChangedInputs, ref: Ref, settings: Sequence[Ed
     if is_composed and source.fetched and (reconciled_at is None or reconciled_at < source.fetched):
         return f"the new content of {kustomization.source}"
     is_only_cause = (
-        len({edited.applier for edited in settings}) == 1 and inputs.find_spec_edits(ref) == NO_FILES
+        len({edited.applier for edited in configs}) == 1 and inputs.find_spec_edits(ref) == NO_FILES
     )
     stale = (
-        edited
-        for edited in settings
-        if not _has_substituted(inputs, ref, edited, is_only_cause=is_only_cause)
+        edited for edited in configs if not _has_substituted(inputs, ref, edited, is_only_cause=is_only_cause)
     )
     return next((f"the new values of {edited.object}" for edited in stale), "")
 
 
-def _has_substituted(inputs: ChangedInputs, ref: Ref, setting: EditedConfig, *, is_only_cause: bool) -> bool:
+def _has_substituted(inputs: ChangedInputs, ref: Ref, config: EditedConfig, *, is_only_cause: bool) -> bool:
     """Whether a Kustomization has used the new values of its substitution variables.
 
     A commit triggers all Kustomizations at once, so one may read a ConfigMap just before another updates it.
@@ -171,22 +169,22 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, setting: EditedConfig, *, 
     """
     snapshot = inputs.snapshot
     kustomization = flux.Kustomization(snapshot.get(ref))
-    (earliest, latest), reconciled_at = find_write_span(inputs, setting), kustomization.reconciled
+    (earliest, latest), reconciled_at = find_write_span(inputs, config), kustomization.reconciled
     if earliest is None or reconciled_at is None or reconciled_at < earliest:
         return earliest is None
 
     def is_after_write(timestamp: str, *, is_caused_by_write: bool) -> bool:
-        """Whether an event followed the write. Within the span, only an event that depends on it has done so."""
+        """Whether an event followed the write. Inside the estimated span, only an event caused by it counts."""
         moment, bound = text.parse_utc_time(timestamp), earliest if is_caused_by_write else latest
         return bool(moment and bound and moment >= bound)
 
     created = flux.get_string(kustomization.item, "metadata", "creationTimestamp")
     return (
         bool(latest and reconciled_at - kustomization.duration >= latest + _STATUS_PRECISION)
-        or flux.is_watched(snapshot.get(setting.object))
-        or setting.applier in _find_predecessors(snapshot, kustomization)
+        or flux.is_watched(snapshot.get(config.object))
+        or config.applier in _find_predecessors(snapshot, kustomization)
         or is_after_write(
-            created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == setting.applier
+            created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == config.applier
         )
         or (
             inputs.contents[ref].files == NO_FILES
@@ -194,7 +192,7 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, setting: EditedConfig, *, 
         )
         # If it applies the object itself, an estimated span always ends with its own last reconciliation.
         or (
-            setting.applier == ref
+            config.applier == ref
             and earliest != latest
             and not kustomization.history
             and is_after_write(kustomization.last_request, is_caused_by_write=True)

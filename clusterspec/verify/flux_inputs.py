@@ -51,12 +51,7 @@ class SourceFiles:
 class EditedConfig:
     """A ConfigMap or Secret that the change has edited.
 
-    Attributes:
-        object: The ConfigMap or Secret.
-        edit: The changed keys, and the files that changed them.
-        written: When the object was last updated in the cluster, if known.
-        applier: The Flux object that applies it, if known.
-
+    `written` is its last update in the cluster, and `applier` is the Flux object that applies it; None if unknown.
     """
 
     object: Ref
@@ -95,13 +90,13 @@ class ChangedInputs:
         if build_inputs and not build_inputs.files and len(own_chains) < len(all_chains):
             # The kustomization is in another repository and cannot be read, so assume that it uses every file.
             build_inputs = self.change.find_inputs((".",), routes, whole=True)
-        # Which folder of a repository has been packed into an OCI artifact is not recorded.
+        # An OCI artifact does not record which folder of the repository it was built from.
         is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
         if build_inputs is None or (is_packed and not (build_inputs.files and places[0].strip("./"))):
-            known = (
+            candidate_chains = (
                 chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
             )
-            return SourceFiles(tuple((chain, None) for chain in known))
+            return SourceFiles(tuple((chain, None) for chain in candidate_chains))
         return SourceFiles(
             tuple(zip(own_chains, build_inputs.changed, strict=True)),
             build_inputs if own_chains == all_chains else None,

@@ -33,10 +33,8 @@ Lag = tuple[SyncStage, str]
 class SourceChain:
     """The Flux sources through which files travel from a repository to a Kustomization or HelmRelease.
 
-    Attributes:
-        links: The sources in order, from the root source that fetches the repository to the source that is used.
-        route: The copy operations that relocate the files on the way.
-
+    `links` runs from the root source, which fetches the repository, to the source that the consumer uses. `route`
+    holds the copy operations that relocate the files on the way.
     """
 
     links: tuple[Ref, ...]
@@ -122,8 +120,8 @@ class SourceProgress:
             same_repository = self._sources_with_commit
         elif not same_repository and (self._sources_with_commit or self._change.files is not None):
             return "foreign"
-        pushed = history.list_remote_tips(source.branch) if history and source.branch else ()
-        is_on_its_branch = any(map(self._wanted, pushed)) or any(
+        remote_tips = history.list_remote_tips(source.branch) if history and source.branch else ()
+        is_on_its_branch = any(map(self._wanted, remote_tips)) or any(
             other.address == source.address or (source.branch and other.branch in {source.branch, "HEAD"})
             for other in same_repository
         )

@@ -48,15 +48,15 @@ def find_edited_values(inputs: ChangedInputs, release: flux.HelmRelease) -> Iter
     snapshot = inputs.snapshot
     for ref, key in release.values_from:
         written = text.parse_utc_time(fields.find_last_write(snapshot.get(ref))[0])
-        for setting in inputs.settings([(ref, key)]):
-            yield EditedValues(ref, setting.edit.files, *find_write_span(inputs, setting))
-        for setting in inputs.settings((producer, "") for producer in _list_producers(snapshot, ref)):
-            if not _may_change_values(inputs, setting, key):
+        for config in inputs.settings([(ref, key)]):
+            yield EditedValues(ref, config.edit.files, *find_write_span(inputs, config))
+        for config in inputs.settings((producer, "") for producer in _list_producers(snapshot, ref)):
+            if not _may_change_values(inputs, config, key):
                 continue
-            if written and _has_synced(snapshot.get(setting.object)):
-                yield EditedValues(ref, setting.edit.files, written, written)
+            if written and _has_synced(snapshot.get(config.object)):
+                yield EditedValues(ref, config.edit.files, written, written)
             else:
-                yield EditedValues(ref, setting.edit.files, find_write_span(inputs, setting)[0], None)
+                yield EditedValues(ref, config.edit.files, find_write_span(inputs, config)[0], None)
 
 
 def find_unreleased(
@@ -89,7 +89,7 @@ def _has_new_values_digest(inputs: ChangedInputs, ref: Ref) -> bool | None:
 
 
 def _is_only_edit(inputs: ChangedInputs, ref: Ref, edited: Sequence[EditedValues]) -> bool:
-    """Whether one commit to one object is all that can have changed a release's values."""
+    """Whether a single commit to a single object is the only possible source of a release's new values."""
     change, files = inputs.change, edited[0].files
     if len(edited) > 1 or inputs.find_spec_edits(ref) != NO_FILES or not (files and change.history):
         return False

@@ -105,10 +105,10 @@ def _describe_regressions(verification: Verification, passed: Mapping[str, str])
 
 
 def _describe_unknowns(verification: Verification, names: Mapping[str, str]) -> str:
-    if unseen := [
+    if unobserved_entries := [
         entry for entry in verification.unobserved if not entry.cause.object or entry.cause.suspect
     ]:
-        return f"nothing is known about {_format_entry_titles(unseen, names)}"
+        return f"nothing is known about {_format_entry_titles(unobserved_entries, names)}"
     if verification.unobserved:
         return (
             "it is not known whether the upgrade introduced "

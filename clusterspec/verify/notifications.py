@@ -29,12 +29,7 @@ def send_result(
     A passing ("green") result is sent only if it resolved a problem. Yields an error message for each channel that
     fails.
 
-    Args:
-        inventory: The cluster's configuration, including the notification channels.
-        verification: The result. Its ``place`` names the cluster and commit, and ``mended`` lists resolved problems.
-        body: The text of the notification.
-        key: Reads a secret from ``[credentials]`` by name.
-
+    `key` reads a secret from ``[credentials]`` by name.
     """
     settings, title = inventory.nightly, f"{verification.place}: {verification.summary}"
     if (name := settings.notifications) and (verification.colour != "green" or verification.mended):
@@ -48,7 +43,7 @@ def send_result(
 
 
 def _update_issues(tracker: Issues, token: Secret, cluster: str, verification: Verification) -> None:
-    def title(cause: Cause) -> str:
+    def format_title(cause: Cause) -> str:
         return messages.escape_mentions(f"{cluster}: {cause.object}: {cause.reason}")
 
     # Without a baseline, no finding is known to be new, and there may be very many.
@@ -60,9 +55,9 @@ def _update_issues(tracker: Issues, token: Secret, cluster: str, verification: V
             issues.ensure_open_issue(
                 tracker,
                 token,
-                title(cause),
+                format_title(cause),
                 messages.wrap_in_code_fence(messages.truncate_message(body, _BODY_BYTES)),
             )
     if verification.mended:
         comment = messages.wrap_in_code_fence(f"Resolved: {verification.place}")
-        issues.close(tracker, token, [title(cause) for cause in verification.mended], comment)
+        issues.close(tracker, token, [format_title(cause) for cause in verification.mended], comment)

@@ -33,10 +33,7 @@ class Poller:
     """A callable that takes a snapshot of only the GitOps objects and workloads.
 
     Secrets are not redacted from this snapshot, so report only object names, sync states and revisions from it.
-
-    Attributes:
-        forbidden: The kinds that the user may not list.
-
+    `forbidden` collects the kinds that the user may not list.
     """
 
     def __init__(self, api: Api, namespace: str = "") -> None:

@@ -1,4 +1,4 @@
-"""Stores what one verification leaves for the next, in one file per cluster.
+"""Stores the state that one verification passes to the next, in one file per cluster.
 
 Saved runs cannot serve this purpose: frequent checks prune them, and they do not contain the verdict of ``verify``.
 """
@@ -34,7 +34,7 @@ class OpenProblem:
     Attributes:
         cause: The finding, with the change to which it was first attributed.
         scenarios: The ids of the scenarios that reported it.
-        baseline: The id of the run with which that verification compared.
+        baseline: The id of the baseline run of the verification that first reported it.
         last_seen: The id of the newest run at the time when the problem was last observed.
         original_specs: A digest of each responsible object before the change. Only earlier releases write it.
         original_values: The values that the responsible changes have replaced, by which a revert is recognized.

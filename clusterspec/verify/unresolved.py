@@ -1,7 +1,7 @@
 """Decides whether a problem that the baseline already had is nevertheless the result of a change.
 
 That is so if an earlier verification reported it, if it came with a change that nobody verified, or if its object has
-been edited since. Otherwise a wrong repair, or a check between a change and ``verify``, would turn the verdict green.
+been edited since. Otherwise a failed fix, or a check between a change and ``verify``, would turn the verdict green.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from clusterspec.websites import promises
 
 _MAX_RUNS = 60
 _MAX_FAILURE_DELAY = timedelta(minutes=10)
-"""A check during a rollout or a rule's grace period passes, although the change has already done its harm."""
+"""How long a faulty change may go unnoticed: checks still pass during a rollout or a rule's grace period."""
 
 
 def affects_behaviour(difference: Difference) -> bool:
@@ -59,7 +59,7 @@ def list_failures(result: Scenario) -> tuple[Cause, ...]:
 
 
 def is_in_run_scope(run: Run, cause: Cause) -> bool:
-    """Whether a run was not limited to a namespace that excludes a finding."""
+    """Whether a run covered a finding's object, given the namespace to which the run may have been limited."""
     subject = origin.parse_finding_object(cause.object)
     return run.namespace in {"", subject.namespace} or subject.kind == "Host"
 
@@ -71,16 +71,16 @@ def find_unverified_change(
     problem = OpenProblem(cause, (scenario,))
     first_failure: Path | None = None
     began, was_problem = text.parse_utc_time(cause.since), not cause.warning
-    passes: list[Path] = []
+    passing_runs: list[Path] = []
     for folder, run, result in _iter_results(earlier, scenario, cause):
         started = text.parse_utc_time(run.started)
         if matching := [old for old in list_failures(result) if problem.matches(scenario, old)]:
-            if passes:
+            if passing_runs:
                 break
             first_failure, began = folder, text.parse_utc_time(matching[0].since) or started
             was_problem = was_problem or not matching[0].warning
         else:
-            passes.append(folder)
+            passing_runs.append(folder)
             if not (began and started) or began - started > _MAX_FAILURE_DELAY:
                 break
         if COMPARED_WITH in run.facts and run.id <= last_settled:
@@ -88,7 +88,7 @@ def find_unverified_change(
     after = earlier.load_fingerprint(first_failure) if first_failure else earlier.fingerprint
     if after is None or not was_problem:
         return None
-    for before in filter(None, map(earlier.load_fingerprint, passes)):
+    for before in filter(None, map(earlier.load_fingerprint, passing_runs)):
         if has_changed_path(before, after, cause):
             return before, after
     return (after, now) if first_failure and is_edited(after, earlier.fingerprint or now, cause) else None

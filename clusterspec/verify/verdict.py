@@ -39,15 +39,14 @@ class Verification(Digest):
 
     Attributes:
         revision: the commit that was verified; "" without one.
-        compared_with: the id of the earlier run; "" without one.
-        mended: the problems of the earlier run that are gone.
-        still_there: the problems that the earlier run has too.
-        unrelated: the problems that are not in the earlier run, but that the change did not cause.
+        compared_with: the id of the baseline run; "" without one.
+        mended: the baseline's problems that are resolved.
+        still_there: the problems that the baseline also has.
+        unrelated: the problems that are not in the baseline, but that the change did not cause.
         observed: a summary of what was checked and what was skipped.
         has_settled: whether all syncs and rollouts had finished at the end.
         pending: the objects that were still in progress at the end, or did not apply the revision.
         failed_command: the error of the verified command; "" if it succeeded or there was none.
-        coverage: the evidence for each changed object.
         lacks_coverage: whether the result is unknown only because the required coverage was not reached.
         removed: the objects that the change removed.
         carried: how many of the problems, which come last, are from before this change.
@@ -75,8 +74,8 @@ class Verification(Digest):
     @property
     def headline(self) -> str:
         """The verdict in a few words, such as "1 new problem"."""
-        if new := len(self.problems) - self.carried:
-            count = text.pluralize(new, "new problem" if self.compared_with else "problem")
+        if new_count := len(self.problems) - self.carried:
+            count = text.pluralize(new_count, "new problem" if self.compared_with else "problem")
             return f"{count}, {self.carried:,} still open" if self.carried else count
         if self.carried:
             return f"{text.pluralize(self.carried, 'problem')} still open"
@@ -163,9 +162,6 @@ class Evidence:
     Attributes:
         look: The last observation of the cluster.
         digests: The summaries of the health check and, if there was one, of the scenario run.
-        scenarios: The results of all scenarios.
-        history: The Git checkout of the cluster's repository.
-        target: The commit under verification, if any.
         failed_command: The error of the verified command; "" if it succeeded or there was none.
         starts: Returns the objects that a scenario directly depends on.
         left_out: The scenarios that the change affects but that were not run.
@@ -250,8 +246,10 @@ def compare(
         entry for digest in digests for entry in digest.problems if not entry.cause.accepted
     )
     entries_with_age = [(entry, _classify_age(comparison, entry)) for entry in entries]
-    first_results = [entry for entry, age in entries_with_age if age == "new" and is_unrelated(entry)]
-    new_entries = [entry for entry, age in entries_with_age if age == "new" and entry not in first_results]
+    unrelated_entries = [entry for entry, age in entries_with_age if age == "new" and is_unrelated(entry)]
+    new_entries = [
+        entry for entry, age in entries_with_age if age == "new" and entry not in unrelated_entries
+    ]
     new_problems = tuple(
         entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
@@ -282,7 +280,7 @@ def compare(
         unobserved=undecided,
         flaws=flaws,
         warnings=(
-            *map(_relevance.convert_to_warning, first_results),
+            *map(_relevance.convert_to_warning, unrelated_entries),
             *(entry for entry in warnings if _is_reported_warning(comparison, entry)),
         ),
         gaps=_deduplicate_gaps(gaps),
@@ -390,12 +388,12 @@ def _find_resolved(
     warning_keys = {get_finding_key(cause) for result in scenarios for cause in result.warnings}
     resolved: dict[object, Cause] = {}
     for result in scenarios:
-        last = (
+        last_result = (
             comparison.earlier.last_result(result.id)
             if result.verdict in {Verdict.PASS, Verdict.FAIL}
             else None
         )
-        for cause in last.diagnosis if last else ():
+        for cause in last_result.diagnosis if last_result else ():
             is_gone = cause.reason != CHANGED_REASON and get_finding_key(cause)[0] not in {
                 *failing,
                 *in_progress,

@@ -91,7 +91,7 @@ class ClusterObservation:
 
 
 @dataclass(frozen=True, slots=True)
-class _State:
+class _PollState:
     pending: Pending
     is_final: bool = False
     deliveries: Sequence[Delivery] = ()
@@ -166,37 +166,39 @@ class SettleWatcher:
             return self._observation
         return self._take_observation(self._find_unfetched_sources(self._cluster.poll()))
 
-    def _observe(self) -> _State:
+    def _observe(self) -> _PollState:
         polled, observation = self._cluster.poll(), self._observation
         if self._change.asked is None:
             self._initialize_change(polled)
         if unfetched := self._find_unfetched_sources(polled):
             self._observation = None
-            return _State(unfetched)
+            return _PollState(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
         in_progress = self._find_in_progress(polled, observation.stuck if observation else ())
         self._last_in_progress_at.update(dict.fromkeys(in_progress, now))
-        if (progress := self._progress_of(polled)) != self._progress:
+        if (progress := self._summarize_progress(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
-        age = now - (self._observed_at if observation else self._fetched_at)
+        snapshot_age = now - (self._observed_at if observation else self._fetched_at)
         was_final = bool(observation and observation.is_final)
-        # Reading all objects is the slow part, so it is put off until its result can be the verdict.
-        is_due = age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
-        if not is_due and age < _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS):
+        # A full snapshot is slow, so postpone it until its result could be the verdict.
+        is_due = snapshot_age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
+        if not is_due and snapshot_age < _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS):
             deliveries = (
                 self._list_deliveries(polled, observation.stuck if observation else ()) if in_progress else ()
             )
-            return _State(in_progress or (observation.pending if observation else {}), deliveries=deliveries)
+            return _PollState(
+                in_progress or (observation.pending if observation else {}), deliveries=deliveries
+            )
         self._observation = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
-        return _State(
+        return _PollState(
             observation.pending, observation.is_final and (is_quiet or was_final), observation.deliveries
         )
 
-    def _progress_of(self, polled: Snapshot) -> object:
+    def _summarize_progress(self, polled: Snapshot) -> object:
         """Return a value that changes whenever a delivery or a workload does."""
         return self._find_in_progress(polled, ()), {
             ref: (item["metadata"].get("generation"), RolloutStatus(ref.kind, item).ready)

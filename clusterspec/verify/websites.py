@@ -63,6 +63,6 @@ def check_until_stable(
 def _find_new_hosts(comparison: Comparison) -> set[str]:
     if comparison.before is None:
         return set()
-    known = {host for state in comparison.before.objects.values() for host in state.hosts}
+    old_hosts = {host for state in comparison.before.objects.values() for host in state.hosts}
     routes = (state for ref, state in comparison.now.objects.items() if ref.kind in ROUTE_KINDS)
-    return {host for state in routes for host in state.hosts} - known
+    return {host for state in routes for host in state.hosts} - old_hosts

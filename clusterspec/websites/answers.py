@@ -49,25 +49,31 @@ _REFUSALS = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.TOO_MANY_
 
 def check_responses(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield the results of each address of a host, and of its paths that lead to other Services."""
-    name, visits = survey.names[host.name], survey.visits[host.name]
-    if not name.addresses:
+    resolved_host, visits = survey.names[host.name], survey.visits[host.name]
+    if not resolved_host.addresses:
         yield HostNotChecked(host.name, "the hostname does not resolve", blocked=True)
-    for address in (address for address in name.addresses if address not in visits):
+    for address in (address for address in resolved_host.addresses if address not in visits):
         version = "IPv6" if ":" in address else "IPv4"
         yield HostNotChecked(
-            host.name, f"{name.vantage.name} has no route to the host's {version} address", blocked=True
+            host.name,
+            f"{resolved_host.vantage.name} has no route to the host's {version} address",
+            blocked=True,
         )
     by_address = {address: list(_check_visit(survey, host, visit)) for address, visit in visits.items()}
-    working = [address for address, results in by_address.items() if not any(map(_is_problem, results))]
+    working_addresses = [
+        address for address, results in by_address.items() if not any(map(_is_problem, results))
+    ]
     for address, results in by_address.items():
         for result in results:
             if not (isinstance(result, Finding) and _is_problem(result)):
                 yield result
-            elif working:
-                yield _report_failing_address(host, visits[address], result, working)
+            elif working_addresses:
+                yield _report_failing_address(host, visits[address], result, working_addresses)
             else:
                 yield replace(result, affects=(host.name,))
-    for endpoint in [endpoint for endpoint in survey.answering(host) if endpoint.address in working][:1]:
+    for endpoint in [
+        endpoint for endpoint in survey.answering(host) if endpoint.address in working_addresses
+    ][:1]:
         for path in _select_extra_paths(host):
             yield from _check_response(survey, host, endpoint, path, survey.page(endpoint, path.sample))
 
@@ -92,12 +98,12 @@ def _report_failing_address(
 
 def _select_extra_paths(host: PublishedHost) -> list[Path]:
     """Return one path per combination of route, backends and access controls, except the front page's."""
-    front = front_page(host)[0]
-    distinct = {(front.route, front.backends, front.guards): front} if front else {}
+    front_path = front_page(host)[0]
+    distinct = {(front_path.route, front_path.backends, front_path.guards): front_path} if front_path else {}
     for path in sorted(host.served, key=lambda path: len(path.value)):
         if path.backends and path.protocol == "http" and path.sample and host.path_for(path.sample) == path:
             distinct.setdefault((path.route, path.backends, path.guards), path)
-    return [path for path in distinct.values() if path != front][:_MAX_EXTRA_PATHS]
+    return [path for path in distinct.values() if path != front_path][:_MAX_EXTRA_PATHS]
 
 
 def _check_visit(survey: WebsiteSurvey, host: PublishedHost, visit: Visit) -> Iterator[HostResult]:
@@ -153,17 +159,17 @@ def _find_working_balancer(survey: WebsiteSurvey, failure: FailedRequest) -> str
 
 
 def _check_response(
-    survey: WebsiteSurvey, host: PublishedHost, endpoint: Endpoint, path: Path, answer: PageResult
+    survey: WebsiteSurvey, host: PublishedHost, endpoint: Endpoint, path: Path, page: PageResult
 ) -> Iterator[HostResult]:
-    status = answer.response.status if isinstance(answer, Page) else 0
-    if isinstance(answer, Page) and answer.redirects and (last := urlsplit(answer.url)).hostname == host.name:
+    status = page.response.status if isinstance(page, Page) else 0
+    if isinstance(page, Page) and page.redirects and (last := urlsplit(page.url)).hostname == host.name:
         # A redirect may have led to another rule, and so to another application.
         path = host.path_for(last.path) or path
-    has_timed_out = isinstance(answer, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
-    symptom = "tls" if isinstance(answer, TlsFailed) else "timeout" if has_timed_out else "http"
-    failure = FailedRequest(host, endpoint, path, describe_response(answer), symptom)
+    has_timed_out = isinstance(page, TimedOut) or status == HTTPStatus.GATEWAY_TIMEOUT
+    symptom = "tls" if isinstance(page, TlsFailed) else "timeout" if has_timed_out else "http"
+    failure = FailedRequest(host, endpoint, path, describe_response(page), symptom)
     passed = HostPassed(host.name, str(failure))
-    wants_certificate = isinstance(answer, TlsFailed) and "CERTIFICATE_REQUIRED" in answer.reason
+    wants_certificate = isinstance(page, TlsFailed) and "CERTIFICATE_REQUIRED" in page.reason
     access_requirements = {guard.demands for guard in path.guards}
     if wants_certificate or (
         access_requirements - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
@@ -171,16 +177,16 @@ def _check_response(
         yield HostNotChecked(host.name, "access is restricted by IP address or client certificate")
     elif is_idle(survey.snapshot, path):
         yield HostNotChecked(host.name, "the workload is intentionally idle")
-    elif isinstance(answer, Page) and urlsplit(answer.url).hostname != host.name and not answer.loops:
+    elif isinstance(page, Page) and urlsplit(page.url).hostname != host.name and not page.loops:
         # The host that the redirect leads to is checked separately.
         yield passed
-    elif not isinstance(answer, Page) or is_unusable(answer):
-        yield from _explain_error(survey, failure, answer)
-    elif path.logins and (answer.barrier.description or status in REDIRECTS):
-        # The login hides the application, so only its objects can tell that it is down.
+    elif not isinstance(page, Page) or is_unusable(page):
+        yield from _explain_error(survey, failure, page)
+    elif path.logins and (page.barrier.description or status in REDIRECTS):
+        # The login hides the application, so only its Kubernetes objects can show that it is down.
         yield from requests.find_object_causes(survey.snapshot, failure) or [passed]
     else:
-        yield from list(_check_response_origin(survey, failure, answer)) or [passed]
+        yield from list(_check_response_origin(survey, failure, page)) or [passed]
 
 
 def is_idle(snapshot: Snapshot, path: Path) -> bool:
@@ -193,29 +199,27 @@ def is_idle(snapshot: Snapshot, path: Path) -> bool:
     )
 
 
-def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, answer: PageResult) -> Iterator[HostResult]:
+def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResult) -> Iterator[HostResult]:
     snapshot, path = survey.snapshot, failure.path
     if causes := requests.find_object_causes(snapshot, failure):
         yield from causes
         return
     pod = survey.pod(failure.endpoint, path) if path.protocol == "http" and failure.symptom != "tls" else None
-    has_bad_redirect = isinstance(answer, Page) and (answer.loops or has_internal_redirect(answer))
-    pod_response = _request_from_pod(pod, answer) if pod else None
+    has_bad_redirect = isinstance(page, Page) and (page.loops or has_internal_redirect(page))
+    pod_response = _request_from_pod(pod, page) if pod else None
     evidence = [f"{pod}, requested directly: {describe_response(pod_response or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if has_bad_redirect else ERROR_ANSWER
     if (
         pod
         and pod_response
-        and (
-            pod_response.status in REDIRECTS if has_bad_redirect else _has_status(answer, pod_response.status)
-        )
+        and (pod_response.status in REDIRECTS if has_bad_redirect else _has_status(page, pod_response.status))
     ):
         message = f"the backend pod is ready but returns {failure.seen} to a direct request"
         cause = answers.build_pod_finding(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
         cause = replace(cause, level="problem" if path.sample == "/" else "warning")
         yield attach_request_path(cause, failure, pod.service, pod.ref)
-    elif pod and not pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+    elif pod and not pod_response and _has_status(page, HTTPStatus.BAD_GATEWAY):
         message = f"the Service's pods are ready but do not respond to HTTP on targetPort {pod.endpoint.port}"
         yield attach_request_path(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
     elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=pod_response is not None)):
@@ -229,7 +233,7 @@ def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, answer: PageRe
             advice = (
                 "Check the route's filters and annotations, and the log of the ingress or Gateway controller."
             )
-            if pod_response and _has_status(answer, HTTPStatus.BAD_GATEWAY):
+            if pod_response and _has_status(page, HTTPStatus.BAD_GATEWAY):
                 advice = (
                     "The pod was tested on its loopback address; make sure that it listens on all "
                     f"addresses. {advice}"
@@ -253,8 +257,8 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
             yield replace(cause, suspect=True)
 
 
-def _has_status(answer: PageResult, status: int) -> bool:
-    return isinstance(answer, Page) and answer.response.status == status
+def _has_status(page: PageResult, status: int) -> bool:
+    return isinstance(page, Page) and page.response.status == status
 
 
 def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: Page) -> Iterator[HostResult]:
@@ -291,17 +295,19 @@ def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: 
         or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
         or _is_static(pod, pod_response)
     ):
-        other = "another page" if pod_response.status == response.status else describe_response(pod_response)
-        message = f"{failure.url} returns {failure.seen}, but the backend pod returns {other}"
+        pod_result = (
+            "another page" if pod_response.status == response.status else describe_response(pod_response)
+        )
+        message = f"{failure.url} returns {failure.seen}, but the backend pod returns {pod_result}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
-        is_sure = is_suspicious or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
+        is_certain = is_suspicious or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
         yield attach_request_path(
             Finding.of(
                 rule,
                 path.route,
                 message,
                 f"{pod} was requested directly",
-                level="problem" if is_sure else "warning",
+                level="problem" if is_certain else "warning",
             ),
             failure,
         )
@@ -326,6 +332,6 @@ def _is_served_by_unrelated_host(survey: WebsiteSurvey, host: PublishedHost, res
         visit.answer for other in others if other is not host for visit in survey.visits[other.name].values()
     )
     return bool(response.body) and any(
-        isinstance(answer, Page) and not answer.barrier.description and answer.response.body == response.body
-        for answer in pages
+        isinstance(page, Page) and not page.barrier.description and page.response.body == response.body
+        for page in pages
     )

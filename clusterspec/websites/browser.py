@@ -54,7 +54,6 @@ class _Browser:
     """Tracks cookies per host and the endpoint of the next request. Performs no DNS lookups.
 
     Attributes:
-        endpoint: The host, address and port of the next request.
         page: The last page that redirected.
         repeats: Whether the last request had been sent before with the same cookies, which indicates a loop.
 

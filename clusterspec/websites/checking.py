@@ -60,13 +60,8 @@ def check_websites_and_logins(
 ) -> tuple[Scenario, ...]:
     """Return the website scenario records, then the records for logins and for previously served paths.
 
-    Args:
-        survey: The cached DNS and HTTP results of the cluster's hosts.
-        accepted: The findings that the user has accepted, which fail no scenario.
-        starts: Additional paths at which a login starts, by host.
-        earlier: The previous run's record of the URLs that were served (`promises.STILL_SERVED`), if any.
-        compare_signals: Compares everything but pages with that run, given the failing hosts and the login URLs.
-
+    `starts` holds additional login paths by host. `earlier` is the previous run's `promises.STILL_SERVED` record.
+    `compare_signals` compares everything but pages with that run, given the failing hosts and the login URLs.
     """
     website_records = tuple(check_websites(survey, accepted))
     reachability_records = (
