@@ -1,6 +1,6 @@
 """Registers the project's plugin, and with it the fixtures and the shared steps.
 
-Any pytest of any Python reads this file first, so it uses nothing that an old one lacks.
+pytest reads this file before anything checks the versions, so it must also run on an old Python or pytest.
 """
 
 import sys
@@ -9,8 +9,8 @@ from pathlib import Path
 _ROOT = Path(__file__).parent
 
 
-def _lacking() -> str:
-    """Return the first thing that the plugin needs and this Python does not have; "" if there is none."""
+def _find_missing_requirement() -> str:
+    """Return the first requirement of the plugin that this Python environment does not meet, or ""."""
     try:
         import tomllib  # noqa: PLC0415
     except ImportError:
@@ -20,24 +20,23 @@ def _lacking() -> str:
     from packaging.requirements import Requirement  # noqa: PLC0415 - pytest needs it too
 
     project = tomllib.loads((_ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    for needed in map(Requirement, project["dependencies"]):
+    for requirement in map(Requirement, project["dependencies"]):
         try:
-            if not needed.specifier.contains(metadata.version(needed.name), prereleases=True):
-                return str(needed)
+            if not requirement.specifier.contains(metadata.version(requirement.name), prereleases=True):
+                return str(requirement)
         except metadata.PackageNotFoundError:
-            return needed.name
+            return requirement.name
     return ""
 
 
-_LACKING = _lacking()
-if _LACKING:
+_MISSING_REQUIREMENT = _find_missing_requirement()
+if _MISSING_REQUIREMENT:
     sys.stderr.write(
-        f"error: clusterspec needs {_LACKING}, which {sys.executable} lacks\n"
+        f"error: clusterspec needs {_MISSING_REQUIREMENT}, which {sys.executable} lacks\n"
         f"  to do: in {_ROOT}, run: make setup && . .venv/bin/activate\n"
     )
-    sys.exit(
-        4
-    )  # pytest's status for a wrong call; for any other exception of this file it prints a traceback
+    # 4 is pytest's exit status for a usage error. Any other exception here would print a traceback.
+    sys.exit(4)
 
 pytest_plugins = ["clusterspec.plugin"]
 collect_ignore = ["clusterspec", "examples"]  # the first links to steps/, and the second has separate suites

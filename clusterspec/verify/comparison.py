@@ -90,10 +90,8 @@ class Comparison:
         if self.repeated is None:
             return True
         verdicts = {result.scenario.id: result.verdict for result in self.repeated.results}
-        finding = findings.RunFinding(cause.object, cause.reason, scenarios)
-        return findings.would_have_shown(
-            finding, findings.extract_from_results(self.repeated.results), verdicts
-        )
+        seen = findings.RunFinding(cause.object, cause.reason, scenarios)
+        return findings.would_have_shown(seen, findings.extract_from_results(self.repeated.results), verdicts)
 
     @cached_property
     def differences(self) -> tuple[Difference, ...]:

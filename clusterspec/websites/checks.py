@@ -33,10 +33,7 @@ _ANY_HOST = "published host"
 class WebsiteRequirement:
     """A website requirement.
 
-    Attributes:
-        judge: Checks one host and yields its results.
-        noun: Describes the hosts that the requirement applies to, for the message "there is no …".
-
+    `judge` checks one host. `noun` describes the hosts that it applies to, for the message "there is no …".
     """
 
     judge: Callable[[WebsiteSurvey, PublishedHost], Iterable[HostResult]]

@@ -47,10 +47,10 @@ def list_provider_logins(entrances: Collection[Entrance], provider: str) -> list
 def list_start_paths(host: PublishedHost) -> dict[str, Ref]:
     """Return one host's front page and a few of its protected paths, each with its route."""
 
-    def order(path: Path) -> tuple[bool, int]:
+    def sort_key(path: Path) -> tuple[bool, int]:
         return bool(offers.rank_login_control("", path.sample)), len(path.sample)
 
-    pages = sorted((path for path in host.served if path.sample and path.protocol != "grpc"), key=order)
+    pages = sorted((path for path in host.served if path.sample and path.protocol != "grpc"), key=sort_key)
     route_by_path: dict[str, Ref] = {}
     for path in (*pages[:1], *(path for path in pages if path.logins)):
         route_by_path.setdefault(path.sample, path.route)

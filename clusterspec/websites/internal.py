@@ -36,8 +36,8 @@ def check_internal_host(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[
     if rule is None or not (is_internal_only(host) or has_mixed_listeners):
         return
     if not (host.internal or has_mixed_listeners) and survey.visitor.internet is None:
-        why = "testing an allowlist of private addresses needs a vantage point on the internet"
-        yield HostNotChecked(host.name, why)
+        reason = "testing an allowlist of private addresses needs a vantage point on the internet"
+        yield HostNotChecked(host.name, reason)
         return
     rule, internal_response = _fetch_control_response(survey, host) or (rule, None)
     public_endpoints = _find_public_endpoints(survey, host)
@@ -51,9 +51,11 @@ def check_internal_host(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[
             and _is_application_response(response)
             and _is_same_response(response, internal_response)
         ):
-            internal = next((listener for listener in host.listeners if listener.internal), None)
+            internal_listener = next((listener for listener in host.listeners if listener.internal), None)
             restriction = (
-                f"it is meant for {internal}" if internal else "its allowlist contains only private addresses"
+                f"it is meant for {internal_listener}"
+                if internal_listener
+                else "its allowlist contains only private addresses"
             )
             message = (
                 f"{host.name} is served at {public_endpoint} to {public_endpoint.vantage.name}, although "

@@ -24,7 +24,7 @@ _MAX_PATHS = 20
 
 def check_login_required(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
     """Yield a result for each protected path of a host, and for each rule that bypasses a protected path."""
-    public = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
+    public_paths = [Path(host.routes[0], path) for path in survey.visitor.public_paths.get(host.name, ())]
     paths = [
         path
         for path in host.paths
@@ -32,7 +32,7 @@ def check_login_required(survey: WebsiteSurvey, host: PublishedHost) -> Iterator
         and not path.redirects
         and not any(
             public_path.matches(path.sample) and len(public_path.value) >= len(path.sample)
-            for public_path in public
+            for public_path in public_paths
         )
     ]
     testable = [path for path in paths if path.sample and path.protocol == "http"][:_MAX_PATHS]

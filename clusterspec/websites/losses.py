@@ -53,12 +53,8 @@ def compare(
 ) -> ServedComparison:
     """Request every path of the responding hosts and compare the results with the previous run.
 
-    Args:
-        survey: The cached DNS and HTTP results of the cluster's hosts.
-        ways: The login flows that this run has followed.
-        before: The entries that the previous run recorded.
-        down: The hosts to skip, because their failure is already explained.
-
+    `ways` are the login flows that this run followed, and `before` holds the previous run's entries. The hosts in
+    `down` are skipped, because their failure is already explained.
     """
     endpoints = {
         name: endpoint
@@ -101,31 +97,33 @@ class _HostComparison:
         self,
         survey: WebsiteSurvey,
         endpoint: Endpoint,
-        ways: Sequence[LoginFlowResult],
+        login_flows: Sequence[LoginFlowResult],
         before: Sequence[Served],
     ) -> None:
         self._survey, self._endpoint, self._host = survey, endpoint, survey.hosts[endpoint.name]
-        self._login_flows = [login_flow for login_flow in ways if login_flow.entrance.host == endpoint.name]
-        self._before = {previous.key: previous for previous in before if previous.host == endpoint.name}
+        self._login_flows = [flow for flow in login_flows if flow.entrance.host == endpoint.name]
+        self._previous_entries = {
+            previous.key: previous for previous in before if previous.host == endpoint.name
+        }
         self._front_page_path = front_page(self._host)[1]
-        self._titles_of_others = {
+        self._other_hosts_by_title = {
             previous.title: previous
             for previous in before
             if previous.host != endpoint.name and previous.title
         }
         self._routed_paths = _list_routed_paths(self._host)
-        self._now = {entry.key: entry for entry in self._fetch_all()}
+        self._current_entries = {entry.key: entry for entry in self._fetch_all()}
 
     def compare(self) -> ServedComparison:
         taken = self._survey.snapshot.taken
-        baseline, findings = dict(self._now), list[Finding]()
-        for key, previous in self._before.items():
-            latest, since = self._now.get(key), text.parse_utc_time(previous.lost)
+        baseline, findings = dict(self._current_entries), list[Finding]()
+        for key, previous in self._previous_entries.items():
+            latest, since = self._current_entries.get(key), text.parse_utc_time(previous.lost)
             finding = self._find_regression(previous, latest) if latest else None
             if (
                 latest is None
                 and previous.part != "page"
-                and (previous.host, previous.path, "page") in self._now
+                and (previous.host, previous.path, "page") in self._current_entries
             ):
                 baseline[key] = previous
             elif finding and finding.warning:
@@ -146,8 +144,10 @@ class _HostComparison:
         )
 
     def _fetch_all(self) -> Iterator[Served]:
-        former = (previous.path for previous in self._before.values() if previous.part == "page")
-        for path in dict.fromkeys((*self._routed_paths[:_MAX_PATHS], *former)):
+        previous_paths = (
+            previous.path for previous in self._previous_entries.values() if previous.part == "page"
+        )
+        for path in dict.fromkeys((*self._routed_paths[:_MAX_PATHS], *previous_paths)):
             yield from self._fetch_path(path)
         for login_flow in self._login_flows:
             yield from self._record_login(login_flow)
@@ -156,11 +156,9 @@ class _HostComparison:
         rule = self._host.path_for(path)
         if rule and answers.is_idle(self._survey.snapshot, rule):
             return
-        answer = self._survey.page(self._endpoint, path)
-        is_served_by_host = (
-            isinstance(answer, Page) and answer.served and host_of(answer.url) == self._host.name
-        )
-        state, seen = self._classify_response(answer)
+        page = self._survey.page(self._endpoint, path)
+        is_served_by_host = isinstance(page, Page) and page.served and host_of(page.url) == self._host.name
+        state, seen = self._classify_response(page)
         if state == "open" and rule and rule.logins and not is_served_by_host:
             state = "login"
         services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
@@ -171,24 +169,28 @@ class _HostComparison:
             state,
             seen,
             services,
-            served.hash_title(answer) if is_served_by_host else "",
+            served.hash_title(page) if is_served_by_host else "",
         )
-        if path == self._front_page_path and is_served_by_host and isinstance(answer, Page):
-            yield from self._check_assets(answer)
+        if path == self._front_page_path and is_served_by_host and isinstance(page, Page):
+            yield from self._check_assets(page)
 
-    def _classify_response(self, answer: PageResult) -> tuple[State, str]:
+    def _classify_response(self, page: PageResult) -> tuple[State, str]:
         """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
         state, anonymous_client = (
-            served.classify_response(answer),
+            served.classify_response(page),
             sign_in.create_anonymous_client(self._survey, self._host),
         )
-        if isinstance(answer, Page) and state == "open" and answer.response.status in REDIRECTS:
-            target = answer.redirects[-1] if answer.redirects else ""
+        if isinstance(page, Page) and state == "open" and page.response.status in REDIRECTS:
+            target = page.redirects[-1] if page.redirects else ""
             if host_of(target) not in self._survey.hosts and anonymous_client.may_ask(host_of(target)):
-                end = anonymous_client.page(target)
-                state = "fails" if isinstance(end, NetworkFailure) else served.classify_status(end.status)
-                return state, f"a redirect to {strip_query(target)}, and there {end}"
-        return state, describe_response(answer)
+                final_page = anonymous_client.page(target)
+                state = (
+                    "fails"
+                    if isinstance(final_page, NetworkFailure)
+                    else served.classify_status(final_page.status)
+                )
+                return state, f"a redirect to {strip_query(target)}, and there {final_page}"
+        return state, describe_response(page)
 
     def _check_assets(self, page: Page) -> Iterator[Served]:
         """Check the scripts and style sheets that the page uses now, since their names change with each version."""
@@ -202,10 +204,10 @@ class _HostComparison:
             yield Served(self._host.name, self._front_page_path, "files", "open", "they are served")
 
     def _describe_asset_failure(self, path: str) -> str:
-        answer = self._survey.page(self._endpoint, path)
-        if served.classify_response(answer) not in {"open", "unclear"}:
-            return f"{strip_query(path)} returns {describe_response(answer)}"
-        is_page = served.hash_title(answer) and path.partition("?")[0].endswith((".js", ".css"))
+        page = self._survey.page(self._endpoint, path)
+        if served.classify_response(page) not in {"open", "unclear"}:
+            return f"{strip_query(path)} returns {describe_response(page)}"
+        is_page = served.hash_title(page) and path.partition("?")[0].endswith((".js", ".css"))
         return f"{strip_query(path)} returns an HTML page" if is_page else ""
 
     def _record_login(self, login_flow: LoginFlowResult) -> Iterator[Served]:
@@ -217,7 +219,7 @@ class _HostComparison:
                 f" as {request.client_id}, back to {strip_query(request.redirect_uri)}" if request else ""
             )
             yield Served(*host_and_path, "login", "login", f"{strip_query(entrance.login)}{client}")
-        elif (*host_and_path, "login") in self._before and not (
+        elif (*host_and_path, "login") in self._previous_entries and not (
             is_reported or isinstance(entrance.answer, NetworkFailure)
         ):
             yield Served(*host_and_path, "login", "missing", str(entrance))
@@ -251,10 +253,10 @@ class _HostComparison:
     def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
         url, is_declared = self._endpoint.url(previous.path), previous.path in self._routed_paths
         message = f"{url} returns {latest.seen} instead of {previous.seen}"
-        down = (previous.host,) if previous.path == self._front_page_path else ()
+        down_hosts = (previous.host,) if previous.path == self._front_page_path else ()
         if latest.state in _WORSE_STATES.get(previous.state, ()):
             if is_declared:
-                return Finding.of(NO_LONGER_SERVED, route, message, affects=down)
+                return Finding.of(NO_LONGER_SERVED, route, message, affects=down_hosts)
             return self._report_removed_path(previous, route, message)
         if (previous.state, latest.state) == ("login", "open") and (
             is_declared or self._is_exposed_by_wider_rule(previous, latest)
@@ -266,7 +268,7 @@ class _HostComparison:
             )
         if (previous.state, latest.state) == ("open", "login") and is_declared:
             return Finding.of(LOGIN_ADDED, route, message)
-        other = self._titles_of_others.get(latest.title)
+        other = self._other_hosts_by_title.get(latest.title)
         if (
             is_declared
             and other
@@ -274,7 +276,7 @@ class _HostComparison:
             and other.services != previous.services
         ):
             return Finding.of(
-                NO_LONGER_SERVED, route, f"{url} now serves the page of {other.host}", affects=down
+                NO_LONGER_SERVED, route, f"{url} now serves the page of {other.host}", affects=down_hosts
             )
         return None
 
@@ -282,12 +284,12 @@ class _HostComparison:
         """Report a path that lost its route. If all new paths of its Service fail, assume a typo, not a move."""
         pages = (
             latest
-            for latest in self._now.values()
-            if latest.part == "page" and latest.key not in self._before
+            for latest in self._current_entries.values()
+            if latest.part == "page" and latest.key not in self._previous_entries
         )
-        new = [latest for latest in pages if previous.services and latest.services == previous.services]
-        if new and all(latest.state in {"missing", "fails"} for latest in new):
-            message += f". Its Service is now at {new[0].path}, which returns {new[0].seen}"
+        new_pages = [latest for latest in pages if previous.services and latest.services == previous.services]
+        if new_pages and all(latest.state in {"missing", "fails"} for latest in new_pages):
+            message += f". Its Service is now at {new_pages[0].path}, which returns {new_pages[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
         return Finding.of(
             UNPUBLISHED, Ref("Host", "", previous.host), f"no route matches {previous.path} any more"

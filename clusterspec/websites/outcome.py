@@ -26,10 +26,7 @@ class HostPassed:
 class HostNotChecked:
     """A host, or one of its addresses, could not be checked.
 
-    Attributes:
-        why: The reason. Reports group hosts that have the same reason.
-        blocked: Whether the requirement applies to the host but something prevented the check.
-
+    Reports group hosts by `why`. `blocked` means that the requirement applies, but something prevented the check.
     """
 
     host: str
@@ -45,11 +42,8 @@ NO_RESPONSE = "the host does not respond"
 class Outcome:
     """The results of all hosts.
 
-    Attributes:
-        kept: The hosts that meet the requirement.
-        undecided: The hosts that could not be checked.
-        findings: The distinct problems and warnings. Each lists all hosts that it makes unavailable.
-
+    The hosts in `kept` meet the requirement, and those in `undecided` could not be checked. `findings` holds the
+    distinct problems and warnings, each with all hosts that it makes unavailable.
     """
 
     kept: tuple[HostPassed, ...]

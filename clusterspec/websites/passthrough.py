@@ -92,13 +92,13 @@ def _get_status(response: Response | NetworkFailure | None) -> int:
 
 
 def check_encoded_paths(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
-    """Yield whether the proxy passes encoded characters. They are tried one by one only if it refuses them together."""
+    """Check that the proxy passes encoded characters. Try them one by one only if it rejects them together."""
     if isinstance(target := _select_target(survey, host), HostNotChecked):
         yield target
         return
     control_response = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
 
-    def refusal(code: str) -> Response | NetworkFailure | None:
+    def try_encoding(code: str) -> Response | NetworkFailure | None:
         response = exchange.send_request(target.endpoint, f"{target.probe_path}{code}a")
         is_usual = _get_status(response) in {_get_status(control_response), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else response
@@ -106,7 +106,7 @@ def check_encoded_paths(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[
     if not isinstance(control_response, Response):
         yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
         return
-    responses = {code: refusal(code) for code in _ENCODED} if refusal("a".join(_ENCODED)) else {}
+    responses = {code: try_encoding(code) for code in _ENCODED} if try_encoding("a".join(_ENCODED)) else {}
     refused = {code: response for code, response in responses.items() if response}
     pod = survey.pod(target.endpoint, target.path) if refused else None
     pod_responses = {code: pod.ask(f"{target.probe_path}{code}a") for code in refused} if pod else {}
@@ -139,7 +139,7 @@ def _report_rejected_encoding(
     # Envoy Gateway redirects %2F to / by default, which few applications notice.
     only_redirects = all(_get_status(response) in REDIRECTS for response in refused.values())
     # Some application servers reject %2F, %25 or %3B, but none rejects %23.
-    is_sure = (
+    is_certain = (
         is_confirmed_by_pod or _get_status(refused.get("%23")) == HTTPStatus.BAD_REQUEST
     ) and not only_redirects
     codes = join_with_and(list(refused))
@@ -154,7 +154,7 @@ def _report_rejected_encoding(
     )
     subject = _find_proxy_object(survey, target, "encodedCharacters")
     cause = Finding.of(
-        ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_sure else "warning"
+        ENCODED_PATH_REFUSED, subject, message, pod_evidence, level="problem" if is_certain else "warning"
     )
     return attach_request_path(cause, target.failure(observed))
 
@@ -267,7 +267,7 @@ def _find_body_size_limit(snapshot: Snapshot, path: Path) -> Ref | None:
 
 
 def check_websockets(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostResult]:
-    """Yield whether the proxy passes a WebSocket, at a path at which the application accepts one."""
+    """Check that the proxy passes a WebSocket, at a path at which the application accepts one."""
     endpoints = survey.answering(host)
     rules = [path for path in host.served if path.protocol == "http" and path.backends and path.sample]
     if rules and not endpoints:

@@ -30,7 +30,6 @@ class BackendPod:
     """A ready pod that serves one path of an Ingress or route.
 
     Attributes:
-        service: The Service through which the route reaches the pod.
         endpoint: The connection details of the pod's port, which is reached by port forwarding.
         headers: The headers that a proxy would add to each request.
         front: The pod's response to the first request, which was for the route's own path.

@@ -40,9 +40,6 @@ class Served:
     """The observed state of one aspect of a URL.
 
     Attributes:
-        host: The hostname of the URL.
-        part: The aspect that was checked.
-        state: The classification of the response.
         seen: A description of the response or, for a login, of the authorization request.
         services: The route's backend Services.
         title: A digest of the page title; "" if there is none.

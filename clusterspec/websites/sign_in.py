@@ -54,11 +54,8 @@ _MAX_CONCURRENT_LOGINS = 8
 class LoginFlowResult:
     """The result of following the login flow that starts at one URL.
 
-    Attributes:
-        entrance: The start URL and the login URL to which it leads.
-        route: The Ingress or route that serves the start URL.
-        callback: The response of the OIDC callback URL; None if that URL was not requested.
-
+    `entrance` holds the start URL and the login URL to which it leads, and `route` serves the start URL. `callback` is
+    the response of the OIDC callback URL, or None if it was not requested.
     """
 
     entrance: Entrance
@@ -70,13 +67,9 @@ class LoginFlowResult:
 def follow_logins(
     survey: WebsiteSurvey, starts: Mapping[str, Sequence[str]], down: Collection[str]
 ) -> list[LoginFlowResult]:
-    """Follow the logins of all hosts that respond over HTTPS.
+    """Follow the logins of all hosts that respond over HTTPS, except those known to be `down`.
 
-    Args:
-        survey: The hosts and their cached responses.
-        starts: Additional paths at which a login starts, by hostname.
-        down: The hostnames that are known to be unavailable, which are skipped.
-
+    `starts` holds additional paths at which a login starts, by hostname.
     """
     start_points = [
         (host, endpoint.url(path), route)
@@ -189,8 +182,10 @@ def _check_provider(
 
 def _attach_login_path(entrance: Entrance, finding: Finding) -> Finding:
     """Add the website and the provider to a finding's dependency path, because either may have changed."""
-    sides = (Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider)))
-    return replace(finding, path=(*sides, Link(finding.object, BROKEN, finding.reason)))
+    host_links = (
+        Link(Ref("Host", "", name), OK) for name in dict.fromkeys((entrance.host, entrance.provider))
+    )
+    return replace(finding, path=(*host_links, Link(finding.object, BROKEN, finding.reason)))
 
 
 def _get_callback_url(entrance: Entrance) -> str:

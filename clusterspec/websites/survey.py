@@ -23,10 +23,7 @@ _MAX_CONCURRENT_HOSTS = 16
 class WebsiteSurvey:
     """Cached DNS and HTTP results for published hosts. Methods raise CannotObserve if a vantage point is lost.
 
-    Attributes:
-        hosts: the hosts to check, by name.
-        wildcards: the wildcard hostnames, which are not requested.
-
+    `hosts` holds the hosts to check, by name. The hostnames in `wildcards` are not requested.
     """
 
     def __init__(self, snapshot: Snapshot, visitor: WebsiteClient, only: Iterable[str] | None = None) -> None:

@@ -34,11 +34,8 @@ _RETRY_SECONDS = 1.0
 class DnsResult:
     """The result of resolving a hostname.
 
-    Attributes:
-        vantage: The vantage point at which the hostname was resolved.
-        addresses: The IP addresses; empty if the lookup failed.
-        denied: Whether the resolver reported that there is no record, as opposed to failing temporarily.
-
+    `addresses` is empty if the lookup failed. `denied` means that the resolver reported that there is no record, as
+    opposed to failing temporarily.
     """
 
     vantage: Vantage
@@ -91,10 +88,10 @@ def _admits_only_private(guard: Guard) -> bool:
 def resolve(host: PublishedHost, visitor: WebsiteClient) -> DnsResult:
     """Resolve a host from the internet, or from the workstation if the host is not public."""
     if visitor.internet and not is_internal_only(host):
-        name = _resolve_at(visitor.internet, host.name)
+        resolution = _resolve_at(visitor.internet, host.name)
         is_public = bool(host.listeners) and all(listener.public for listener in host.listeners)
-        if is_public or not all(map(is_private, name.addresses)):
-            return name
+        if is_public or not all(map(is_private, resolution.addresses)):
+            return resolution
     return _resolve_at(visitor.workstation, host.name)
 
 
@@ -196,12 +193,12 @@ def _visit_at(
     host: PublishedHost, endpoint: Endpoint, visitor: WebsiteClient, address_of: ResolveHost
 ) -> Visit:
     rule, path = front_page(host)
-    answer = browse(endpoint, path, address_of) if rule else None
-    if isinstance(answer, Page) and not endpoint.tls:
-        last = urlsplit(answer.url)
-        if last.scheme == "https" and last.hostname == host.name:
-            endpoint = replace(endpoint, port=last.port or HTTPS_PORT, tls=True)
+    page = browse(endpoint, path, address_of) if rule else None
+    if isinstance(page, Page) and not endpoint.tls:
+        final_url = urlsplit(page.url)
+        if final_url.scheme == "https" and final_url.hostname == host.name:
+            endpoint = replace(endpoint, port=final_url.port or HTTPS_PORT, tls=True)
     handshake = None
     if endpoint.tls:
         handshake = tls.handshake(endpoint.vantage, endpoint.address, endpoint.port, host.name, visitor.roots)
-    return Visit(endpoint, None, handshake, answer)
+    return Visit(endpoint, None, handshake, page)
