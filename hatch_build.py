@@ -14,10 +14,13 @@ _SETUP_FILES = ("debian-packages.txt", "setup.sh")
 
 
 class CommitHook(BuildHookInterface):
-    """Outside a Git checkout, `commit.txt` is unchanged: it already has the commit, or the commit is unknown."""
+    """Records the commit in `commit.txt`.
+
+    Outside a Git checkout the file is unchanged: it already has the commit, or the commit is unknown.
+    """
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
-        """Put a copy in the file's place, so that the build changes nothing in the checkout."""
+        """Package a temporary `commit.txt`, so that the build changes nothing in the checkout."""
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-build-")
         # In pyproject.toml, force-include would also put a stray `clusterspec` folder into an editable install.
         if self.target_name == "wheel" and version != "editable":
@@ -30,5 +33,5 @@ class CommitHook(BuildHookInterface):
             build_data["force_include"][str(copy)] = _FILE
 
     def finalize(self, *_: object) -> None:  # pyright: ignore[reportIncompatibleMethodOverride]
-        """Remove the copy."""
+        """Remove the temporary `commit.txt`."""
         self._folder.cleanup()

@@ -15,7 +15,7 @@ from clusterspec.reports.scenario_result import ScenarioResult
 
 _MAX_UNFOLDED = 8
 _UNFOLDED_OF_MANY = 4
-"""With more than `_MAX_UNFOLDED` rows, only these stand between the verdict and the causes."""
+"""With more than `_MAX_UNFOLDED` rows, only this many are visible at first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,11 +38,11 @@ class FailureRow:
 
 
 def build_rows(root_causes: Sequence[RootCause], folder: Path) -> list[FailureRow]:
-    """Return the rows. The causes take turns, so that one with many scenarios does not hide the others."""
+    """Return the rows, interleaved by cause so that a cause with many scenarios does not hide the others."""
     groups: list[list[FailureRow]] = []
     listed_ids: set[str] = set()
     for number, root in enumerate(root_causes, 1):
-        # The user's own scenarios say best what the failure means for people.
+        # The user's own scenarios best describe the impact of the failure.
         results = sorted(root.results, key=lambda result: not result.scenario.is_custom)
         groups.append(
             [

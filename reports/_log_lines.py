@@ -14,15 +14,17 @@ _LINE_LENGTH = 360
 _LEADING_TIME = re.compile(
     r"^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC|[+-]\d\d:?\d\d)?\]? (?:- )?|^[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
 )
-_BOOKKEEPING = re.compile(r'(?i)(?<!\S)(?:ts?|time|caller|(?:trace|span|org)_?id)=(?:"[\w:.+ -]*"|[^\s"]+) ')
+_METADATA_FIELDS = re.compile(
+    r'(?i)(?<!\S)(?:ts?|time|caller|(?:trace|span|org)_?id)=(?:"[\w:.+ -]*"|[^\s"]+) '
+)
 # Accept-Encoding: gzip; Connection: close; User-Agent: kube-probe/1.34;
 _HEADERS = re.compile(r"(?:\b[A-Z][A-Za-z]+(?:-[A-Za-z]+)+: [^;]{1,200}; (?:Connection: \S+; )?){2,}")
 
 
 def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, list[str]]:
-    """Return the shortened message, and the log lines that it lacks or would truncate.
+    """Return the shortened message, and the log lines that the message lacks or would truncate.
 
-    The lines of a container or a controller that the message does not name begin with its name.
+    A line is prefixed with the name of its container or controller, unless the message already has that name.
     """
     excerpts = [*read_excerpts(cause.evidence)]
     message, shortened = " ".join(cause.message.split()), shorten(cause.message)
@@ -45,5 +47,5 @@ def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, lis
 
 
 def _shorten_line(line: str) -> str:
-    line = _HEADERS.sub("… ", _BOOKKEEPING.sub("", _LEADING_TIME.sub("", line)))
+    line = _HEADERS.sub("… ", _METADATA_FIELDS.sub("", _LEADING_TIME.sub("", line)))
     return text.shorten_error(line, _LINE_LENGTH)

@@ -13,7 +13,7 @@ from clusterspec.reports.scenario_result import ScenarioResult
 
 _NEGATIVE_TEST = re.compile(r"(?i)\b(?:rejects?|rejected|refuses?|refused|denies|denied|cannot|forged)\b")
 _ERROR_LOGGED = "ErrorLogged"
-"""The rule for an error that no more specific rule recognizes. Only such an error can be the trace of a request."""
+"""The fallback rule for logged errors. Only such an error can come from a rejected request."""
 
 
 def began_during_negative_test(cause: Cause, scenarios: Iterable[Scenario]) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 _VALUE = re.compile(r"""\S+$|\d\S* \w+$|HTTP \d{3}\b|the (?:alert|message) “|["“'\[{]""")
-"""The start of a mere value. Any other observation may be a sentence, which cannot be the object of a verb."""
+"""Matches the start of a plain value. Any other observation may be a sentence, which cannot be the object of a verb."""
 
 
 def introduce_value(observed: str, verb: str = "observed") -> str:

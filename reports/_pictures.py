@@ -47,5 +47,5 @@ def embed_action_screenshots(results: Iterable[ScenarioResult], folder: Path) ->
         for step in result.scenario.steps
     )
     return embed_screenshots(
-        (each for step in steps for each in step.attachments if shows_action(each)), folder
+        (attachment for step in steps for attachment in step.attachments if shows_action(attachment)), folder
     )

@@ -44,36 +44,45 @@ class LoginMatcher:
     def explains(
         self, cause: Cause, scenarios: Sequence[Scenario], other: Cause, others: Sequence[Scenario]
     ) -> bool:
-        """Whether ``cause``, which has failed ``scenarios``, also explains why ``other`` has failed ``others``."""
-        applications = self._identify(other, others)
-        if not applications or not applications <= self._identify(cause, scenarios):
+        """Whether ``cause``, the cause of ``scenarios``, also explains ``other``, the cause of ``others``."""
+        applications = self._identify_applications(other, others)
+        if not applications or not applications <= self._identify_applications(cause, scenarios):
             return False
         rank, other_rank = rank_login_failure(cause), rank_login_failure(other)
         if rank is None or other_rank is None or other_rank == 0:
             return False
         if rank == 0:
             return True  # nobody can sign in
-        if cause.reason == _REFUSED and all(_has_quoted(scenario, cause.message) for scenario in others):
+        if cause.reason == _REFUSED and all(
+            _failure_contains(scenario, cause.message) for scenario in others
+        ):
             return True
         if other.reason == _REFUSED:
             return other.message == cause.message
-        # A user's own account can fail for reasons of its own, whereas built-in scenarios create valid accounts.
+        # A user's own account may itself be invalid, whereas built-in scenarios create valid accounts.
         is_general = not all(scenario.is_custom for scenario in scenarios)
         # An error page does not explain why another login never got as far as the provider.
         return is_general and rank < other_rank and (cause.blamed or other.reason != _STAGES[0])
 
-    def _identify(self, cause: Cause, scenarios: Sequence[Scenario]) -> set[str]:
-        """Return the applications whose login has failed; nothing if one of them is unknown."""
+    def _identify_applications(self, cause: Cause, scenarios: Sequence[Scenario]) -> set[str]:
+        """Return the applications whose login has failed, or an empty set if any is unknown."""
         subject = Ref.read(cause.object)
         if subject.kind == "IdentityProvider" and not cause.affects:
-            known = {party for parties in self._parties.values() for party in parties}
-            named = [known.intersection(re.findall(r"[\w-]+", each.name.lower())) for each in scenarios]
-            return set[str]().union(*named) if all(len(parties) == 1 for parties in named) else set()
+            known_parties = {party for parties in self._parties.values() for party in parties}
+            parties_per_scenario = [
+                known_parties.intersection(re.findall(r"[\w-]+", scenario.name.lower()))
+                for scenario in scenarios
+            ]
+            return (
+                set[str]().union(*parties_per_scenario)
+                if all(len(parties) == 1 for parties in parties_per_scenario)
+                else set()
+            )
         names = [("Host", host) for host in cause.affects] or [(subject.kind, subject.name)]
-        applications = {self._resolve(*name) for name in names}
+        applications = {self._resolve_application(*name) for name in names}
         return set() if "" in applications else applications
 
-    def _resolve(self, kind: str, name: str) -> str:
+    def _resolve_application(self, kind: str, name: str) -> str:
         # A browser login names the application by its host.
         parties = self._parties.get((kind, name)) or self._parties.get(("Host", name))
         if parties:
@@ -88,6 +97,6 @@ def _parse_host(url: str) -> str:
         return ""
 
 
-def _has_quoted(scenario: Scenario, message: str) -> bool:
+def _failure_contains(scenario: Scenario, message: str) -> bool:
     observed = " ".join(f"{step.observed} {step.error}" for step in scenario.steps if step.error)
     return bool(message) and message in " ".join(observed.split())

@@ -30,13 +30,15 @@ def list_working_hosts(scenarios: Iterable[Scenario]) -> frozenset[str]:
 
 
 def _got_content(scenario: Scenario) -> bool:
-    """A scenario also passes on a redirect, a valid certificate or an expected error, which a dead site can give."""
+    """Passing is not enough: a dead site can still serve a redirect, a valid certificate or an expected error."""
     observations = (observation for step in scenario.steps for observation in step.observations)
     return "browser" in scenario.tags or any(_SUCCESS.search(observed.value) for observed in observations)
 
 
 def drop_working_hosts(cause: Cause, failed: Iterable[Scenario], working_hosts: frozenset[str]) -> Cause:
     """Return a cause without the working hosts, unless one of its failed scenarios may have stopped them."""
-    if cause.reason in LOGIN_FAILURES or any(_DISRUPTING_TAGS.intersection(each.tags) for each in failed):
+    if cause.reason in LOGIN_FAILURES or any(
+        _DISRUPTING_TAGS.intersection(scenario.tags) for scenario in failed
+    ):
         return cause
     return replace(cause, affects=tuple(host for host in cause.affects if host not in working_hosts))

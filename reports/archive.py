@@ -30,14 +30,10 @@ def prune_runs(
     evidence: int = RUNS_WITH_EVIDENCE,
     regressions: int | None = None,
 ) -> None:
-    """Delete the files that are past retention. Files that cannot be deleted are retried next time.
+    """Delete the files in ``out`` that are past retention. Files that cannot be deleted are retried next time.
 
-    Args:
-        out: The folder of saved runs.
-        verdicts: The number of runs, and of days, for which ``results.json`` is kept.
-        evidence: The number of most recent runs that keep all their files.
-        regressions: The number of runs that keep their files because they show a regression; by default, all.
-
+    ``results.json`` is kept for ``verdicts`` runs and as many days. All files are kept for the last ``evidence``
+    runs, and for ``regressions`` runs that show a regression (by default, all).
     """
     for runs in history.query_index(
         out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
@@ -112,26 +108,26 @@ def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]
     the ids of the runs that ``out`` already had. Raises ``store.UnreadableRun``, or OSError if a run cannot be
     copied.
     """
-    new: list[str] = []
-    known: list[str] = []
+    imported_ids: list[str] = []
+    existing_ids: list[str] = []
     for folder in _find_run_folders(places):
         document = history.load_results(folder)
-        name = str(document.get("run_id"))
+        run_id = str(document.get("run_id"))
         try:
-            target = store.run_folder(out, name)
+            target = store.run_folder(out, run_id)
         except ValueError as problem:
             raise store.UnreadableRun(f"{folder}: {problem}") from None
-        if name in new or name in known:
+        if run_id in imported_ids or run_id in existing_ids:
             continue
         if target in store.list_saved_runs(out):
             if history.load_results(target).get("cluster") != document.get("cluster"):
                 raise store.UnreadableRun(f"{folder} has the same id as a run of another cluster, {target}.")
-            known.append(name)
+            existing_ids.append(run_id)
             continue
         gitignore.create_ignored_folder(out)
         _copy(folder, target)
-        new.append(name)
-    return new, known
+        imported_ids.append(run_id)
+    return imported_ids, existing_ids
 
 
 def _find_run_folders(search_paths: Iterable[Path]) -> Iterator[Path]:

@@ -124,7 +124,7 @@ class AttachmentWriter:
 
 
 def redact_content(content: bytes, media_type: str, redactor: Redactor) -> bytes:
-    """A text, zip or PNG without secrets; other content unchanged. Raises if an archive cannot be unpacked."""
+    """Redact a text, zip or PNG; return other content unchanged. Raises if an archive cannot be unpacked."""
     if is_text(media_type):
         return _redact_text(text.decode_utf8(content)[0], media_type, redactor).encode(
             "utf-8", "backslashreplace"

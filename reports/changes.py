@@ -23,9 +23,7 @@ class Changes:
         appeared: The ids of scenarios that the baseline did not have.
         vanished: The names of scenarios that only the baseline has.
         recovered: The ids of scenarios that were red in the immediately preceding run and pass now.
-        versions: The component versions that differ from the baseline.
         settings: The inventory keys that differ from the baseline.
-        objects: The cluster objects that differ from the baseline.
         runs: All earlier runs, oldest first.
         findings: The comparison of findings with the previous run that finished.
 

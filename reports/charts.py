@@ -23,7 +23,7 @@ HEIGHT = 10
 _BAR_TOP_BY_VERDICT = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
 _NEUTRAL_BAR_TOP = 8.0
 _MAX_CHARTS = 6
-"""Charts in one group."""
+"""Maximum number of charts in one group."""
 _SEVERITY = (
     Verdict.FAIL,
     Verdict.UNKNOWN,
@@ -94,7 +94,6 @@ class ScenarioHistory:
     """The history of one scenario.
 
     Attributes:
-        strip: The scenario's recent verdicts.
         tendency: Whether the scenario has regressed or is flapping.
         reds: The number of consecutive failed runs up to the latest run.
         since: The start time of the first of those runs, or "".
@@ -158,10 +157,10 @@ def draw_line_chart(
 
     None marks a run without a measurement. The latest run must have one.
     """
-    known = [duration for duration in durations if duration is not None]
-    median, latest = statistics.median(known), known[-1]
-    shows_limit = bool(limit) and limit <= max(known) * _MAX_LIMIT_RATIO
-    top = max(*known, limit if shows_limit else 0.0, 0.001) * 1.05
+    measured = [duration for duration in durations if duration is not None]
+    median, latest = statistics.median(measured), measured[-1]
+    shows_limit = bool(limit) and limit <= max(measured) * _MAX_LIMIT_RATIO
+    top = max(*measured, limit if shows_limit else 0.0, 0.001) * 1.05
     width = max(MIN_WIDTH, len(durations))
     path, has_previous_point = "", False
     for x, seconds in enumerate(durations, width - len(durations)):

@@ -91,16 +91,10 @@ def map_text(
     facts: Callable[[Any], Any],
     spare: frozenset[str] = frozenset(),
 ) -> T:
-    """Return a copy of a record with all its strings transformed, for example to redact secrets.
+    """Return a copy of a record with ``change`` applied to all its strings, for example to redact secrets.
 
-    Enum values are unchanged. NaN and infinity become 0, as in ``to_json``.
-
-    Args:
-        value: The record.
-        change: Transforms each string.
-        facts: Transforms each field named ``fact``, which holds arbitrary JSON data.
-        spare: The names of string fields to leave unchanged.
-
+    ``facts`` transforms each field named ``fact``, which holds arbitrary JSON data. Enum values and the string fields
+    named in ``spare`` are unchanged. NaN and infinity become 0, as in ``to_json``.
     """
     return _map(value, change, facts, spare)
 

@@ -1,4 +1,4 @@
-"""A table as text that fits the terminal."""
+"""Formats a table as text that fits the terminal."""
 
 from __future__ import annotations
 

@@ -160,7 +160,7 @@ def format_digest(
 
 
 def _format_headline(run_digest: Digest, style: Style) -> Iterator[str]:
-    """Fit the first line into the limit: move the advice below it, omit what the last line repeats, then shorten."""
+    """Yield the headline. If it is too long: move the advice below it, omit counts that the last line has, truncate."""
     place, shown = run_digest.place, run_digest
     if not style.verbose:
         for shorter in (replace(run_digest, to_pin=""), replace(run_digest, to_pin="", unproved="")):
@@ -228,7 +228,7 @@ def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
 
 
 def _is_explained(entry: DigestEntry) -> bool:
-    """Whether the cause is confirmed, so that the failures are its effects. Otherwise, they come first."""
+    """Whether the cause is confirmed. If not, the failed steps are printed before the cause."""
     return bool(entry.cause.object) and not entry.cause.suspect
 
 

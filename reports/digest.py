@@ -39,7 +39,7 @@ class NextStep:
 
     @classmethod
     def from_remediation(cls, remediation: str) -> NextStep:
-        """Split a remediation whose command stands in backticks at its end."""
+        """Split a remediation whose command is in backticks at its end."""
         match = _COMMAND_AT_THE_END.fullmatch(remediation.strip())
         return cls(match["words"], match["command"]) if match else cls(remediation.strip())
 
@@ -180,17 +180,18 @@ class Digest:
 def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> Digest:
     """Build the digest of an evaluated run. For ``by_fault``, see `group_by_root_cause`."""
     root_causes = group_by_root_cause(run, judged, by_fault=by_fault)
-    compared = judged.changes.findings
-    new = {get_finding_key(finding) for finding in compared.new if compared.still_there}
+    comparison = judged.changes.findings
+    new_keys = {get_finding_key(finding) for finding in comparison.new if comparison.still_there}
     entries = [
-        replace(entry, is_new=get_finding_key(entry.cause) in new) for entry in map(_make_entry, root_causes)
+        replace(entry, is_new=get_finding_key(entry.cause) in new_keys)
+        for entry in map(_make_entry, root_causes)
     ]
-    problems = [entry for entry in entries if _has_failed(entry)]
+    problems = [entry for entry in entries if _is_problem(entry)]
     return Digest(
         place=_describe_cluster(run),
         colour=_choose_colour(run, judged),
         problems=tuple(sorted(problems, key=_rank_severity)),
-        unobserved=tuple(entry for entry in entries if not _has_failed(entry)),
+        unobserved=tuple(entry for entry in entries if not _is_problem(entry)),
         flaws=tuple(
             flaw for flaw in list_run_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
         ),
@@ -250,8 +251,7 @@ def _make_entry(root: RootCause) -> DigestEntry:
     return DigestEntry(cause, scenarios, root)
 
 
-def _has_failed(entry: DigestEntry) -> bool:
-    """Return whether an entry is a problem: it failed a scenario, or is a confirmed cause."""
+def _is_problem(entry: DigestEntry) -> bool:
     results = entry.root.results if entry.root else ()
     confirmed = bool(entry.cause.object) and not entry.cause.suspect
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)

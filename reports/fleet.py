@@ -26,7 +26,6 @@ class Row:
     """A cluster and its last finished run.
 
     Attributes:
-        run: The last finished run.
         strip: A bar chart of the verdicts of recent runs.
         passed: The number of scenarios that passed.
         every: The number of scenarios that passed, failed, are unknown or were not run.

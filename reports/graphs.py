@@ -1,6 +1,6 @@
 """Lays out a dependency graph for the HTML report: boxes in columns by depth, connected by lines.
 
-Graphviz would draw the same, but is a program that a workstation may not have.
+Graphviz is not used because a workstation may not have it.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ class Drawing:
 
 
 def draw(graph: Graph) -> Drawing:
-    """Lay out a graph; in each column, boxes stand near their dependencies, so that few lines cross."""
+    """Lay out a graph. Boxes are placed near their dependencies, so that few lines cross."""
     columns = _order_columns(graph)
     tallest = max((len(column) for column in columns), default=0)
     positions: dict[str, tuple[float, float]] = {}

@@ -82,10 +82,10 @@ def query_index(out: Path, question: Callable[[History], T], *, before: str = _A
     return _run_query(History(out, ":memory:"), question, before)
 
 
-def _run_query(index: History, question: Callable[[History], T], before: str) -> T:
+def _run_query(index: History, query: Callable[[History], T], before: str) -> T:
     with contextlib.closing(index):
         index.refresh(before=before)
-        return question(index)
+        return query(index)
 
 
 class History:
@@ -244,7 +244,7 @@ def load_summary(folder: Path) -> PastRun:
     """Load the summary of a saved run. Raises ``store.UnreadableRun``."""
     try:
         run = parse_summary(load_results(folder))
-    except (LookupError, TypeError, ValueError, AttributeError) as problem:  # of another shape
+    except (LookupError, TypeError, ValueError, AttributeError) as problem:  # unexpected JSON structure
         raise store.UnreadableRun(f"{folder / store.RESULTS_FILE} cannot be read: {problem!r}") from problem
     if run.id != folder.name:
         raise store.UnreadableRun(f"{folder} holds the results of another run, {run.id}.")

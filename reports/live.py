@@ -54,7 +54,7 @@ class LivePage:
         self._thread.start()
 
     def stop(self) -> None:
-        """Write nothing after this returns. It may be called again."""
+        """Stop the thread; nothing is written after this returns. Idempotent."""
         self._stopped.set()
         if self._thread.is_alive():
             self._thread.join()

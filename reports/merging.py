@@ -20,18 +20,11 @@ from clusterspec.state import atomic
 def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: Iterable[Path] = ()) -> Run:
     """Merge the runs in several folders, save the result and its reports in ``out``, and return it.
 
-    The result takes the id of the first shard, so merging again replaces it.
+    The result takes the id of the first shard, so merging again replaces it. Raises ``store.UnreadableRun``.
 
-    Args:
-        out: The folder of saved runs.
-        parts: Maps each shard's folder to the pytest options that should have selected its scenarios.
-        selection: The pytest options that select the scenarios of all shards together.
-        broken_off: The folders of shards that were killed and then repeated. Failures that they observed still
-            count.
-
-    Raises:
-        store.UnreadableRun: A shard cannot be read.
-
+    ``parts`` maps each shard's folder to the pytest options that should have selected its scenarios, and
+    ``selection`` has the options for all shards together. ``broken_off`` has the folders of shards that were killed
+    and then repeated; their failures still count.
     """
     runs = {folder: store.load(folder) for folder in parts}
     by_id = {record.id: (folder, record) for folder, run in runs.items() for record in run.scenarios}
@@ -56,7 +49,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     for fingerprint in [file for folder in runs if (file := folder / store.FINGERPRINT_FILE).is_file()][:1]:
         atomic.write(destination / store.FINGERPRINT_FILE, fingerprint.read_bytes())
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
-    # Each part has been redacted and scanned when it was written.
+    # Each shard was redacted and scanned when it was written.
     atomic.write(destination / store.RUN_FILE, record)
     publish.write_reports(out, destination, merged, Redactor())
     return merged

@@ -54,7 +54,7 @@ class Verdict(Enum):
 
     @property
     def red(self) -> bool:
-        """Whether it makes a run red."""
+        """Whether this verdict fails the run."""
         return self in RED
 
 
@@ -67,8 +67,6 @@ class Observation:
 
     Attributes:
         value: The observed value as text of any length.
-        vantage: The network location from which the value was observed.
-        at: The time of the observation.
         fact: The same value as JSON data, or None.
         waited: The seconds until the value was observed, or 0 if the scenario did not wait for it.
         within: The timeout of that wait in seconds, or 0.
@@ -176,7 +174,7 @@ class Cause:
     revert: str = ""
     """The command that reverts ``change``."""
     rule: str = ""
-    """The name of its rule, if ``reason`` is the product's own word or the slug of a known issue."""
+    """The rule's name, if ``reason`` is a reason reported by the product or the slug of a known issue."""
     symptom: str = ""
     """How the traced request failed: ``tls``, ``http``, ``timeout`` or ``dns``."""
     hosts: tuple[str, ...] = ()
@@ -307,7 +305,7 @@ class Scenario:
     is_custom: bool = False
     """Whether the scenario is the user's own, and not a built-in one."""
     has_local_error: bool = False
-    """Whether it ended with an error on the machine that ran it, which nothing in the cluster explains."""
+    """Whether the scenario ended with an error on the local machine, unrelated to the cluster."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -77,7 +77,7 @@ class _TemplateCache(FileSystemBytecodeCache):
 
 
 class _Page(Template):
-    """Renders `text` as code. That happens in the finished page, in which every value is already escaped."""
+    """Renders `text` in backticks as <code>. This is done on the finished page, whose values are already escaped."""
 
     def render(self, *args: Any, **kwargs: Any) -> str:
         return _VERBATIM_OR_CODE_SPAN.sub(

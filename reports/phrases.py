@@ -186,7 +186,7 @@ def _phrases_of(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
 
 
 def _apply_phrases(
-    original: str, phrases: Sequence[tuple[re.Pattern[str], str]], value: Lookup
+    original: str, phrases: Sequence[tuple[re.Pattern[str], str]], lookup: Lookup
 ) -> TextSegments:
     sentence: TextSegments = (TextSegment(original),)
     for phrase, template in phrases:
@@ -194,7 +194,7 @@ def _apply_phrases(
             sentence = _replace_phrase(
                 sentence,
                 phrase,
-                lambda match, template=template: _fill_template(match.expand(template), value),
+                lambda match, template=template: _fill_template(match.expand(template), lookup),
             )
     return sentence
 
@@ -206,23 +206,23 @@ def _replace_phrase(
 ) -> TextSegments:
     """Replace each match of a phrase that has a replacement. Values that were filled in are not searched."""
     parts: list[TextSegment] = []
-    for words in sentence:
+    for segment in sentence:
         offset = 0
-        for match in () if words.filled else phrase.finditer(words.text):
+        for match in () if segment.filled else phrase.finditer(segment.text):
             if replacement := substitute(match):
-                parts += [TextSegment(words.text[offset : match.start()]), *replacement]
+                parts += [TextSegment(segment.text[offset : match.start()]), *replacement]
                 offset = match.end()
-        parts.append(words._replace(text=words.text[offset:]))
-    return tuple(words for words in parts if words.text)
+        parts.append(segment._replace(text=segment.text[offset:]))
+    return tuple(segment for segment in parts if segment.text)
 
 
-def _fill_template(template: str, value: Lookup) -> TextSegments | None:
+def _fill_template(template: str, lookup: Lookup) -> TextSegments | None:
     """Fill in a template's ``{name}`` placeholders. Return None unless all their values are known."""
     parts: list[TextSegment] = []
     for index, part in enumerate(_PLACEHOLDER.split(template)):
         if index % 2 == 0:
             parts.append(TextSegment(part))
-        elif (resolved := value(part)) and _REDACTED not in resolved:
+        elif (resolved := lookup(part)) and _REDACTED not in resolved:
             parts.append(TextSegment(resolved, filled=True))
         else:
             return None

@@ -86,8 +86,8 @@ def summarize_outdated(run: Run) -> str:
 def describe_outdated(run: Run, results: Sequence[ScenarioResult]) -> Iterable[str]:
     """Yield notes that name the scenarios without a pin and the pins without a scenario."""
     recorded = {result.scenario.id for result in results}
-    if waiting := [name for name in run.unpinned if name not in recorded]:
-        yield f"Not pinned, and not run: {_format_names(waiting)}."
+    if not_run := [name for name in run.unpinned if name not in recorded]:
+        yield f"Not pinned, and not run: {_format_names(not_run)}."
     if unpinned := [name for name in run.unpinned if name in recorded]:
         yield f"Run, but not pinned: {_format_names(unpinned)}."
     if run.vanished:

@@ -92,7 +92,7 @@ def write_reports(
 
 
 def list_destinations(out: Path, folder: Path) -> list[Path]:
-    """Where the documents of a run belong: in its folder, and in ``out`` unless a newer run has begun."""
+    """Return the folders for a run's reports: its own folder, and ``out`` unless a newer run has begun."""
     return [folder] if out == folder or store.has_newer(out, folder.name) else [folder, out]
 
 
@@ -129,7 +129,7 @@ def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:
             owner, media_type = owners.get(path.relative_to(folder).as_posix(), unowned)
             try:
                 store.write(path, attachments.redact_content(content, media_type, redactor), redactor, list)
-            except Exception:  # noqa: BLE001 - what cannot be unpacked or written must not stay
+            except Exception:  # noqa: BLE001 - a file that cannot be redacted must be deleted
                 path.unlink(missing_ok=True)
                 secrets = text.join_with_and(list(names))
                 yield f"Evidence of “{owner}” was removed because it contained a secret ({secrets})."
@@ -159,7 +159,6 @@ def _describe_error(name: str, problem: Exception) -> str:
 
 
 def _error_page(run: Run, message: str) -> str:
-    """The page that replaces one that could not be written."""
     title, reason = escaping.escape(f"No report for the run {run.id}"), escaping.escape(message)
     return (
         f'<!doctype html><html lang="en"><meta charset="utf-8"><title>{title}</title>'

@@ -39,7 +39,7 @@ _REFRESH_SHARE = 0.02
 _UNREDACTED_FIELDS = frozenset({"path", "media_type"})
 
 
-class _Field(NamedTuple):
+class _CachedField(NamedTuple):
     """A cached top-level field of the run, as it was last encoded to JSON and scanned for secrets.
 
     `generation` is the redactor's counter at the time of the scan. The counter changes when a secret is registered.
@@ -81,7 +81,7 @@ class Recorder:
         self._phases: list[Phase] = []
         self._started_at = time.monotonic()
         self._scanned_generation = 0
-        self._header_cache: dict[str, _Field] = {}
+        self._header_cache: dict[str, _CachedField] = {}
         self._refresh_at = self._started_at + _REFRESH_EVERY
 
     @property
@@ -163,7 +163,7 @@ class Recorder:
                 publish.write_reports(self.out, self.folder, self._snapshot(), self.redactor)
 
     def collected(self, scenarios: Iterable[Scenario]) -> None:
-        """Record scenarios that are going to run: *not run* until they start."""
+        """Record the scenarios that will run. Their verdict is *not run* until they start."""
         with self._lock:
             self._store_scenarios(
                 replace(scenario, verdict=Verdict.NOT_RUN, reason=NOT_REACHED) for scenario in scenarios
@@ -180,7 +180,7 @@ class Recorder:
             self._save()
 
     def scenario_finished(self, scenario: Scenario) -> None:
-        """Record the result of a scenario as observed, also of a planned one (pass, fail, unknown)."""
+        """Record a scenario's observed result (pass, fail or unknown), even if the scenario is planned."""
         with self._lock:
             previous = self._scenarios.get(self._redact_text(scenario.id))
             if previous is not None and previous.reason not in (NOT_REACHED, UNFINISHED):
@@ -243,7 +243,7 @@ class Recorder:
             return evaluation
 
     def whole_run(self, run: Run) -> tuple[RunEvaluation, bool]:
-        """Record a run that has ended already, and write its documents. Return also whether they were written.
+        """Record a finished run and write its reports. Return the evaluation and whether the reports were written.
 
         If the folder is not writable, the run is still evaluated and gets a note about the missing report.
         """
@@ -375,7 +375,7 @@ class Recorder:
                 )
             if secret_names:
                 raise SecretFound(store.RUN_FILE, secret_names, ["the run's own facts"])
-            self._header_cache[name] = _Field(value, encoded, generation)
+            self._header_cache[name] = _CachedField(value, encoded, generation)
             yield name, encoded
 
     def _scan_again(self) -> None:

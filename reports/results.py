@@ -27,7 +27,7 @@ FORMAT = Format("file of results", VERSION)
 def render(
     run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor, *, change: ChangeReport | None = None
 ) -> str:
-    """The document as text."""
+    """Return the text of ``results.json``. The verdict on a ``change`` replaces the ``brief`` entry."""
     document = build_document(run, judged)
     if change:
         document["brief"] = brief.build_document(change.digest)
@@ -35,7 +35,7 @@ def render(
 
 
 def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
-    """The document as JSON values; the schema describes each field."""
+    """Return the content of ``results.json`` as JSON values."""
     baseline_run, root_causes = judged.changes.since, roots.group_by_root_cause(run, judged)
     return {
         "schema": VERSION,

@@ -109,7 +109,7 @@ class EvaluatedLine:
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """The lines under one title."""
+    """A section of the roadmap."""
 
     title: str
     lines: tuple[EvaluatedLine, ...]
@@ -163,16 +163,16 @@ def evaluate_line(
     failing = {name for name, part in parts.items() if part.red or (name in pinned and _is_unsupported(part))}
     # Without a requirement, unsupported scenarios count too, so that an untested line cannot hold.
     passing = {name for name in roles.supporting if parts[name].state is State.HOLDS}
-    counting = (
+    counted_ids = (
         requirements | platform_checks | failing | passing
         if requirements
         else failing | {*replace(roles, supporting=()).scenarios}
     )
     ordered = sorted(
-        (replace(part, counts=name in counting) for name, part in parts.items()),
+        (replace(part, counts=name in counted_ids) for name, part in parts.items()),
         key=lambda part: (not part.counts, _rank(part)),
     )
-    return EvaluatedLine(written, ordered[0].state if counting else State.NOT_COVERED, tuple(ordered))
+    return EvaluatedLine(written, ordered[0].state if counted_ids else State.NOT_COVERED, tuple(ordered))
 
 
 def add_provenance(evaluated: EvaluatedLine, environment: Environment) -> EvaluatedLine:
@@ -209,7 +209,7 @@ def count_by_state(judged: Iterable[EvaluatedLine]) -> dict[State, int]:
 
 
 def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
-    """The roadmap in ``results.json``."""
+    """Return the ``roadmap`` entry of ``results.json``, or None if the run has no roadmap."""
     if run.roadmap is None:
         return None
     evaluated_lines = evaluate_lines(run, judged)

@@ -64,7 +64,7 @@ class RootCause:
 
     @property
     def results(self) -> tuple[ScenarioResult, ...]:
-        """All scenarios that it explains."""
+        """All scenarios that this cause explains."""
         return (*self.shown, *self.consequences)
 
     @property
@@ -88,7 +88,7 @@ class RootCause:
 
     @property
     def command(self) -> str:
-        """The command that reproduces it."""
+        """The command that reproduces the failure."""
         traced = self.cause is not None and self.cause.reason != self.cause.slug
         return (self.incident.reproduce if self.incident and not traced else "") or self.again
 
@@ -104,14 +104,16 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
     """
     incidents = {incident.slug: incident for incident in run.incidents}
     since = {result.scenario.id: failure.since for failure in judged.failures for result in failure.results}
-    red = [result for result in judged.results if result.red]
+    failed_results = [result for result in judged.results if result.red]
     if by_fault:
-        red = [_negative_tests.drop_provoked_suspects(result, run.scenarios) for result in red]
-    groups, causes = _group_by_diagnosis(red)
+        failed_results = [
+            _negative_tests.drop_provoked_suspects(result, run.scenarios) for result in failed_results
+        ]
+    groups, causes = _group_by_diagnosis(failed_results)
     key_of_name: dict[_Key, _Key] = {
         (_CAUSE, occurrences[0].name): key for key, occurrences in reversed(causes.items())
     }
-    for result in red:
+    for result in failed_results:
         if not result.scenario.diagnosis:
             key = _make_group_key(result)
             groups.setdefault(key_of_name.get(key, key), []).append(result)
@@ -169,38 +171,42 @@ def _merge_explained(
 
 
 def _with_consequences(root: RootCause, other: RootCause) -> RootCause:
-    known = {result.scenario.id for result in root.results}
-    further = (result for result in other.results if result.scenario.id not in known)
+    listed_ids = {result.scenario.id for result in root.results}
+    new_results = (result for result in other.results if result.scenario.id not in listed_ids)
     cause = root.cause
     if cause and other.cause and not other.cause.suspect:
         cause = replace(cause, evidence=(*cause.evidence, f"Related: {other.cause.statement}"))
         if other.cause.slug and not other.affects:
             # A related known issue, such as an edited Secret, is shown as the change that led to the failure.
             cause = replace(cause, change=cause.change or other.cause.statement)
-    return replace(root, cause=cause, consequences=(*root.consequences, *further))
+    return replace(root, cause=cause, consequences=(*root.consequences, *new_results))
 
 
 def _merge_login_failures(
     root_causes: Sequence[RootCause], matcher: _same_login.LoginMatcher
 ) -> list[RootCause]:
-    """Merge the failures of one application's login into the one that says most, and list them as its effects."""
+    """Merge an application's login failures into the most informative one, and list the others as its effects."""
     logins = [
         (rank, index, root.cause, [result.scenario for result in root.results])
         for index, root in enumerate(root_causes)
         if root.cause and (rank := _same_login.rank_login_failure(root.cause)) is not None
     ]
     merged = dict(enumerate(root_causes))
-    leads: list[tuple[int, Cause, list[Scenario]]] = []
+    independent_failures: list[tuple[int, Cause, list[Scenario]]] = []
     for _, index, cause, scenarios in sorted(logins, key=lambda login: login[:2]):
-        explaining = [lead[0] for lead in leads if matcher.explains(lead[1], lead[2], cause, scenarios)]
-        if len(explaining) != 1:  # with two candidates, there is no telling which one it follows from
-            leads.append((index, cause, scenarios))
+        explaining_indexes = [
+            failure[0]
+            for failure in independent_failures
+            if matcher.explains(failure[1], failure[2], cause, scenarios)
+        ]
+        if len(explaining_indexes) != 1:  # two candidates are ambiguous
+            independent_failures.append((index, cause, scenarios))
             continue
-        root = _with_consequences(merged[explaining[0]], merged.pop(index))
+        root = _with_consequences(merged[explaining_indexes[0]], merged.pop(index))
         if root.cause:
             effects = (*root.cause.effects, f"{cause.object} ({format_reason(cause.reason)})")
             root = replace(root, cause=replace(root.cause, effects=tuple(dict.fromkeys(effects))))
-        merged[explaining[0]] = root
+        merged[explaining_indexes[0]] = root
     return [*merged.values()]
 
 
@@ -242,19 +248,19 @@ def _combine_node_roots(first: RootCause, others: Sequence[RootCause]) -> RootCa
 
 
 def _group_by_diagnosis(
-    red: Sequence[ScenarioResult],
+    failed_results: Sequence[ScenarioResult],
 ) -> tuple[dict[_Key, list[ScenarioResult]], dict[_Key, list[Cause]]]:
     """Return the scenarios of each cause, and each scenario's own record of that cause."""
     # If another scenario traced a known issue to a specific reason on the same object, group both under it.
     traced_reasons = {
         (cause.slug, cause.object): cause.reason
-        for result in red
+        for result in failed_results
         for cause in result.scenario.diagnosis
         if cause.slug != cause.reason
     }
     groups: dict[_Key, list[ScenarioResult]] = {}
     causes: dict[_Key, list[Cause]] = {}
-    for result in red:
+    for result in failed_results:
         for cause in result.scenario.diagnosis:
             reason = traced_reasons.get((cause.name, cause.object), cause.reason)
             # A known issue forms a single group, even if it occurs on several objects.
@@ -319,7 +325,7 @@ def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[RootCause]) ->
         text.ensure_full_stop(describe_clean_up_failure(result.scenario))
         for root in root_causes
         for result in root.results
-        # A journey's leftover needs someone's action, whatever the root is.
+        # Leftover test data needs manual clean-up, whatever the root cause is.
         if result.scenario.clean_up and "Data may be left behind" not in result.scenario.clean_up
     )
     return tuple(reason for reason in judged.run_reasons if not counted[reason])
@@ -334,13 +340,13 @@ def _build_root(
     run: Run,
     key: tuple[str, ...],
     group: list[ScenarioResult],
-    known: Mapping[str, Incident],
+    incidents: Mapping[str, Incident],
     since: Mapping[str, str],
     cause: Cause | None,
 ) -> RootCause:
     first = group[0]
     slug = cause.name if cause else _get_cause_slug(first.scenario)
-    incident = (known.get(slug) or Incident(slug)) if slug else None
+    incident = (incidents.get(slug) or Incident(slug)) if slug else None
     if cause and incident:
         # A known issue's remediation may restore or delete data, so never suggest it for a mere suspect.
         remediation = cause.remediation or ("" if cause.suspect else incident.cure)

@@ -77,7 +77,6 @@ class RunEvaluation:
         counts: The number of scenarios with each verdict, excluding known failures.
         known: The known failures.
         unsupported: The names of unsupported scenarios, keyed by the capability that the cluster lacks.
-        changes: The differences from earlier runs.
 
     """
 
@@ -168,7 +167,7 @@ def profiles_for_tags(tags: Iterable[str]) -> tuple[str, ...]:
 
 
 def evaluate_scenario(scenario: Scenario) -> ScenarioResult:
-    """The result of one scenario's record."""
+    """Return a scenario's final verdict, which may differ from the recorded one."""
     verdict, reason = scenario.verdict, scenario.reason
     if contradiction := _find_contradiction(scenario):
         verdict, reason = Verdict.UNKNOWN, contradiction
@@ -238,7 +237,7 @@ def _reason_of(step: Step | None, verdict: Verdict) -> str:
 def _check_run(
     run: Run, results: Sequence[ScenarioResult], counts: Mapping[Verdict, int]
 ) -> tuple[list[str], list[str]]:
-    """Reasons why the run as a whole is red, and notes."""
+    """Return the reasons why the run as a whole fails, and the notes that do not fail it."""
     reasons = [*_report_unfinished(run), *(text.ensure_full_stop(problem) for problem in run.problems)]
     for phase in run.phases:
         if phase.outcome == "failed":
@@ -346,10 +345,10 @@ def _summarize_counts(
     if passed == expected and neutral:
         opening = f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
     elif passed == expected:
-        one, several = (
+        singular_noun, plural_noun = (
             ("selected scenario", "selected scenarios") if left_out else ("only scenario", "scenarios")
         )
-        opening = f"The {one} passes" if passed == 1 else f"All {passed:,} {several} pass"
+        opening = f"The {singular_noun} passes" if passed == 1 else f"All {passed:,} {plural_noun} pass"
     else:
         opening = (
             f"{passed:,} of {text.pluralize(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
@@ -365,12 +364,12 @@ def _summarize_counts(
 
 
 def _group_failures(results: Sequence[ScenarioResult], history: Sequence[PastRun]) -> tuple[Failure, ...]:
-    """Failures one by one; unknown scenarios and those that were not run are grouped by reason."""
+    """Return one entry per failed scenario, and one per reason for unknown and not-run scenarios."""
     groups: dict[tuple[Verdict, str], list[ScenarioResult]] = {}
     for result in results:
         if result.red:
-            own_key = result.scenario.id if result.verdict is Verdict.FAIL else ""
-            groups.setdefault((result.verdict, own_key or result.reason), []).append(result)
+            scenario_key = result.scenario.id if result.verdict is Verdict.FAIL else ""
+            groups.setdefault((result.verdict, scenario_key or result.reason), []).append(result)
     order = (Verdict.FAIL, Verdict.UNKNOWN, Verdict.NOT_RUN)
     return tuple(
         Failure(verdict, group[0].reason, tuple(group), _describe_streak(group[0], history))

@@ -19,13 +19,9 @@ def list_broken_tls_hosts(cause: Cause | None) -> tuple[str, ...]:
 
 
 def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scenario]) -> bool:
-    """Return whether a TLS problem explains another failure.
+    """Return whether the TLS problem ``fault`` explains the failure of ``scenarios``.
 
-    Args:
-        fault: The cause that may have broken TLS for some hosts.
-        cause: The cause of the other failure, or None if it is unknown.
-        scenarios: The scenarios of the other failure.
-
+    ``cause`` is the cause of that failure, or None if it is unknown.
     """
     hosts = list_broken_tls_hosts(fault)
     if not hosts:
@@ -58,8 +54,8 @@ def _domain(host: str) -> str:
 
 def get_node_names(run: Run) -> frozenset[str]:
     """Return the node names that the run listed in the cluster, or else the node names in the inventory."""
-    planned = (name for key, name in run.settings.items() if key == f"nodes.{name}.name")
-    return frozenset(run.nodes or planned)
+    inventory_names = (name for key, name in run.settings.items() if key == f"nodes.{name}.name")
+    return frozenset(run.nodes or inventory_names)
 
 
 def get_node_failure_key(cause: Cause | None) -> tuple[str, tuple[str, bool]] | None:

@@ -43,15 +43,10 @@ def build_document(
     finished: bool = True,
     unjudged: Mapping[str, str] | None = None,
 ) -> dict[str, Any]:
-    """Build a SARIF document as JSON values.
+    """Build a SARIF document as JSON values, for the rules in ``decisions``.
 
-    Args:
-        decisions: The rules that the repository was checked against.
-        violations: The findings.
-        version: The clusterspec version, or "" to omit it.
-        finished: Whether the check ran to completion.
-        unjudged: Maps the name of each rule that could not be fully checked to the reason.
-
+    ``version`` is the clusterspec version, or "" to omit it. ``unjudged`` maps the name of each rule that could not
+    be fully checked to the reason.
     """
     rules = {decision.rule: decision for decision in (*decisions, *_BUILT_IN_RULES)}
     rule_ids = [rule for rule in rules if any(violation.rule == rule for violation in violations)]
@@ -87,7 +82,9 @@ def write(file: Path, written: Mapping[str, Any]) -> None:
     file.write_text(json.dumps(written, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
 
 
-def _notifications(violations: Iterable[Violation], unjudged: Mapping[str, str]) -> Iterator[dict[str, Any]]:
+def _notifications(
+    violations: Iterable[Violation], incomplete_rules: Mapping[str, str]
+) -> Iterator[dict[str, Any]]:
     """Yield warnings about unchecked files and rules, so that an empty result does not imply success."""
     for violation in violations:
         if violation.rule == "unread" and not violation.waived:
@@ -96,7 +93,7 @@ def _notifications(violations: Iterable[Violation], unjudged: Mapping[str, str])
                 "message": {"text": format_message(violation)},
                 "locations": _encode_result(violation, [])["locations"],
             }
-    for rule, reason in unjudged.items():
+    for rule, reason in incomplete_rules.items():
         yield {"level": "warning", "message": {"text": reason}, "associatedRule": {"id": rule}}
 
 

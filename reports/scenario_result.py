@@ -13,7 +13,6 @@ class ScenarioResult:
 
     Attributes:
         verdict: The final verdict, which may differ from the recorded one.
-        reason: The explanation of the verdict.
         planned_passes: True if the scenario passes although its feature is marked as not built yet.
         expected: The value that the first failed step expected.
         observed: The value that this step observed.

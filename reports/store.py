@@ -35,7 +35,7 @@ _RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{4,6}")
 
 
 class UnreadableRun(Exception):
-    """There is no readable run at this path; the message says why, and which runs there are."""
+    """A run cannot be read. The message gives the reason and lists the available runs."""
 
 
 def new_run_id(now: datetime | None = None) -> str:

@@ -86,7 +86,7 @@ def classify(stand_in: StandIn) -> EvidenceKind:
 
 
 def find_weakest(bases: Iterable[EvidenceKind]) -> EvidenceKind:
-    """Return the basis that proves least."""
+    """Return the weakest kind of evidence."""
     return max(bases, key=list(EvidenceKind).index, default=EvidenceKind.UNIDENTIFIED)
 
 

@@ -20,10 +20,8 @@ _SYMBOL_BY_VERDICT = {
     Verdict.UNSUPPORTED: "u",
 }
 _RUNS_PER_LINE = 30
-"""Runs in a line of the history."""
 _MAX_HISTORY_LINES = 3
 _SCENARIOS_PER_CAUSE = 5
-"""Scenarios that are named under one cause."""
 
 
 def format_comparison(
@@ -109,8 +107,8 @@ def explain_scenario(
     return "\n\n".join(filter(None, parts))
 
 
-def _format_run_heading(word: str, run: PastRun) -> str:
-    return f"{word:<5} {text.format_display_time(run.started)}  {run.id}  {run.cluster}, {run.target}: {run.sentence}"
+def _format_run_heading(label: str, run: PastRun) -> str:
+    return f"{label:<5} {text.format_display_time(run.started)}  {run.id}  {run.cluster}, {run.target}: {run.sentence}"
 
 
 def _list_slowdowns(

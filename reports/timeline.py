@@ -24,16 +24,10 @@ _LABEL_FLIP_PERCENT = 80.0
 
 @dataclass(frozen=True, slots=True)
 class Bar:
-    """The bar of one phase.
+    """The bar of one phase. ``left``, ``width`` and ``label_at`` are in percent.
 
-    Attributes:
-        left: The start of the bar, in percent.
-        width: The length of the bar, in percent.
-        kind: ``ready``, ``idle`` (there was nothing to do) or ``failed``.
-        label_at: The position of the label, in percent.
-        label_end: True if the label ends at ``label_at``, and false if it starts there.
-        inside: True if the label is drawn on the bar.
-
+    ``kind`` is ``ready``, ``idle`` (there was nothing to do) or ``failed``. ``label_end`` is true if the label ends
+    at ``label_at`` rather than starts there, and ``inside`` if the label is drawn on the bar.
     """
 
     left: float
@@ -165,14 +159,15 @@ def _span(parts: list[tuple[float, float]]) -> float:
 
 def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:
     """Ticks at round times, at most ``_TICKS`` after zero."""
-    raw = axis_seconds / _TICKS
-    if raw > _TICK_INTERVALS[0]:
+    min_interval = axis_seconds / _TICKS
+    if min_interval > _TICK_INTERVALS[0]:
         step = next(
-            (interval for interval in _TICK_INTERVALS if interval >= raw), math.ceil(raw / 3600) * 3600
+            (interval for interval in _TICK_INTERVALS if interval >= min_interval),
+            math.ceil(min_interval / 3600) * 3600,
         )
     else:
-        magnitude = 10 ** math.floor(math.log10(raw))
-        step = next(factor * magnitude for factor in (1, 2, 5, 10) if factor * magnitude >= raw)
+        magnitude = 10 ** math.floor(math.log10(min_interval))
+        step = next(factor * magnitude for factor in (1, 2, 5, 10) if factor * magnitude >= min_interval)
     count = int(axis_seconds / step + 1e-9)
     return tuple(
         Tick(100 * index * step / axis_seconds, _tick_label(index * step)) for index in range(count + 1)

@@ -14,7 +14,7 @@ from clusterspec.reports.past import PastRun
 RECENT_RUNS, EARLIER_RUNS = 14, 30
 """The number of recent runs, and the number of earlier runs that they are compared with."""
 SIGNIFICANCE_LEVEL = 0.01
-"""The significance level: a lower p-value means that the failure rate has changed."""
+"""A lower p-value means that the failure rate has changed."""
 _SLOWER_FACTOR, _SLOWER_SECONDS = 1.5, 2.0
 """A duration counts as slower if it exceeds the usual one by both this factor and this many seconds."""
 REGRESSED, FLAPPING = "regressed", "flapping"
@@ -22,17 +22,10 @@ REGRESSED, FLAPPING = "regressed", "flapping"
 
 @dataclass(frozen=True, slots=True)
 class FailureTrend:
-    """How often a scenario was red in the latest runs, compared with the runs before.
+    """How often a scenario failed recently (``reds`` of ``runs``) and earlier (``reds_before`` of ``runs_before``).
 
-    Attributes:
-        kind: ``regressed`` if the failure rate rose significantly, ``flapping`` if the scenario started failing
-            several times without such a rise, or else "".
-        reds: The number of recent runs in which the scenario was red.
-        runs: The number of recent runs.
-        reds_before: The number of earlier runs in which the scenario was red.
-        runs_before: The number of earlier runs.
-        chance: The p-value of the difference between the two failure rates.
-
+    ``kind`` is ``regressed`` if the failure rate rose significantly, ``flapping`` if the scenario started failing
+    several times without such a rise, or else "". ``chance`` is the p-value of the difference between the two rates.
     """
 
     kind: str = ""
@@ -58,8 +51,11 @@ def classify_trend(reds: Sequence[bool]) -> FailureTrend:
     counts = sum(recent), len(recent), sum(before), len(before)
     p_value = compute_fisher_p_value(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
     has_increased = counts[0] * len(before) > counts[2] * len(recent)
-    both = (*before, *recent)
-    onsets = sum(now and not then for then, now in zip((False, *both), both, strict=False))
+    all_flags = (*before, *recent)
+    onsets = sum(
+        failed and not failed_before
+        for failed_before, failed in zip((False, *all_flags), all_flags, strict=False)
+    )
     kind = (
         REGRESSED
         if has_increased and p_value < SIGNIFICANCE_LEVEL

@@ -92,7 +92,7 @@ class ScenarioView:
 
     @property
     def filter(self) -> str:
-        """The value by which the page's filter selects it."""
+        """The value by which the page's filter selects this scenario."""
         return "attention" if self.result.planned_passes else self.result.verdict.value
 
     @property
@@ -242,7 +242,7 @@ def get_category_title(scenario: Scenario) -> str:
 
 def list_empty_categories(shown: Sequence[CategoryView]) -> list[str]:
     """Titles of the roadmap's categories without a recorded scenario."""
-    titles = {chapter.title for chapter in shown}
+    titles = {category.title for category in shown}
     return [title for title in names.TITLES.values() if title not in titles]
 
 
@@ -272,17 +272,17 @@ def list_not_covered(shown: Sequence[CategoryView]) -> list[tuple[FeatureView, s
     """The “Not covered:” part of each feature's description."""
     return [
         (feature, feature.not_covered)
-        for chapter in shown
-        for feature in chapter.features
+        for category in shown
+        for feature in category.features
         if feature.not_covered
     ]
 
 
 def _build_feature_view(
-    chapter: str,
+    category: str,
     results: Sequence[ScenarioResult],
     reader: AttachmentReader,
-    stories: Mapping[str, ScenarioHistory],
+    histories: Mapping[str, ScenarioHistory],
     *,
     expand_all: bool,
     expand_failures: bool,
@@ -291,14 +291,14 @@ def _build_feature_view(
     paragraphs, uncovered = _split_description(first.feature_description)
     counts = _count_verdicts(results)
     return FeatureView(
-        anchor=f"f-{text.make_slug(f'{chapter} {first.feature_file} {first.feature}')}",
+        anchor=f"f-{text.make_slug(f'{category} {first.feature_file} {first.feature}')}",
         name=first.feature,
         file=first.feature_file,
         paragraphs=paragraphs,
         not_covered=uncovered,
         scenarios=tuple(
             _build_scenario_view(
-                result, reader, stories.get(result.scenario.id), expand_failures=expand_failures
+                result, reader, histories.get(result.scenario.id), expand_failures=expand_failures
             )
             for result in results
         ),
@@ -310,7 +310,11 @@ def _build_feature_view(
 
 
 def _build_scenario_view(
-    result: ScenarioResult, reader: AttachmentReader, story: ScenarioHistory | None, *, expand_failures: bool
+    result: ScenarioResult,
+    reader: AttachmentReader,
+    history: ScenarioHistory | None,
+    *,
+    expand_failures: bool,
 ) -> ScenarioView:
     scenario, pictures = result.scenario, reader._pictures  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
     # A scenario that was not run has only a reason, shown above.
@@ -318,7 +322,7 @@ def _build_scenario_view(
     return ScenarioView(
         anchor=anchor_of(scenario),
         result=result,
-        story=story,
+        story=history,
         took=text.format_duration(scenario.seconds) if scenario.seconds else "",
         steps=tuple(
             StepView(
@@ -336,9 +340,18 @@ def _build_scenario_view(
                     _build_observation_view(observation, scenario.started, step.vantage)
                     for observation in step.observations
                 ),
-                evidence=tuple(reader.show(each) for each in step.attachments if each.path not in pictures),
+                evidence=tuple(
+                    reader.show(attachment)
+                    for attachment in step.attachments
+                    if attachment.path not in pictures
+                ),
                 picture=next(
-                    (pictures[each.path] for each in reversed(step.attachments) if each.path in pictures), ""
+                    (
+                        pictures[attachment.path]
+                        for attachment in reversed(step.attachments)
+                        if attachment.path in pictures
+                    ),
+                    "",
                 ),
             )
             for step in scenario.steps

@@ -126,7 +126,7 @@ class Row:
 
     @property
     def holds(self) -> bool:
-        """Whether it holds in one place, and is red in none."""
+        """Whether the line is verified in at least one place and fails in none."""
         return STYLE_BY_STATE[self.state] == State.HOLDS.look
 
     @property
@@ -142,7 +142,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class CombinedRoadmap:
-    """The newest roadmap, in all places."""
+    """The newest roadmap, evaluated for every cluster and lab variant."""
 
     title: str
     rows: tuple[Row, ...]
@@ -160,7 +160,7 @@ class CombinedRoadmap:
         """The count: "40 of 93 lines hold: 9 against the named product, …; 0 red, …"."""
         totals, holding = count_by_state(self.rows), sum(row.holds for row in self.rows)
         others = ", ".join(
-            f"{totals[state]} {state}" for state, look in STYLE_BY_STATE.items() if look != State.HOLDS.look
+            f"{totals[state]} {state}" for state, style in STYLE_BY_STATE.items() if style != State.HOLDS.look
         )
         return (
             f"{holding} of {text.pluralize(len(self.rows), 'line')} {'holds' if holding == 1 else 'hold'}: "
@@ -196,7 +196,7 @@ def count_holding(rows: Iterable[Row]) -> dict[str, int]:
 
 
 def render(whole: CombinedRoadmap) -> str:
-    """The page."""
+    """Return the HTML of ``roadmap.html``."""
     sections = [(title, list(rows)) for title, rows in groupby(whole.rows, lambda row: row.written.section)]
     return pages.load_template("whole_roadmap.html").render(
         whole=whole,
@@ -209,7 +209,7 @@ def render(whole: CombinedRoadmap) -> str:
 
 
 def build_json_document(whole: CombinedRoadmap) -> dict[str, Any]:
-    """The page as JSON values."""
+    """Return the content of the page as JSON values."""
     return {
         "title": whole.title,
         "counts": count_by_state(whole.rows),

@@ -48,7 +48,6 @@ class OldCluster:
     Attributes:
         identity: The UID of the kube-system namespace.
         config_map: The name of a marker ConfigMap that must not exist after the rebuild.
-        sealing_pair: The Sealed Secrets key pair, if any.
         opened: Maps each SealedSecret to the digests of its decrypted Secret, or to None if it has no Secret.
 
     """
@@ -145,7 +144,7 @@ def bootstrap_from_scratch(provider: Provider) -> Api:
 @then("it is another cluster, without the ConfigMap")  # former text
 def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
     identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _list_config_maps(rebuilt)))
-    # Every namespace has a ConfigMap of its own: an empty list would mean that none can be read.
+    # Every namespace has kube-root-ca.crt, so an empty list means that ConfigMaps cannot be read.
     with blaming(
         NONE_EXISTS,
         Ref("ConfigMap", NAMESPACE, "kube-root-ca.crt"),

@@ -41,14 +41,9 @@ CLOCK_TOLERANCE = 5.0
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """A snapshot of the platform.
+    """A snapshot of the platform, excluding test objects.
 
-    Attributes:
-        objects: The Kubernetes objects, excluding test objects.
-        services: The system services of each node, by node name.
-        sealing_pair: The Sealed Secrets key pair, if any.
-        seconds: The time that it took to query the services of all nodes.
-
+    `services` is keyed by node name, and `seconds` is the time that it took to query the services of all nodes.
     """
 
     objects: Mapping[str, Object]

@@ -205,7 +205,7 @@ def _list_crash_loops(api: Api) -> Iterator[tuple[str, str]]:
         )
         if container.restarts >= _CRASH_LOOP_RESTARTS and not is_control_plane:
             yield f"{container.namespace}/{container.pod}", str(container)
-    # Events also tell of the pods that have been replaced since.
+    # Events also cover pods that have since been replaced.
     pods = {container.pod for container in containers}
     for event in restarts.list_backoff_events(api, datetime.now(UTC) - _EVENT_AGE):
         pod = event.partition(":")[0]
