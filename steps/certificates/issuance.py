@@ -138,8 +138,8 @@ def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
         )
 
 
-def _is_valid(handshake: object, host: str, until: datetime) -> bool:
-    return isinstance(handshake, Handshake) and handshake.covers(host) and handshake.not_after >= until
+def _is_valid(handshake: object, host: str, valid_until: datetime) -> bool:
+    return isinstance(handshake, Handshake) and handshake.covers(host) and handshake.not_after >= valid_until
 
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")

@@ -77,7 +77,7 @@ def _is_pending(api: Api, resource: CertificateResource) -> bool:
 
 
 def _find_unscheduled(resources: Sequence[CertificateResource]) -> list[str]:
-    """Return the Certificates without a renewal time before their expiry."""
+    """Describe each Certificate that has no renewal time before its expiry."""
     return [
         str(resource)
         for resource in resources

@@ -32,12 +32,7 @@ scenarios("certificates/switch.feature")
 
 @dataclass(frozen=True, slots=True)
 class IssuerCopy:
-    """A copy of the inventory's ClusterIssuer, named after and owned by the scenario's namespace.
-
-    Attributes:
-        planned: The name of the original ClusterIssuer in the inventory.
-
-    """
+    """A copy of the inventory's ClusterIssuer (`planned`), named after and owned by the scenario's namespace."""
 
     scratch: Scratch
     api: Api

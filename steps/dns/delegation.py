@@ -68,7 +68,7 @@ def parent_delegates(
 def _parse_delegation(
     referral: Answer, domain: str, inventory: Planned
 ) -> tuple[tuple[str, ...], Mapping[str, tuple[str, ...]]]:
-    """Return the name servers in a referral, and the glue of each planned one."""
+    """Return the name servers in a referral, and the glue records of each name server in the inventory."""
     return referral.referred_to(domain), {name: referral.glue(name) for name in inventory.dns.nameservers}
 
 
@@ -93,7 +93,7 @@ def ns_records_agree(
 
 
 def _extract_name_servers(answer: Answer | NetworkFailure, names: NameServers) -> tuple[str, ...] | str:
-    """Return the name servers in an answer or a referral; the answer as text if it has none."""
+    """Return the name servers in a response or referral, or the response as text if it has none."""
     if not isinstance(answer, Answer):
         return str(answer)
     servers = tuple(name.rstrip(".").lower() for name in answer.data("NS"))
@@ -115,7 +115,7 @@ def name_servers_have_addresses(names: NameServers, inventory: Planned, record: 
 def _query_addresses(
     query: Callable[[str, str], Answer | NetworkFailure], inventory: Planned
 ) -> Mapping[str, tuple[str, ...] | str]:
-    """Return the addresses of each planned name server; the answer as text where there is none."""
+    """Return the addresses of each name server in the inventory, or the response as text if it has none."""
     answers = {name: query(name, "A") for name in inventory.dns.nameservers}
     return {
         name: (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
@@ -153,7 +153,7 @@ def _get_glue(referral: Answer | NetworkFailure, name: str) -> tuple[str, ...]:
 def _find_lame_servers(
     names: NameServers, servers: Mapping[str, tuple[str, ...]], *, tcp: bool
 ) -> Mapping[str, str]:
-    """Return the name servers that do not return an authoritative SOA at each of their addresses, with the answers."""
+    """Return the responses of the name servers that lack an authoritative SOA at any of their addresses."""
     responses = {
         name: [
             dns.query(names.internet, address, names.domain, "SOA", tcp=tcp, recurse=False)

@@ -127,11 +127,13 @@ def records_are_deleted(
 
 def _select_host_records(records: frozenset[Record], host: str) -> frozenset[Record]:
     """Return the records of a host, and its ownership TXT records."""
-    owned = {ownership.name for ownership in published.ownership_records(records) if ownership.is_for(host)}
+    ownership_names = {
+        ownership.name for ownership in published.ownership_records(records) if ownership.is_for(host)
+    }
     return frozenset(
         dns_record
         for dns_record in records
-        if dns_record.name.rstrip(".") == host or dns_record.name in owned
+        if dns_record.name.rstrip(".") == host or dns_record.name in ownership_names
     )
 
 
@@ -185,16 +187,18 @@ def every_host_has_records(
 
 
 def _find_unpublished(
-    hosts: tuple[Host, ...], records: frozenset[Record], address: str, owner: str
+    hosts: tuple[Host, ...], records: frozenset[Record], address: str, owner_id: str
 ) -> Mapping[str, str]:
-    """Return the hosts without exactly this address or without an ownership TXT record, with what they have."""
-    owned = [ownership for ownership in published.ownership_records(records) if ownership.owner == owner]
+    """Describe the records of each host that lacks exactly this address or an ownership TXT record."""
+    ownership_records = [
+        ownership for ownership in published.ownership_records(records) if ownership.owner == owner_id
+    ]
     return {
         str(host): f"addresses {format_value(addresses)}, {'an' if has_owner else 'no'} ownership TXT record"
         for host in hosts
         for addresses in [zone.get_record_values(records, host.name, "A")]
         # If several Ingresses have this host, the record names only one of them.
-        for has_owner in [any(ownership.is_for(host.name) for ownership in owned)]
+        for has_owner in [any(ownership.is_for(host.name) for ownership in ownership_records)]
         if addresses != (address,) or not (has_owner or host.name == _get_apex(records))
     }
 
@@ -225,7 +229,7 @@ def no_orphans(
         assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
     with blaming(RECORD_LEFT_BEHIND, names.zone):
         eventually(
-            # Read the zone before the Ingresses: one that is deleted in between still existed when the zone was read.
+            # Read the zone first: an Ingress that is deleted in between still existed when the zone was read.
             lambda: _find_orphans(
                 published.ownership_records(zone_records()),
                 published.extract_route_hosts(routes.list_http_routes(api, selector=""), names.domain),
@@ -238,12 +242,12 @@ def no_orphans(
         )
 
 
-def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner: str) -> list[str]:
-    """Return the records of other owner ids, which external-dns never deletes, and those without a host."""
+def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...], owner_id: str) -> list[str]:
+    """Return the records with another owner ID, which external-dns never deletes, or without an Ingress host."""
     return [
         str(ownership)
         for ownership in records
-        if ownership.owner != owner or not any(ownership.is_for(host.name) for host in hosts)
+        if ownership.owner != owner_id or not any(ownership.is_for(host.name) for host in hosts)
     ]
 
 

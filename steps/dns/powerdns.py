@@ -175,7 +175,7 @@ def _get_cluster_dns_ip(api: Api, inventory: Planned) -> str:
 
 
 def _extract_addresses(answer: Answer | NetworkFailure) -> tuple[str, ...] | str:
-    """Return the addresses in an answer; the answer as text if it has none."""
+    """Return the addresses in a response, or the response as text if it has none."""
     return (answer.data("A") if isinstance(answer, Answer) else ()) or str(answer)
 
 

@@ -82,7 +82,7 @@ def axfr_is_the_zone(
 
 
 def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
-    """Compare an AXFR with the database; return its outcome if it is not complete."""
+    """Compare an AXFR with the PowerDNS database. If the AXFR failed, return its outcome as text."""
     if not isinstance(axfr.outcome, Transferred):
         return str(axfr.outcome)
     return zone.compare(powerdns.read_records(pod, axfr.zone), axfr.outcome.records)

@@ -1,1 +1,1 @@
-"""Flux: what it applies, what it owns, and what it reports."""
+"""Steps that check Flux: reconciliation, object ownership and error reporting."""

@@ -35,7 +35,6 @@ SLOW_SECONDS = 5
 
 
 def _render_config_map(text: str, name: str = NAME) -> str:
-    """Return the manifest of a ConfigMap."""
     header = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name}}
     return yaml.safe_dump({**header, "data": {"text": text}})
 
@@ -45,7 +44,6 @@ KEPT_CONFIG_MAP = _render_config_map(OLD, "kept")
 
 
 def _render_slow_pod(image: str) -> str:
-    """Return the manifest of a pod that is ready after a few seconds."""
     return pod_manifest(
         POD, image, {"exec": {"command": ["true"]}, "initialDelaySeconds": SLOW_SECONDS, "periodSeconds": 1}
     )

@@ -129,7 +129,7 @@ def kustomizations_are_current(flux: Flux, source: Source, eventually: Wait) -> 
         eventually(
             lambda: _select_by_source(source, flux.kustomizations()),
             lambda kustomizations: (
-                _has_root(kustomizations, flux)
+                _has_root_kustomization(kustomizations, flux)
                 and {kustomization.revision for kustomization in kustomizations} == {source.revision}
             ),
             expected=f"Kustomization {flux.planned.kustomization} and all others with the same source have "
@@ -147,8 +147,7 @@ def _get_first_outdated(kustomizations: tuple[Kustomization, ...], source: Sourc
     return Ref("Kustomization", flux.planned.namespace, flux.planned.kustomization)
 
 
-def _has_root(kustomizations: tuple[Kustomization, ...], flux: Flux) -> bool:
-    """Tell whether the root Kustomization is one of these."""
+def _has_root_kustomization(kustomizations: tuple[Kustomization, ...], flux: Flux) -> bool:
     return bool(filter_by_name(kustomizations, flux.planned.namespace, flux.planned.kustomization))
 
 

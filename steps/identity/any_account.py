@@ -60,18 +60,18 @@ def _get_or_create_account(
     inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest
 ) -> Account:
     """Return the inventory's test account, or create one through the provider's admin API."""
-    declared = to_plain_inventory(inventory)
-    provider = signin.provider_of(declared.sign_in, declared.identity)
-    if declared.sign_in and declared.sign_in.account:
-        if signin.TEST_ACCOUNT not in declared.credentials:
+    plain_inventory = to_plain_inventory(inventory)
+    provider = signin.provider_of(plain_inventory.sign_in, plain_inventory.identity)
+    if plain_inventory.sign_in and plain_inventory.sign_in.account:
+        if signin.TEST_ACCOUNT not in plain_inventory.credentials:
             journey: Journey = request.getfixturevalue("journey")
-            user = journey.load_account(declared.sign_in.account)
+            user = journey.load_account(plain_inventory.sign_in.account)
             seed = user.totp_seed.reveal() if user.totp_seed else ""
             return Account(
                 provider, user.username, user.password.reveal(), totp_seed=seed, is_allowed=user.allows
             )
         return Account(
-            provider, declared.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
+            provider, plain_inventory.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
         )
     people: SsoUsers = request.getfixturevalue("people")
     person = people.make()

@@ -164,14 +164,14 @@ def _discover_providers(logins: Logins) -> list[Provider]:
     """Fetch the discovery documents of the inventory's issuers, and of any other issuer that a website uses."""
     if logins.websites and not logins.is_reached:
         return []
-    clients = [party.client_id for party in logins.inventory.relying_parties.values()]
-    issuer_urls = {issuers.substitute_client_id(logins.issuer, client) for client in clients} | {
+    client_ids = [party.client_id for party in logins.inventory.relying_parties.values()]
+    issuer_urls = {issuers.substitute_client_id(logins.issuer, client_id) for client_id in client_ids} | {
         logins.issuer
     }
-    at_provider = (
+    provider_host_clients = (
         website.stranger for website in logins.websites if website.entrance.host == logins.provider
     )
-    anonymous_client = next(at_provider, logins.stranger)
+    anonymous_client = next(provider_host_clients, logins.stranger)
     providers = {
         issuer: issuers.fetch_configured_provider(anonymous_client, issuer)
         for issuer in sorted(issuer_urls)
@@ -289,8 +289,10 @@ def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: R
     with refusals.allow_retries():
         attempts = _probe_websites(_catch_unobservable(send_to_website), websites)
     for website, result in attempts:
-        answers = str(result) if isinstance(result, CannotObserve) else [str(answer) for answer in result]
-        record(f"forgeries at {strip_query(website.entrance.url)}", answers, website.stranger.vantage)
+        descriptions = (
+            str(result) if isinstance(result, CannotObserve) else [str(response) for response in result]
+        )
+        record(f"forgeries at {strip_query(website.entrance.url)}", descriptions, website.stranger.vantage)
     return attempts
 
 

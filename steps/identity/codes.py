@@ -40,7 +40,6 @@ class Exchanges:
 
 
 def _summarize_exchange(exchanged: TokenExchangeResult) -> str:
-    """Return "tokens", or the error code."""
     if isinstance(exchanged, Tokens):
         return "tokens"
     return exchanged.error if isinstance(exchanged, RefusedExchange) else str(exchanged)
@@ -64,10 +63,10 @@ def exchanged_with_verifiers(
     return Exchanges(client.ref, record("the exchange by code_verifier", responses, client.internet))
 
 
-def _exchange(client: OidcClient, person: SsoUser, verifier: str) -> TokenExchangeResult:
+def _exchange(client: OidcClient, person: SsoUser, verifier_kind: str) -> TokenExchangeResult:
     correct_verifier = tokens.new_verifier()
-    sent = {"another": tokens.new_verifier(), "none": None, "right": correct_verifier}[verifier]
-    return client.exchange(client.code(person, correct_verifier).callback, sent)
+    sent_verifier = {"another": tokens.new_verifier(), "none": None, "right": correct_verifier}[verifier_kind]
+    return client.exchange(client.code(person, correct_verifier).callback, sent_verifier)
 
 
 @then("only the right code_verifier succeeds, and the others fail with invalid_grant")
@@ -87,7 +86,7 @@ def exchanged_twice(as_client: GetOidcClient, name: str, person: SsoUser, record
 
 def _exchange_twice(client: OidcClient, person: SsoUser) -> dict[str, TokenExchangeResult]:
     callback = client.code(person).callback
-    return {time: client.exchange(callback) for time in ("first", "second")}
+    return {attempt: client.exchange(callback) for attempt in ("first", "second")}
 
 
 @then("the first exchange succeeds, and the second fails with invalid_grant")

@@ -46,13 +46,9 @@ DiscoveryDocuments = Mapping[str, Discovery]
 
 @dataclass(frozen=True, slots=True)
 class SignedIn:
-    """The result of exchanging a user's authorization code for tokens.
+    """The result of exchanging a user's authorization code for tokens, at the Unix time `at`.
 
-    Attributes:
-        as_client: The OIDC client that exchanged the code.
-        given: The authorization request, and the callback that carried the code.
-        at: The Unix time of the exchange.
-
+    `given` has the authorization request, and the callback that carried the code.
     """
 
     as_client: OidcClient
@@ -88,17 +84,17 @@ def documents_are_requested(as_client: GetOidcClient, inventory: Planned) -> Dis
 def _require_documents(
     responses: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
 ) -> DiscoveryDocuments:
-    described = {name: answer for name, answer in responses.items() if isinstance(answer, Discovery)}
+    documents = {name: answer for name, answer in responses.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())
     with blaming(PROVIDER_ENDPOINT_FAILS, first_name_ref("IdentityProvider", map(host_of, issuers))):
-        failures = {name: str(answer) for name, answer in responses.items() if name not in described}
+        failures = {name: str(answer) for name, answer in responses.items() if name not in documents}
         assert failures == {}, f"the OIDC discovery document could not be read: {format_value(failures)}"
-    return described
+    return documents
 
 
-def _get_provider_ref(described: DiscoveryDocuments) -> Ref:
+def _get_provider_ref(documents: DiscoveryDocuments) -> Ref:
     """Return a reference to the identity provider, which hosts the issuers of all relying parties."""
-    return first_name_ref("IdentityProvider", (host_of(document.asked) for document in described.values()))
+    return first_name_ref("IdentityProvider", (host_of(document.asked) for document in documents.values()))
 
 
 @then("each document has the required metadata")

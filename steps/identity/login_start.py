@@ -33,14 +33,10 @@ INTERNAL_SUFFIXES = (".svc", ".local", ".internal", ".localhost")
 
 @dataclass(frozen=True, slots=True)
 class StartedLogin:
-    """A login that an anonymous user has started.
+    """A login to the application `party` that an anonymous user has started.
 
-    Attributes:
-        party: The application.
-        visitor: The user's HTTP client, which keeps the cookies.
-        answer: The application's response: the redirect to the provider (`Start`), another page, or a network
-            error.
-
+    `visitor` is the user's HTTP client, which keeps the cookies. `answer` is the application's response, which is a
+    `Start` if it redirects to the provider.
     """
 
     party: SsoApplication

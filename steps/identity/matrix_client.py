@@ -98,7 +98,7 @@ def _sign_in_client(sign_in: SignIn, party: SsoApplication, person: SsoUser) -> 
 
 @then("the client gets a login token")
 def client_has_login_token(client: Client) -> None:
-    # Not compared in the assertion itself: a failure would show the token.
+    # Check outside the assertion, because pytest would print the token on failure.
     has_token = isinstance(client.answer, str) and bool(client.answer)
     with blaming(LOGIN_NOT_COMPLETED, client.party.ref):
         assert has_token, "the Matrix client has no login token"

@@ -34,7 +34,7 @@ scenarios("identity/single_sign_on.feature")
 
 @dataclass(frozen=True, slots=True)
 class Member:
-    """A new user, and the application of the scenario."""
+    """A new user, and the application that the scenario tests."""
 
     person: SsoUser
     party: SsoApplication

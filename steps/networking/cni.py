@@ -48,13 +48,7 @@ ZONE = "svc.cluster.local"
 
 @dataclass(frozen=True, slots=True)
 class Resolver:
-    """A client that queries cluster DNS.
-
-    Attributes:
-        vantage: The pod that sends the queries.
-        server: The cluster IP of the DNS Service.
-
-    """
+    """Queries cluster DNS from the pod `vantage`. `server` is the cluster IP of the DNS Service."""
 
     vantage: Vantage
     server: str
@@ -170,8 +164,8 @@ def pod_queries_dns(
 def _find_dns_server(api: Api, inventory: Planned) -> str:
     namespace = inventory.services["coredns"].namespace
     service = kubernetes.service(api, namespace, DNS_SERVICE)
-    others = () if service or inventory.conventions else kubernetes.services(api, namespace)
-    service = service or next((other for other in others if _serves_dns(other)), None)
+    candidates = () if service or inventory.conventions else kubernetes.services(api, namespace)
+    service = service or next((candidate for candidate in candidates if _serves_dns(candidate)), None)
     with blaming(NONE_EXISTS, Ref("Service", namespace, DNS_SERVICE)):
         assert service is not None, f"there is no Service {DNS_SERVICE}"
     return service.cluster_ip

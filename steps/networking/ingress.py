@@ -75,14 +75,14 @@ def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> 
 @then("every Ingress has an existing IngressClass")
 def classes_exist(api: Api, record: Recorder) -> None:
     class_names = {"", *(ingress_class.name for ingress_class in ingresses.list_classes(api))}
-    unknown = [
+    without_class = [
         ingress
         for ingress in require_any("Ingress", _list_ingresses(api, record))
         if ingress.class_name not in class_names
     ]
-    with blaming(INGRESS_CLASS_MISSING, subjects.first_object_ref("Ingress", unknown)):
-        assert [str(ingress) for ingress in unknown] == [], (
-            f"Ingresses refer to an IngressClass that does not exist: {format_value(unknown)}"
+    with blaming(INGRESS_CLASS_MISSING, subjects.first_object_ref("Ingress", without_class)):
+        assert [str(ingress) for ingress in without_class] == [], (
+            f"Ingresses refer to an IngressClass that does not exist: {format_value(without_class)}"
         )
 
 

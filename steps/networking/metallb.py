@@ -37,14 +37,7 @@ _METALLB = Ref("MetalLB", "", "")
 
 @dataclass(frozen=True, slots=True)
 class AnnouncedService:
-    """A working LoadBalancer Service, recorded before a node is powered off.
-
-    Attributes:
-        address: The Service's external IP address.
-        greeters: The echo pods behind the Service.
-        announcer: The node that announced the address at that time.
-
-    """
+    """A working LoadBalancer Service: its external IP, its echo pods, and the node that first announced the IP."""
 
     address: str
     greeters: EchoPods
@@ -68,11 +61,11 @@ def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
 
 def _keep_ipv4_ranges(pools: Mapping[str, Ranges]) -> Mapping[str, Ranges]:
     """Drop IPv6 ranges and IPv6-only pools, which the inventory does not list."""
-    ipv4 = {
+    ipv4_pools = {
         name: frozenset(bounds for bounds in ranges if isinstance(bounds[0], IPv4Address))
         for name, ranges in pools.items()
     }
-    return {name: ranges for name, ranges in ipv4.items() if ranges or not pools[name]}
+    return {name: ranges for name, ranges in ipv4_pools.items() if ranges or not pools[name]}
 
 
 @then(parsers.re(rf"(?P<pool>\S+) assigns addresses (?P<how>{'|'.join(AUTO_ASSIGN)})"))

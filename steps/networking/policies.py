@@ -40,12 +40,7 @@ HOLD_SECONDS = 5.0
 
 @dataclass(frozen=True, slots=True)
 class PolicyTestPods:
-    """The server pod that a NetworkPolicy protects, and its clients.
-
-    Attributes:
-        callers: A handle for running commands in each client pod, keyed by the pod's label.
-
-    """
+    """The server pod that a NetworkPolicy protects, and its client pods (`callers`), keyed by pod label."""
 
     server: Pod
     callers: Mapping[str, Vantage]

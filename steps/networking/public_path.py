@@ -91,10 +91,7 @@ MEGABYTE = 10**6
 class Publication:
     """The progress of a new website through the publication stages.
 
-    Attributes:
-        began: The clock reading, in seconds, when the website was created.
-        passed: The seconds from `began` until each completed stage, keyed by stage name.
-
+    `passed` maps each completed stage to the seconds since `began`, the clock reading at the website's creation.
     """
 
     website: ScratchWebsite
@@ -111,12 +108,9 @@ class Publication:
 
 @dataclass(frozen=True, slots=True)
 class Neighbours:
-    """A website to delete, and the DNS records of other hosts, which must not change.
+    """A website to delete (`first`), and the DNS records of other hosts, which must not change.
 
-    Attributes:
-        first: The website whose Ingress the scenario deletes.
-        before: The other hosts' record data before the deletion, keyed by (server address, "HOST TYPE").
-
+    `before` has the data of those records before the deletion, keyed by (server address, "HOST TYPE").
     """
 
     first: ScratchWebsite
@@ -360,15 +354,15 @@ def websites_are_public(
 
 def _find_unserved(
     responses: Mapping[str, Response | NetworkFailure],
-    own_answers: ResponseClassifier,
+    classifier: ResponseClassifier,
     internet: Vantage,
     acme: Acme,
 ) -> Iterable[tuple[str, str]]:
-    for host, answer in responses.items():
-        if not own_answers.is_own_response(host, answer):
-            yield host, str(answer)
-        elif isinstance(answer, Response) and answer.status in REDIRECTS:
-            final_page = pages.follow(internet, f"https://{host}{own_answers.paths[host]}", acme.chosen.roots)
+    for host, response in responses.items():
+        if not classifier.is_own_response(host, response):
+            yield host, str(response)
+        elif isinstance(response, Response) and response.status in REDIRECTS:
+            final_page = pages.follow(internet, f"https://{host}{classifier.paths[host]}", acme.chosen.roots)
             if not isinstance(final_page, pages.Page) or final_page.dead_end:
                 yield host, str(final_page)
 
@@ -442,13 +436,13 @@ def only_planned_hosts_are_public(
 
 
 def _list_served_hosts(
-    answers: Mapping[str, Response | NetworkFailure], own_answers: ResponseClassifier
+    responses: Mapping[str, Response | NetworkFailure], classifier: ResponseClassifier
 ) -> list[str]:
     """Return the hosts whose response differs from the response for an unknown host."""
     return [
         host
-        for host, answer in answers.items()
-        if isinstance(answer, Response) and not is_same_response(answer, own_answers.unknown)
+        for host, response in responses.items()
+        if isinstance(response, Response) and not is_same_response(response, classifier.unknown)
     ]
 
 

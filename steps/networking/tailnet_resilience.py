@@ -29,13 +29,7 @@ RECONNECT_TIMEOUTS = Timeouts(within=120.0, every=1.0, hold=2.0)
 
 @dataclass(frozen=True, slots=True)
 class RouterLoss:
-    """The loss of a subnet router.
-
-    Attributes:
-        router: The node that was powered off or lost its route approval.
-        at: The value of `time.monotonic()` at that moment.
-
-    """
+    """A subnet router that was powered off or lost its route approval. `at` is `time.monotonic()` at that moment."""
 
     router: Node
     at: float

@@ -55,14 +55,7 @@ Chains = dict[str, "tuple[str, ...] | str"]
 
 @dataclass(frozen=True, slots=True)
 class Handshakes:
-    """The results of the same TLS handshake at the VPS and at the ingress VIP.
-
-    Attributes:
-        sni: The server name that the client sent, or None if it sent none.
-        vps: The result at the VPS.
-        ingress: The result at the ingress VIP.
-
-    """
+    """The results of the same TLS handshake at the VPS and at the ingress VIP. `sni` is None if none was sent."""
 
     sni: str | None
     vps: Handshake | NetworkFailure

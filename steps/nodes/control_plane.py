@@ -61,7 +61,6 @@ class AnonymousRequest:
 
     Attributes:
         endpoint: The servers as the step describes them, such as "the kubelet of every node".
-        path: The requested URL path.
         answers: The responses, keyed by a kubelet's node name or an API server's address.
 
     """
@@ -185,26 +184,26 @@ def only_the_operator_is_authorized(
 
 
 def _get_expected_statuses(
-    answers: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
+    statuses: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
 ) -> dict[str, int]:
     """Return the HTTP status that each server must give an anonymous client.
 
     This is normally `status`. If platform-specific checks are off, 403 Forbidden is accepted too.
     """
     forbidding = [
-        name for name in answers if answers[name] == HTTPStatus.FORBIDDEN and not inventory.conventions
+        name for name in statuses if statuses[name] == HTTPStatus.FORBIDDEN and not inventory.conventions
     ]
-    return {name: HTTPStatus.FORBIDDEN if name in forbidding else status for name in answers}
+    return {name: HTTPStatus.FORBIDDEN if name in forbidding else status for name in statuses}
 
 
 def _request_as_operator(
     workstation: Vantage, kubeconfig: Path, requested: AnonymousRequest, name: str
 ) -> int | NetworkFailure:
     """Return the HTTP status of an API server, or of a kubelet through the API's node proxy."""
-    kubelet = requested.endpoint == KUBELETS
+    is_kubelet = requested.endpoint == KUBELETS
     # The short timeout lets a request on a dead connection be retried before the wait expires.
-    api = Api(kubeconfig, workstation, address=None if kubelet else name, timeout=3.0)
-    path = f"/api/v1/nodes/{name}/proxy{requested.path}" if kubelet else requested.path
+    api = Api(kubeconfig, workstation, address=None if is_kubelet else name, timeout=3.0)
+    path = f"/api/v1/nodes/{name}/proxy{requested.path}" if is_kubelet else requested.path
     reply = api.request("GET", path, what=f"{requested.path} of {name}")
     return reply if isinstance(reply, NetworkFailure) else reply.status
 
@@ -305,13 +304,13 @@ def _describe_kubelets(connections: Mapping[str, object], states: Mapping[str, t
     )
 
 
-def _read_kubelet_states(api: Api, answers: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
-    return {name: (type(answer), _is_healthy(api, name)) for name, answer in answers.items()}
+def _read_kubelet_states(api: Api, connections: Mapping[str, object]) -> dict[str, tuple[type, bool]]:
+    return {name: (type(connection), _is_healthy(api, name)) for name, connection in connections.items()}
 
 
-def _is_conclusive(answers: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
+def _is_conclusive(connections: Mapping[str, tcp.Connected | NetworkFailure]) -> bool:
     """Return whether the connection attempts are conclusive. A firewall hides whether a port is open."""
-    kinds = set(map(type, answers.values()))
+    kinds = set(map(type, connections.values()))
     return tcp.Connected in kinds or kinds == {Refused}
 
 

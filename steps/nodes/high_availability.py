@@ -145,11 +145,11 @@ def _list_leaders(states: etcd.EtcdStates) -> list[str]:
 def no_write_is_accepted(
     holds: Wait, writer: LeaseWriter, inventory: Planned, switched: tuple[Node, ...]
 ) -> None:
-    address = {node.name: str(node.address) for node in inventory.controlplanes}
+    address_by_node = {node.name: str(node.address) for node in inventory.controlplanes}
     alive = [node.name for node in inventory.controlplanes if node not in switched]
     with blaming(WRITE_WITHOUT_QUORUM, etcd.ETCD):
         holds(
-            lambda: map_concurrently(lambda name: writer.write(address[name]), address),
+            lambda: map_concurrently(lambda name: writer.write(address_by_node[name]), address_by_node),
             lambda outcomes: _list_refusing_servers(outcomes) == alive,
             expected=f"{', '.join(alive)} refuses writes, and the other API servers do not respond",
             timeouts="no_writes",

@@ -59,7 +59,6 @@ def pods_set_sysctls(
 
 
 def _build_pod_prefix(sysctl: str) -> str:
-    """Return the name prefix of the test pods that set this sysctl."""
     return sysctl.replace(".", "-").replace("_", "-")
 
 
@@ -177,9 +176,11 @@ def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str,
     Raises CannotObserve if a measurement is too imprecise to tell whether the offset exceeds `seconds`.
     """
     offsets = {machine.name: node.measure_clock_offset(api, machine.name) for machine in inventory.nodes}
-    slow = [f"{name}: {offset}" for name, offset in offsets.items() if is_inconclusive(offset, seconds)]
-    if slow:
-        reason = f"the nodes respond too slowly: {', '.join(slow)}"
+    inconclusive = [
+        f"{name}: {offset}" for name, offset in offsets.items() if is_inconclusive(offset, seconds)
+    ]
+    if inconclusive:
+        reason = f"the nodes respond too slowly: {', '.join(inconclusive)}"
         raise CannotObserve("the clocks of the nodes", "the operator's workstation", reason)
     return offsets
 
@@ -212,16 +213,17 @@ def services_run(inventory: Planned, services_on: ListNodeServices, record: Reco
         ) == [], f"node services are unhealthy: {format_value(unhealthy)}"
 
 
-def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init: str) -> Iterator[str]:
+def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init_system: str) -> Iterator[str]:
     """Yield the nodes on which an essential service is not running or any service is unhealthy."""
     for name, node_services in services.items():
-        if _find_stopped_services(node_services, init) or not all(service.well for service in node_services):
+        if _find_stopped_services(node_services, init_system) or not all(
+            service.well for service in node_services
+        ):
             yield name
 
 
-def _find_stopped_services(services: tuple[NodeService, ...], init: str) -> frozenset[str]:
-    """Return the essential services that are not running. `init` names the node's init system."""
-    return ESSENTIAL_SERVICES[init] - {
+def _find_stopped_services(services: tuple[NodeService, ...], init_system: str) -> frozenset[str]:
+    return ESSENTIAL_SERVICES[init_system] - {
         service.name for service in services if service.state is ServiceState.RUNNING
     }
 

@@ -270,13 +270,18 @@ def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[
 
 
 def _read_versions(api: Api, inventory: Planned) -> Mapping[str, str]:
-    server = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
-    return {API: server, **{node.name: node.kubelet_version for node in present_nodes(api, inventory)}}
+    server_version = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
+    return {
+        API: server_version,
+        **{node.name: node.kubelet_version for node in present_nodes(api, inventory)},
+    }
 
 
-def _locate_version_mismatch(versions: Mapping[str, str], planned: str, kubelets: Iterable[str]) -> Ref:
+def _locate_version_mismatch(
+    versions: Mapping[str, str], expected_version: str, kubelets: Iterable[str]
+) -> Ref:
     """Return the object to report: the cluster if the API version is wrong, else the first of `kubelets`."""
-    return first_name_ref("Node", kubelets) if versions[API] == planned else CLUSTER
+    return first_name_ref("Node", kubelets) if versions[API] == expected_version else CLUSTER
 
 
 def _find_unsupported_versions(versions: Mapping[str, str]) -> Mapping[str, str]:
@@ -323,7 +328,7 @@ def _drop_unassigned(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple
 
 
 def _is_in_pod_network(cidrs: tuple[str, ...], inventory: Planned) -> bool:
-    """Tell whether a node has pod CIDRs, and whether they are part of the pod network."""
+    """Return whether a node has pod CIDRs, and all are inside the pod network."""
     return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(cidr)) for cidr in cidrs)
 
 

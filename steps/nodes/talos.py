@@ -78,9 +78,9 @@ class TalosNodes:
             if not isinstance(result, CannotObserve)
             for finding in evaluate(node, result)
         ]
-        unknown = [result for result in observations.values() if isinstance(result, CannotObserve)]
-        if unknown and not findings:
-            raise unknown[0]
+        errors = [result for result in observations.values() if isinstance(result, CannotObserve)]
+        if errors and not findings:
+            raise errors[0]
         return findings
 
 
@@ -255,13 +255,7 @@ def _check_anonymous_access(node: Node, access: Stranger) -> Iterator[Finding]:
 
 @dataclass(frozen=True, slots=True)
 class Rebooted:
-    """A reboot request for one node.
-
-    Attributes:
-        boot: The node's boot ID before the reboot.
-        asked: The time at which the reboot was requested.
-
-    """
+    """A reboot request: the node, its boot ID before the reboot, and the time of the request (`asked`)."""
 
     node: Node
     boot: str

@@ -41,17 +41,17 @@ def strangers_get_nothing(
 def _find_anonymous_access(monitoring: Monitoring, target: Target, store: str) -> Iterator[Finding]:
     server: Server = getattr(monitoring, store)()
     product: str = _PRODUCTS.get(store) or getattr(monitoring.inventory, store).kind
-    entrances = strangers.list_exposed_addresses(
+    exposed_addresses = strangers.list_exposed_addresses(
         monitoring.api, server.namespace, next(iter(monitoring.nodes.values()))
     )
     lan = target.vantages["workstation"]
     if "internet" not in target.vantages:
         # The workstation acts as the anonymous client here, but it is allowed to reach internal hosts.
         hosts = published.find_hosts_in_objects(routes.list_routing_objects(monitoring.api))
-        internal = {name for name, host in hosts.items() if host.internal}
-        entrances = tuple(
-            entrance for entrance in entrances if urlsplit(entrance.url).hostname not in internal
+        internal_hosts = {name for name, host in hosts.items() if host.internal}
+        exposed_addresses = tuple(
+            address for address in exposed_addresses if urlsplit(address.url).hostname not in internal_hosts
         )
     return strangers.find_anonymous_access(
-        product, server, entrances, internet=target.vantages.get("internet", lan), lan=lan
+        product, server, exposed_addresses, internet=target.vantages.get("internet", lan), lan=lan
     )

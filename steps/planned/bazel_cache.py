@@ -54,8 +54,8 @@ def remote_cache(inventory: Planned, cache_at: Callable[[str], Cache]) -> Cache:
     return cache_at(host_of(inventory, "Bazel Remote Cache"))
 
 
-def _collect_statuses(answers: CacheResponses) -> set[int | None]:
-    return {response.status if isinstance(response, Response) else None for response in answers}
+def _collect_statuses(responses: CacheResponses) -> set[int | None]:
+    return {response.status if isinstance(response, Response) else None for response in responses}
 
 
 @when("a client on the public internet stores a file and a Bazel action result", target_fixture="entries")
@@ -68,13 +68,14 @@ def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> E
     return entries
 
 
-def _require_responses(subject: str, vantage: Vantage, answers: CacheResponses) -> CacheResponses:
+def _require_responses(subject: str, vantage: Vantage, responses: CacheResponses) -> CacheResponses:
     """Return the responses, or raise CannotObserve if the cache is down: an outage is not a rejection."""
     if any(
-        status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR for status in _collect_statuses(answers)
+        status is None or status >= HTTPStatus.INTERNAL_SERVER_ERROR
+        for status in _collect_statuses(responses)
     ):
-        raise CannotObserve(subject, vantage.name, "; ".join(map(str, answers)))
-    return answers
+        raise CannotObserve(subject, vantage.name, "; ".join(map(str, responses)))
+    return responses
 
 
 @when(

@@ -55,9 +55,9 @@ def unseen_images(inventory: Planned, api: Api, cache: RegistryCache, record: Re
 
 def _pick_uncached_images(inventory: Planned, api: Api, cache: RegistryCache) -> list[Image]:
     """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
-    present = workload_images.list_node_images(api)
+    node_images = workload_images.list_node_images(api)
     candidates = [
-        Image(reference) for reference in reversed(inventory.registry.unseen) if reference not in present
+        Image(reference) for reference in reversed(inventory.registry.unseen) if reference not in node_images
     ]
     return [
         cache.first_without([image for image in candidates if image.registry == upstream])

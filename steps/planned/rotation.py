@@ -137,13 +137,7 @@ class Database:
 
 @dataclass(frozen=True, slots=True)
 class Application:
-    """The application that uses the database.
-
-    Attributes:
-        service: The application's Service.
-        path: The URL path that must return HTTP 200.
-
-    """
+    """The application that uses the database. The URL `path` must return HTTP 200."""
 
     api: Api
     node: Vantage

@@ -33,7 +33,6 @@ def collector_of_the_cluster(api: Api, record: Recorder) -> Service:
 
 
 def _find_services_by_port(api: Api, port: int) -> list[Service]:
-    """Return the Services that expose this port."""
     return [
         service for service in kubernetes.services(api) if port in {offered.port for offered in service.ports}
     ]

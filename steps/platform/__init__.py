@@ -1,1 +1,1 @@
-"""The services that the platform itself is built from."""
+"""Steps that check the platform's own services, their backups and their recovery."""

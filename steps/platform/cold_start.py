@@ -45,13 +45,10 @@ TEST_SOURCE_NAME = "after-the-cut"
 
 @dataclass(slots=True)
 class ColdStart:
-    """Tracks the cluster's recovery after a power failure.
+    """Tracks the cluster's recovery since power returned (`began`).
 
-    Attributes:
-        power: The power control, which also lists API statuses that predate the outage.
-        began: The time at which power returned.
-        logins: The seconds from `began` until the first successful login, keyed by application.
-
+    `power` also lists API statuses that predate the outage. `logins` maps each application to the seconds until its
+    first successful login.
     """
 
     api: Api

@@ -39,13 +39,7 @@ class Repository(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class PushedRepository:
-    """A test repository after a push.
-
-    Attributes:
-        hosted: An API client for the repository, authenticated as its owner.
-        commit: The hash of the pushed commit.
-
-    """
+    """A test repository after a push: an API client authenticated as its owner, and the commit's hash."""
 
     hosted: HostedRepository
     commit: str

@@ -35,28 +35,21 @@ NAME, KEY, ORIGINAL, CHANGED = "note", "text", "original-value", "changed-value"
 
 @dataclass(frozen=True, slots=True)
 class RestoreServer:
-    """A temporary server into which a snapshot is restored.
-
-    Attributes:
-        job: The name of the Job that runs the server's pod.
-        place: A handle for running commands in that pod.
-        snapshot: The snapshot to restore.
-
-    """
+    """A temporary server into which a snapshot is restored. `place` runs commands in the pod of the Job `job`."""
 
     job: str
     place: Vantage
     snapshot: Snapshot
 
 
-def _take_snapshot(drill: EtcdRestoreTest | VaultRestoreTest, api: Api, eventually: Wait) -> None:
+def _take_snapshot(restore_test: EtcdRestoreTest | VaultRestoreTest, api: Api, eventually: Wait) -> None:
     """Run the platform's snapshot job now."""
-    job = drill.take()
-    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Job", drill.namespace, job)):
+    job = restore_test.take()
+    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Job", restore_test.namespace, job)):
         eventually(
-            lambda: backups.get_job(api, drill.namespace, job),
+            lambda: backups.get_job(api, restore_test.namespace, job),
             lambda status: bool(status.succeeded),
-            expected=f"the snapshot Job {drill.namespace}/{job} succeeds",
+            expected=f"the snapshot Job {restore_test.namespace}/{job} succeeds",
             timeouts="snapshot_taken",
             abort_if=_describe_job_failure,
         )
@@ -67,15 +60,17 @@ def _describe_job_failure(job: Job) -> str | None:
 
 
 def _prepare_restore(
-    drill: EtcdRestoreTest | VaultRestoreTest, eventually: Wait, record: Recorder
+    restore_test: EtcdRestoreTest | VaultRestoreTest, eventually: Wait, record: Recorder
 ) -> RestoreServer:
     """Start a pod with access to the snapshots, and choose the newest one."""
-    job = drill.begin()
-    with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, job)):
-        pod = eventually(lambda: drill.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready")
+    job = restore_test.begin()
+    with blaming(TEST_POD_NOT_READY, Ref("Job", restore_test.namespace, job)):
+        pod = eventually(
+            lambda: restore_test.place(job), bool, expected=f"{job} has its pod", timeouts="pod_ready"
+        )
         assert pod is not None
     snapshots = record("the snapshots", backups.list_snapshots_in_pod(pod), pod)
-    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Namespace", "", drill.namespace)):
+    with blaming(SNAPSHOT_NOT_TAKEN, Ref("Namespace", "", restore_test.namespace)):
         assert snapshots, f"there is no snapshot in {backups.SNAPSHOT_DIR}"
     return RestoreServer(job, pod, snapshots[-1])
 
@@ -128,15 +123,17 @@ def restore_vault(vault_drill: VaultRestoreTest, eventually: Wait, record: Recor
     return restored
 
 
-def _wait_for_server(drill: VaultRestoreTest, restored: RestoreServer, eventually: Wait) -> RestoreServer:
-    with blaming(TEST_POD_NOT_READY, Ref("Job", drill.namespace, restored.job)):
+def _wait_for_server(
+    restore_test: VaultRestoreTest, server: RestoreServer, eventually: Wait
+) -> RestoreServer:
+    with blaming(TEST_POD_NOT_READY, Ref("Job", restore_test.namespace, server.job)):
         eventually(
-            lambda: vault.read_server_state(drill.client(restored.job, anonymous=True), restored.job),
+            lambda: vault.read_server_state(restore_test.client(server.job, anonymous=True), server.job),
             lambda member: isinstance(member, Member),
             expected="the new Vault server responds",
             timeouts="restored",
         )
-    return restored
+    return server
 
 
 @then("the new etcd is at the snapshot's revision")

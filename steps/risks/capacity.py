@@ -77,17 +77,17 @@ def space_is_left(
     no_findings(running_out(some("node usage measurement", _measure_usage(api, at_node, away))))
 
 
-def _measure_usage(api: Api, at_node: GetNodeVantage, away: OfflineNodes) -> list[Level]:
+def _measure_usage(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNodes) -> list[Level]:
     objects = snapshots.take_snapshot(api, *space.KINDS)
     folders = space.find_host_path_volumes(objects)
-    vantages = {node: at_node(node) for node in folders if node not in away}
+    vantages = {node: at_node(node) for node in folders if node not in offline_nodes}
     host_path_levels = map_concurrently(
         lambda node: space.measure_host_paths(vantages[node], folders[node]), vantages, most=4
     )
     kubelet_levels = (
         space.read_kubelet_levels(api, objects, node.name)
         for node in objects.of("Node")
-        if node.name not in away
+        if node.name not in offline_nodes
     )
     return list(chain(*host_path_levels.values(), *kubelet_levels))
 

@@ -48,13 +48,13 @@ def claims_are_mounted(
     no_findings(unaccepted(mounts.check_mounts(pvc_mounts)))
 
 
-def _read_mounts(api: Api, at_node: GetNodeVantage, away: OfflineNodes) -> list[mounts.Mounted]:
-    declared = mounts.list_pvc_mounts(api)
-    vantages = {node: at_node(node) for node in declared if node not in away}
+def _read_mounts(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNodes) -> list[mounts.Mounted]:
+    mounts_by_node = mounts.list_pvc_mounts(api)
+    vantages = {node: at_node(node) for node in mounts_by_node if node not in offline_nodes}
     return [
         *chain(
             *map_concurrently(
-                lambda node: mounts.read_mounts(vantages[node], declared[node]), vantages, most=4
+                lambda node: mounts.read_mounts(vantages[node], mounts_by_node[node]), vantages, most=4
             ).values()
         )
     ]

@@ -111,20 +111,20 @@ def judged_pulls(
     image's repository. On the reference platform (`inventory.conventions`), every response is evaluated.
     """
 
-    def select_pulls(answers: images.RegistryResponses) -> images.RegistryResponses:
-        if inventory.conventions or not answers:
-            return answers
+    def select_pulls(responses: images.RegistryResponses) -> images.RegistryResponses:
+        if inventory.conventions or not responses:
+            return responses
         served_before = remembered(
-            bool, lambda before: before | dict.fromkeys(images.list_served_repositories(answers), True)
+            bool, lambda before: before | dict.fromkeys(images.list_served_repositories(responses), True)
         )
         unverifiable_pulls = {
-            pull for pull in images.find_node_only_pulls(answers) if pull.image.name not in served_before
+            pull for pull in images.find_node_only_pulls(responses) if pull.image.name not in served_before
         }
         record(
             "images not checked because the workstation has never been able to pull them",
             sorted({pull.image.name for pull in unverifiable_pulls}),
         )
-        evaluated_pulls = {pull: reply for pull, reply in answers.items() if pull not in unverifiable_pulls}
+        evaluated_pulls = {pull: reply for pull, reply in responses.items() if pull not in unverifiable_pulls}
         return some("registry that serves the workstation", evaluated_pulls)
 
     return select_pulls
@@ -242,12 +242,12 @@ def surroundings(
 
     Names in the cluster's domain are queried at the cluster's own name server to avoid cached responses.
     """
-    outside, declared = target.vantages.get("internet", workstation), target.inventory
+    outside, plain_inventory = target.vantages.get("internet", workstation), target.inventory
 
     @cache
     def query_dns(name: str, rdtype: str) -> dns.Answer | NetworkFailure:
-        if declared.vips.dns and f".{name}".endswith(f".{declared.cluster.domain}"):
-            return dns.query(workstation, str(declared.vips.dns), name, rdtype)
+        if plain_inventory.vips.dns and f".{name}".endswith(f".{plain_inventory.cluster.domain}"):
+            return dns.query(workstation, str(plain_inventory.vips.dns), name, rdtype)
         return dns.query(outside, str(inventory.node.resolvers[0]), name, rdtype)
 
     node, namespace = at_node(inventory.pod_nodes[0].name), inventory.services["cert-manager"].namespace

@@ -74,7 +74,7 @@ def external_secrets_are_synced(api: Api, eventually: Wait, some: RequireSome) -
 
 
 def _is_behind(secret: ExternalSecret) -> bool:
-    # The condition Ready stays True when the operator is down: only the refresh time shows it.
+    # Ready stays True while the operator is down, so check the refresh time too.
     return not secret.ready or secret.overdue(datetime.now(UTC), REFRESH_GRACE_PERIOD)
 
 
@@ -122,7 +122,6 @@ class Comparison:
     Attributes:
         compared: The Secrets for which the comparison was conclusive. A difference is inconclusive if the value in
             Vault was written after the Secret's last refresh.
-        differing: A description of each difference.
         from_vault: All Secrets that copy values from Vault unchanged.
 
     """
@@ -189,7 +188,6 @@ def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
                 f"{_get_target_name(secret)}: {difference}"
                 for difference in _find_differences(target, vault_secret, source, secret)
             ]
-            # A difference is inconclusive if Vault's value changed after the last refresh.
             if differences and not _is_comparable(vault_secret, secret):
                 inconclusive.add(_get_target_name(secret))
             if _is_comparable(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
@@ -243,13 +241,13 @@ def is_not_ready(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> N
 
 def _list_unready_reasons(api: Api, namespace: str) -> list[str]:
     """Return why ExternalSecrets are not Ready. Events are included because only they contain Vault's error."""
-    waiting = [
+    unready = [
         secret for secret in external_secrets.list_external_secrets(api, namespace) if not secret.ready
     ]
-    names = {f"ExternalSecret/{secret.name}" for secret in waiting}
+    names = {f"ExternalSecret/{secret.name}" for secret in unready}
     events = [event for event in kubernetes.events(api, namespace) if event.subject in names]
     return [
-        *(secret.reason for secret in waiting),
+        *(secret.reason for secret in unready),
         *(event.message for event in events if event.type == "Warning"),
     ]
 

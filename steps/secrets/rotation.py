@@ -142,7 +142,7 @@ def pods_are_replaced(
 
 
 def _read_values(pods: tuple[Pod, ...], in_pod: GetPodVantage) -> Mapping[str, str]:
-    """Return the value in the environment of each pod."""
+    """Return each pod's $VALUE, by pod name."""
     return {
         pod.name: in_pod(pod.namespace, pod.name).run(["sh", "-c", 'echo "$VALUE"']).stdout.strip()
         for pod in pods

@@ -245,7 +245,6 @@ def _find_changes_by_secret(
     }
 
 
-def _find_changed_keys(secret: SecretDigests | None, sealed_keys: Mapping[str, str]) -> tuple[str, ...]:
-    """Return the keys whose values differ from the sealed ones."""
+def _find_changed_keys(secret: SecretDigests | None, sealed_digests: Mapping[str, str]) -> tuple[str, ...]:
     digests = secret.digests if secret else {}
-    return tuple(key for key, digest_ in sealed_keys.items() if digests.get(key) != digest_)
+    return tuple(key for key, sealed_digest in sealed_digests.items() if digests.get(key) != sealed_digest)

@@ -200,10 +200,10 @@ def _try_roles(
     servers: VaultServers, method: str, roles: tuple[str, ...]
 ) -> Mapping[str, str | NetworkFailure]:
     client = servers.client(anonymous=True)
-    answers = {role: vault.accepts_role(client, method, method, role) for role in roles}
+    results = {role: vault.accepts_role(client, method, method, role) for role in roles}
     return {
-        role: answer if isinstance(answer, NetworkFailure) else "accepted" if answer else "rejected"
-        for role, answer in answers.items()
+        role: accepted if isinstance(accepted, NetworkFailure) else "accepted" if accepted else "rejected"
+        for role, accepted in results.items()
     }
 
 

@@ -71,13 +71,7 @@ class Writer:
 
 @dataclass(frozen=True, slots=True)
 class StateBeforeFault:
-    """The state just before the scenario killed or sealed a Vault server.
-
-    Attributes:
-        pod: The pod of the affected server.
-        leader: The server that was the Raft leader at that time.
-
-    """
+    """The pod of the Vault server to kill or seal, and the Raft leader just before that fault."""
 
     pod: Pod
     leader: Member

@@ -1,1 +1,1 @@
-"""PersistentVolumes and the data in them."""
+"""Steps that check PersistentVolumes and the data in them."""

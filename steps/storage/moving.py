@@ -72,14 +72,18 @@ class VolumePods:
     def _list_pods(self, name: str) -> tuple[Pod, ...]:
         return kubernetes.pods(self.api, self.scratch.namespace, f"app={name}")
 
-    def _check_mounted(self, name: str, avoids: str) -> tuple[Finding, ...]:
+    def _check_mounted(self, name: str, excluded_node: str) -> tuple[Finding, ...]:
         if any(pod.ready for pod in self._list_pods(name)):
             return ()
         events = sorted(kubernetes.events(self.api, self.scratch.namespace), key=lambda event: event.last)
         message = next(
             (event.message for event in reversed(events) if event.type == "Warning"), "the pod is not Ready"
         )
-        return (Finding.of(VOLUME_NOT_MOVED if avoids else VOLUME_NOT_PROVIDED, self.storage_class, message),)
+        return (
+            Finding.of(
+                VOLUME_NOT_MOVED if excluded_node else VOLUME_NOT_PROVIDED, self.storage_class, message
+            ),
+        )
 
 
 @pytest.fixture

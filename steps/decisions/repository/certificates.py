@@ -1,4 +1,4 @@
-"""Certificates: Let's Encrypt by DNS-01, with one switch between staging and production."""
+"""Repository checks that Let's Encrypt uses DNS-01, with one switch between staging and production."""
 
 from __future__ import annotations
 

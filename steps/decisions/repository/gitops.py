@@ -1,4 +1,4 @@
-"""GitOps: Flux applies Kustomizations in dependency order."""
+"""Repository checks that Flux applies Kustomizations in dependency order."""
 
 from __future__ import annotations
 

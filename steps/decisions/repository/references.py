@@ -1,4 +1,4 @@
-"""Rendered manifests have no broken references."""
+"""Repository checks that the rendered manifests have no broken references."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Secrets: SealedSecrets for bootstrap, External Secrets for runtime."""
+"""Repository checks that the bootstrap uses SealedSecrets, and the runtime uses External Secrets."""
 
 from __future__ import annotations
 

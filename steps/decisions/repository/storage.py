@@ -1,4 +1,4 @@
-"""Storage: Proxmox CSI with ReadWriteOnce volumes only."""
+"""Repository checks that storage uses Proxmox CSI, with ReadWriteOnce volumes only."""
 
 from __future__ import annotations
 
