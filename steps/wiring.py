@@ -131,10 +131,7 @@ class Scratch(Protocol):
     """The scenario's temporary namespace.
 
     `apply` takes the name of a manifest template in `steps/manifests/`, and `create` takes a complete object.
-
-    Attributes:
-        host_label: A suffix that makes the scenario's hostnames unique, as in "web-<host_label>.<domain>".
-
+    `host_label` makes the scenario's hostnames unique, as in "web-<host_label>.<domain>".
     """
 
     namespace: str
@@ -174,14 +171,7 @@ class GitBranch(Protocol):
 class Phase(Protocol):
     """The record of running one unit during a bootstrap.
 
-    Attributes:
-        layer: The provisioning layer that contains the unit.
-        unit: The name of the unit.
-        started: The start time, as a Unix timestamp.
-        seconds: The duration.
-        outcome: The result, which is "ready" if the unit's readiness check passed.
-        detail: An explanation of the outcome.
-
+    `started` is a Unix timestamp. `outcome` is "ready" if the unit's readiness check passed.
     """
 
     layer: str
@@ -197,10 +187,8 @@ class Bootstrap(Protocol):
 
     Attributes:
         from_nothing: Whether the run started without an existing cluster.
-        phases: The records of the units that ran.
         planned: The names of the units that were supposed to run.
         needs: The dependencies of each unit, keyed by unit name.
-        finished: The time at which the run finished.
 
     """
 

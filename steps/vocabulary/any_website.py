@@ -329,8 +329,8 @@ def _check_host(survey: checks.WebsiteSurvey, name: str) -> tuple[Finding, ...] 
     from clusterspec.websites import checks, promises
 
     findings = checks.check_all_requirements(survey)
-    if not findings and not (answered := checks.check_requirement(survey, promises.HOSTS_RESPOND)).is_decided:
-        raise CannotObserve(name, survey.names[name].vantage.name, answered.undecided[0].why)
+    if not findings and not (outcome := checks.check_requirement(survey, promises.HOSTS_RESPOND)).is_decided:
+        raise CannotObserve(name, survey.names[name].vantage.name, outcome.undecided[0].why)
     return findings
 
 

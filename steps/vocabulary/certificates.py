@@ -42,5 +42,5 @@ def collect_handshakes(
 
 
 def is_verified(handshake: Handshake | NetworkFailure) -> bool:
-    """Tell whether the server presented a chain that verifies and names the host."""
+    """Return whether the server presented a trusted chain that is valid for the host."""
     return isinstance(handshake, Handshake) and handshake.verified

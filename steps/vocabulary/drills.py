@@ -31,7 +31,7 @@ class SnapshotRestoreTest(Protocol):
 
 
 class EtcdRestoreTest(SnapshotRestoreTest, Protocol):
-    """Restores into a new etcd."""
+    """Restores a snapshot into a temporary etcd server."""
 
     def restore(self, place: Vantage, snapshot: Snapshot) -> None:
         """Restore the snapshot into a new etcd server in the pod `place`."""
@@ -39,7 +39,7 @@ class EtcdRestoreTest(SnapshotRestoreTest, Protocol):
 
 
 class VaultRestoreTest(SnapshotRestoreTest, Protocol):
-    """Restores into a new Vault server."""
+    """Restores a snapshot into a temporary Vault server."""
 
     def client(self, job: str, *, anonymous: bool = False) -> VaultClient:
         """Return a client of the new server, with the administrator's token or without a token."""

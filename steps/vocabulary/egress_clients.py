@@ -25,13 +25,7 @@ from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage
 
 @dataclass(frozen=True, slots=True)
 class EgressClients:
-    """Test pods that connect to external hosts.
-
-    Attributes:
-        pods: A handle for running commands in each test pod, keyed by node name.
-        at_node: A function that returns such a handle for a node itself, used to compare DNS results.
-
-    """
+    """Test pods, keyed by node name, that connect to external hosts. `at_node` serves to compare DNS results."""
 
     pods: Mapping[str, Vantage]
     at_node: GetNodeVantage

@@ -53,13 +53,9 @@ class Website:
 
 @dataclass(frozen=True, slots=True)
 class Logins:
-    """The results of visiting all websites.
+    """The results of visiting all websites, one for each URL.
 
-    Attributes:
-        websites: One result for each visited URL.
-        stranger: The anonymous client for requests that do not belong to a particular website.
-        unsupported: A function that stops the scenario as unsupported, with a reason.
-
+    `stranger` is the anonymous client for requests that do not belong to a particular website.
     """
 
     websites: Sequence[Website]
@@ -118,12 +114,15 @@ def follow_logins(
     """Return a function that follows the logins of all published hosts and of the URLs in the inventory."""
 
     def follow() -> Logins:
-        declared = to_plain_inventory(inventory)
+        plain_inventory = to_plain_inventory(inventory)
         hosts = published.find_hosts_in_objects(routes.list_routing_objects(api))
-        required_urls = declared.sign_in.websites if declared.sign_in else ()
-        login_urls = [party.login_start for party in declared.relying_parties.values()]
+        required_urls = plain_inventory.sign_in.websites if plain_inventory.sign_in else ()
+        login_urls = [party.login_start for party in plain_inventory.relying_parties.values()]
         urls = list(dict.fromkeys((*required_urls, *list_start_urls(hosts), *login_urls)))
-        inventory_hosts = (signin.provider_of(declared.sign_in, declared.identity), *map(host_of, urls))
+        inventory_hosts = (
+            signin.provider_of(plain_inventory.sign_in, plain_inventory.identity),
+            *map(host_of, urls),
+        )
         public_client, workstation_client = _create_anonymous_clients(
             website_visitor, (*hosts, *inventory_hosts)
         )
@@ -154,7 +153,7 @@ def follow_logins(
             ]
             substitute_note = " instead of the public internet" if website_visitor.internet is None else ""
             record("where each login leads", descriptions, f"{vantage_name}{substitute_note}")
-        return Logins(websites, public_client, declared, unsupported)
+        return Logins(websites, public_client, plain_inventory, unsupported)
 
     return follow
 

@@ -39,8 +39,10 @@ def etcd_certificates(
 
 def read_states(workstation: Vantage, inventory: Planned, access: EtcdCredentials) -> EtcdStates:
     """Query the status of all etcd members concurrently."""
-    address = {node.name: str(node.address) for node in inventory.controlplanes}
-    return map_concurrently(lambda name: _read_status(workstation, address[name], access), address)
+    address_by_node = {node.name: str(node.address) for node in inventory.controlplanes}
+    return map_concurrently(
+        lambda name: _read_status(workstation, address_by_node[name], access), address_by_node
+    )
 
 
 def _read_status(workstation: Vantage, address: str, access: EtcdCredentials) -> Status | NetworkFailure:
@@ -53,10 +55,10 @@ def list_members(
     workstation: Vantage, inventory: Planned, access: EtcdCredentials
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the member list as reported by etcd on the first control-plane node."""
-    first = str(inventory.controlplanes[0].address)
+    address = str(inventory.controlplanes[0].address)
     if isinstance(access, Certificates):
-        return etcd.list_members(workstation, etcd.etcd_client_url(first), access)
-    return talos.etcd_members(workstation, first, access)
+        return etcd.list_members(workstation, etcd.etcd_client_url(address), access)
+    return talos.etcd_members(workstation, address, access)
 
 
 def get_peer_address(member: Member) -> str:

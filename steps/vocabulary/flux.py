@@ -124,14 +124,8 @@ class ScratchFlux:
     """Creates temporary sources and Kustomizations for one scenario.
 
     Git credentials are never copied, because they may be the user's own key. A source that needs them is created in
-    the namespace of the platform's source and refers to the same Secret.
-
-    Attributes:
-        platform: The cluster's Flux installation.
-        git_remote: The connection settings of the platform's Git repository.
-        beside: The object names of the sources created in the platform's namespace, keyed by their names in the
-            scenario.
-
+    the namespace of the platform's source and refers to the same Secret. `beside` maps the scenario's name for each
+    such source to its object name.
     """
 
     platform: Flux
@@ -180,17 +174,10 @@ class ScratchFlux:
         *,
         domain: str = "",
     ) -> None:
-        """Create a Kustomization in the scenario's namespace.
+        """Create a Kustomization in the scenario's namespace, for the `source` name that was passed to `source()`.
 
-        Args:
-            name: The Kustomization's name.
-            source: The name that was passed to `source()`.
-            path: The directory to apply from the source.
-            needs: The name of a Kustomization to list in `dependsOn`, if any.
-            timeout: The time limit for one reconciliation.
-            retry: The delay before retrying a failed reconciliation.
-            domain: The value to substitute for `${domain}`.
-
+        `needs` names a Kustomization for `dependsOn`. `timeout` limits one reconciliation, and `retry` is the delay
+        after a failed one. `domain` is substituted for `${domain}`.
         """
         namespace, source = self.place(source)
         template_values = {

@@ -53,12 +53,7 @@ class Image:
 
 @dataclass(frozen=True, slots=True)
 class RegistryCache:
-    """A client for the registry cache.
-
-    Attributes:
-        mirrors: A node's registry mirrors. The first endpoint of each mirror is the cache.
-
-    """
+    """A client for the registry cache, which is the first endpoint of each of a node's registry `mirrors`."""
 
     workstation: Vantage
     mirrors: tuple[Mirror, ...]
@@ -101,8 +96,8 @@ def cache(workstation: Vantage, inventory: Planned, at_node: GetNodeVantage, acm
 @given("an image that neither the cache nor a node has", target_fixture="image")
 def unseen_image(cache: RegistryCache, inventory: Planned, api: Api, eventually: Wait) -> Image:
     """Return the first image in `registry.unseen` that is neither cached nor present on a node."""
-    present = workload_images.list_node_images(api)
-    unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in present]
+    node_images = workload_images.list_node_images(api)
+    unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in node_images]
     # The cache is behind the ingress VIP, which may still be moving when all pods are ready.
     return eventually(
         lambda: cache.first_without(unseen),

@@ -1,4 +1,4 @@
-"""The pods and the Service of the ingress controller."""
+"""Look up the pods and the Service of the ingress controller."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ def list_covered_hosts(
 
 
 def is_https_redirect(host: str, answer: Response | NetworkFailure) -> bool:
-    """Return whether an answer redirects to this host over HTTPS."""
+    """Return whether a response redirects to this host over HTTPS."""
     if not isinstance(answer, Response) or answer.status not in REDIRECTS:
         return False
     location = urlsplit(answer.headers.get("location", ""))

@@ -54,13 +54,7 @@ _TIMEOUT_EXIT_CODE = 143
 
 @dataclass(frozen=True, slots=True)
 class Balanced:
-    """The result of sending repeated requests to one Service.
-
-    Attributes:
-        pods: The identity of each pod that responded.
-        failure: The first failed request, or None if all succeeded.
-
-    """
+    """The result of repeated requests to one Service: the pods that responded, and the first failure, if any."""
 
     pods: frozenset[Greeting]
     failure: NetworkFailure | None = None
@@ -156,7 +150,7 @@ class LoadBalancers:
         return assigned[0]
 
     def addresses(self, name: str) -> tuple[str, ...]:
-        """Return the present addresses of a Service."""
+        """Return the current external addresses of a Service."""
         service = kubernetes.service(self.api, self.scratch.namespace, name)
         return service.external_addresses if service else ()
 
@@ -172,7 +166,7 @@ class LoadBalancers:
         return await_announcing_node(self.api, self.inventory, self.eventually, service, other_than)
 
     def balances(self, vantage: Vantage, address: str, greeters: EchoPods) -> Balanced:
-        """Wait until every echo pod answers at the address, and no call fails; return the answers."""
+        """Wait until every echo pod responds at the address and no request fails; return the result."""
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
             return self.eventually(
                 lambda: call_service(vantage, address, greeters),
@@ -185,7 +179,7 @@ class LoadBalancers:
     def answered(
         self, vantage: Vantage, address: str, greeters: EchoPods, timeouts: str | Timeouts = "service_answers"
     ) -> Greeting | NetworkFailure:
-        """Wait until one of the echo pods answers at the address, and return its answer."""
+        """Wait until one of the echo pods responds at the address, and return its response."""
         with blaming(SERVICE_NOT_ANSWERING, Ref("Host", "", address)):
             return self.eventually(
                 lambda: greeting.fetch_greeting(vantage, address, PORT, timeout=2.0),

@@ -14,7 +14,7 @@ from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.ingresses import Ingress
 
 Visits = Mapping[str, Mapping[str, Visit | NetworkFailure]]
-"""The answers to anonymous requests, by host and path."""
+"""The responses to anonymous requests, by host and path."""
 UNKNOWN_PATH = "no-such-path"
 _NON_LITERAL_CHARACTER = re.compile(r"[^\w./~%@:-]")
 """Matches the first character after the literal prefix of an Ingress path, which may be a regular expression."""
@@ -36,7 +36,7 @@ def visit_paths(vantage: Vantage, planned: Mapping[str, Paths], ingresses: tuple
 
 
 def describe_visits(visits: Visits) -> list[str]:
-    """Return each answer as text."""
+    """Return each response as text."""
     return [
         str(answer) if isinstance(answer, Visit) else f"{host}{path}: {answer}"
         for host, responses in visits.items()
@@ -76,31 +76,31 @@ def find_unprotected(planned: Mapping[str, Paths], visits: Visits) -> list[Visit
     `planned` maps each host to its login policy. Raises CannotObserve if no path is clearly unprotected but the
     response at a protected path is ambiguous.
     """
-    unproven = [
+    open_visits = [
         visit for host, paths in planned.items() for visit in _find_open_responses(paths, visits[host])
     ]
-    served = [visit for visit in unproven if visit.served]
-    if unproven and not served:
+    served = [visit for visit in open_visits if visit.served]
+    if open_visits and not served:
         raise CannotObserve(
-            "whether a login is required", "an anonymous client", "; ".join(map(str, unproven))
+            "whether a login is required", "an anonymous client", "; ".join(map(str, open_visits))
         )
     return served
 
 
-def _find_open_responses(planned: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
+def _find_open_responses(policy: Paths, visits: Mapping[str, Visit | NetworkFailure]) -> Iterator[Visit]:
     """Yield one website's responses at protected paths that returned content or are ambiguous.
 
     If even a nonexistent path returns content, the application is assumed to handle logins itself. In that case
     only the paths listed in the inventory are checked.
     """
-    responses = {path: answer for path, answer in visits.items() if isinstance(answer, Visit)}
-    served = {path for path, answer in responses.items() if answer.served}
-    for path, answer in responses.items():
-        if not (answer.served or answer.doubt):
+    responses = {path: visit for path, visit in visits.items() if isinstance(visit, Visit)}
+    served = {path for path, visit in responses.items() if visit.served}
+    for path, visit in responses.items():
+        if not (visit.served or visit.doubt):
             continue
-        has_own_login = _build_unknown_path(planned.above(path)) in served
-        if planned.need_login(path) and (path in planned.planned or not has_own_login):
-            yield answer
+        has_own_login = _build_unknown_path(policy.above(path)) in served
+        if policy.need_login(path) and (path in policy.planned or not has_own_login):
+            yield visit
 
 
 def _build_unknown_path(path: str) -> str:

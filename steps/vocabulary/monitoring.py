@@ -106,16 +106,11 @@ class RequirePrerequisite:
     unsupported: StopAsUnsupported
 
     def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
-        """Mark the scenario as unsupported if an optional prerequisite is missing.
+        """Mark the scenario as unsupported, with the reason `lack`, if `has()` returns a false value.
 
-        Server errors are ignored here, because the step's own check reports them.
-
-        Args:
-            has: A function that returns a true value if the prerequisite exists.
-            lack: The reason to report if the prerequisite is missing.
-            promised: Whether the user configured the prerequisite. If so, it is mandatory and the scenario
-                continues, as it always does on the reference platform (`inventory.conventions`).
-
+        The prerequisite is mandatory, and the scenario continues, if the user configured it (`promised`) or on the
+        reference platform (`inventory.conventions`). Server errors are ignored, because the step's own check reports
+        them.
         """
         with contextlib.suppress(Failed):
             if not (promised or self.inventory.conventions or has()):
@@ -132,9 +127,7 @@ def requires(inventory: Planned, unsupported: StopAsUnsupported) -> RequirePrere
 class AwaitNoFindings:
     """Polls a check until it returns no findings. Findings that remain at the timeout fail the scenario.
 
-    Attributes:
-        unaccepted: A filter that drops the findings that the user has accepted. The default drops nothing.
-
+    `unaccepted` drops the findings that the user has accepted. The default drops nothing.
     """
 
     eventually: Wait

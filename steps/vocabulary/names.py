@@ -46,13 +46,7 @@ ZoneRecords = Callable[[], frozenset[Record]]
 class NameServers:
     """Sends non-recursive queries to the domain's two name servers.
 
-    Attributes:
-        domain: The cluster's DNS domain.
-        primary: The IP address of the primary name server, which is the DNS VIP.
-        vps: The IP address of the secondary name server on the VPS.
-        workstation: The client that queries the primary.
-        internet: The public client that queries the VPS.
-
+    `workstation` queries the IP address `primary`, the DNS VIP. `internet` queries the IP address `vps`.
     """
 
     domain: str
@@ -102,9 +96,9 @@ def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: StopAsUns
 def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, ...]:
     """Return a finding if the zone has a wildcard record. The next step reports an unresponsive server."""
     query = partial(dns.query, client, server, search_list.generate_unknown_hostname(domain), recurse=False)
-    first = query("A")
-    exists = isinstance(first, Answer) and not is_nxdomain(first)
-    return tuple(search_list.find_zone_wildcard(domain, (first, query("AAAA")))) if exists else ()
+    a_response = query("A")
+    exists = isinstance(a_response, Answer) and not is_nxdomain(a_response)
+    return tuple(search_list.find_zone_wildcard(domain, (a_response, query("AAAA")))) if exists else ()
 
 
 @pytest.fixture
@@ -260,7 +254,7 @@ def _describe_hosts(hosts: Collection[str]) -> str:
 def find_unresolved_hosts(
     client: Vantage, server: str, hosts: Collection[str], address: str
 ) -> Mapping[str, str]:
-    """Return the hosts that do not resolve to exactly this address, each with its answer."""
+    """Return the hosts that do not resolve to exactly this address, each with its DNS response."""
     answers = dns.queries(client, server, ((host, "A") for host in hosts))
     return {
         host: str(answer) for (host, _), answer in answers.items() if not has_only_address(answer, address)
@@ -268,12 +262,12 @@ def find_unresolved_hosts(
 
 
 def has_only_address(answer: Answer | NetworkFailure, address: str) -> bool:
-    """Tell whether an answer has exactly this address."""
+    """Return whether a DNS response has exactly this address."""
     return isinstance(answer, Answer) and answer.data("A") == (address,)
 
 
 def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
-    """Tell whether an answer is NXDOMAIN."""
+    """Return whether a DNS response is NXDOMAIN."""
     return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 

@@ -24,25 +24,18 @@ from clusterspec.steps.wiring import Scratch, Wait
 
 @dataclass(frozen=True, slots=True)
 class EchoPods:
-    """A group of running test pods behind one Service.
-
-    Attributes:
-        namespace: The namespace of the pods and the Service.
-        service: The name of the Service.
-        pods: The pods, keyed by node name.
-
-    """
+    """Running test pods, keyed by node name, behind one Service."""
 
     namespace: str
     service: str
     pods: Mapping[str, Pod]
 
     def greetings(self) -> frozenset[Greeting]:
-        """Return the answers that the pods give."""
+        """Return the expected responses of all pods."""
         return frozenset(self.greeting(node) for node in self.pods)
 
     def greeting(self, node: str) -> Greeting:
-        """Return the answer that the pod on a node gives."""
+        """Return the expected response of the pod on a node."""
         return Greeting(self.namespace, self.pods[node].name, node)
 
 

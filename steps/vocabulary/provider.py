@@ -41,13 +41,7 @@ def provider_ref(issuer: str) -> Ref:
 
 @dataclass(frozen=True, slots=True)
 class AuthorizationGrant:
-    """An authorization code that the provider issued.
-
-    Attributes:
-        callback: The provider's redirect, which contains the code.
-        at: The time of issue, in seconds on the `SYSTEM_CLOCK` clock.
-
-    """
+    """An authorization code, in the provider's redirect (`callback`). `at` is its issue time on `SYSTEM_CLOCK`."""
 
     request: Request
     callback: Callback
@@ -61,7 +55,6 @@ class OidcClient:
     Attributes:
         kind: The identity provider product, such as "keycloak".
         planned: The application's settings in the inventory.
-        client: The client ID, secret and redirect URI.
         described: The provider's OIDC discovery document.
         seen: The function that records observations for the report.
 
@@ -137,17 +130,17 @@ class GetOidcClient:
         return self._build_client(name.lower(), WrongSecret())
 
     def _build_client(self, slug: str, secret: Revealed) -> OidcClient:
-        planned = self._inventory.relying_parties[slug]
-        client = Client(planned.client_id, secret, planned.redirect_uri)
-        document = self.describe(planned)
+        party = self._inventory.relying_parties[slug]
+        client = Client(party.client_id, secret, party.redirect_uri)
+        document = self.describe(party)
         with blaming(
-            PROVIDER_ENDPOINT_FAILS, provider_ref(self._inventory.identity.issuer_of(planned.client_id))
+            PROVIDER_ENDPOINT_FAILS, provider_ref(self._inventory.identity.issuer_of(party.client_id))
         ):
             assert isinstance(document, Discovery), (
                 f"the OIDC discovery document could not be read: {document}"
             )
         kind = self._inventory.identity.kind
-        return OidcClient(kind, planned, client, document, self._internet, self._roots, self._record)
+        return OidcClient(kind, party, client, document, self._internet, self._roots, self._record)
 
     def describe(self, planned: RelyingParty) -> Discovery | Response | NetworkFailure:
         """Request the discovery document of a relying party's issuer."""

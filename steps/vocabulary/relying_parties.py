@@ -169,7 +169,7 @@ class LoginAttempt:
 
 
 class GetSsoApplication:
-    """Returns a relying party by its name, "Gitea"."""
+    """Returns a relying party by its name, such as "Gitea"."""
 
     def __init__(
         self,

@@ -155,19 +155,21 @@ def backup_is_young(drill: RestoreTest, number: str, unit: str) -> None:
     no_findings(questions.check_age(drill, timedelta(**{f"{unit}s": int(number)})))
 
 
-def _build_scope(sentence: Sentence, excepted: str | None, strict: str | None = None) -> ComparisonScope:
-    patterns = (pattern.strip() for pattern in sentence.text(excepted or "").split(","))
+def _build_scope(sentence: Sentence, exclusions: str | None, strict: str | None = None) -> ComparisonScope:
+    patterns = (pattern.strip() for pattern in sentence.text(exclusions or "").split(","))
     return ComparisonScope(tuple(filter(None, patterns)), is_strict=bool(strict))
 
 
-def _record_comparison(drill: RestoreTest, record: Recorder, comparison: Comparison) -> Sequence[Finding]:
+def _record_comparison(
+    restore_test: RestoreTest, record: Recorder, comparison: Comparison
+) -> Sequence[Finding]:
     """Record a comparison and return its findings. Raise CannotObserve if nothing was compared.
 
     `comparison.noun` names the kind of item, such as "files". `same` counts the matching items, `later` counts the
     items that are newer than the backup, and `losses` describes the data that the backup lacks.
     """
     record(f"the {comparison.noun} of the copy", str(comparison))
-    findings = comparison.findings(drill)
+    findings = comparison.findings(restore_test)
     # A new Git server has no repository yet; its files and rows show whether it was restored.
     is_unused_git_server = comparison.noun == "repositories" and not comparison.notes
     if not (comparison.same or comparison.later or comparison.losses or is_unused_git_server):

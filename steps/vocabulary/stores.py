@@ -21,14 +21,9 @@ REFRESH_INTERVAL = "2s"
 
 @dataclass(frozen=True, slots=True)
 class VaultExternalSecrets:
-    """Creates ExternalSecrets for a scenario's temporary Vault secrets.
+    """Creates ExternalSecrets in the namespace `scratch` for the temporary Vault secrets in `scratch_kv`.
 
-    Attributes:
-        scratch: The scenario's temporary namespace, in which the ExternalSecrets are created.
-        scratch_kv: The scenario's temporary secrets in Vault.
-        store: The ClusterSecretStore that reads those secrets.
-        version: The External Secrets API version that the cluster serves.
-
+    `version` is the External Secrets API version that the cluster serves.
     """
 
     scratch: Scratch

@@ -92,7 +92,7 @@ class Cluster:
 
     @property
     def active(self) -> tuple[Member, ...]:
-        """Return the servers that report to be active."""
+        """The servers that report being active."""
         return tuple(
             member
             for member in self.members.values()
@@ -163,7 +163,7 @@ def _is_server_address(name: str, address: str) -> bool:
 
 
 def find_not_unsealed(states: VaultStates) -> dict[str, str]:
-    """Return the servers that do not report to be unsealed, with their state or failure."""
+    """Return the servers that do not report being unsealed, with their state or failure."""
     return {
         name: member.state.value if isinstance(member, Member) else str(member)
         for name, member in states.items()

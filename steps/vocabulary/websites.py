@@ -59,7 +59,6 @@ class Websites:
     """The websites in the inventory and in the cluster's Ingresses and routes, excluding test websites.
 
     Attributes:
-        ingresses: The cluster's Ingresses and routes.
         planned: The hosts that the inventory lists.
         texts: The text that the response must contain, keyed by host.
         pages: The URL path to request, keyed by host.
@@ -126,14 +125,10 @@ class Websites:
 
 @dataclass(frozen=True, slots=True)
 class ResponseClassifier:
-    """Distinguishes a website's own response from a proxy's default response.
+    """Distinguishes a website's own response from `unknown`, the ingress controller's response for an unknown host.
 
-    Attributes:
-        texts: The text that the response must contain, keyed by host.
-        unknown: The ingress controller's response for an unknown host.
-        paths: The URL path to request, keyed by host.
-        prefixes: The hosts that are requested at an Ingress path prefix, where the website need not have a page.
-
+    `texts` and `paths` map each host to the required text and to the URL path to request. `prefixes` has the hosts
+    that are requested at an Ingress path prefix, where the website need not have a page.
     """
 
     texts: Mapping[str, str]
@@ -151,7 +146,7 @@ class ResponseClassifier:
         return cls(websites.texts, unknown, paths, prefixes)
 
     def is_own_response(self, host: str, answer: Response | NetworkFailure) -> bool:
-        """Return whether an answer is the website's own."""
+        """Return whether a response comes from the website itself."""
         if not isinstance(answer, Response) or answer.status >= SERVER_ERRORS:
             return False
         if host in self.texts:
@@ -173,15 +168,7 @@ def is_same_response(response: Response | NetworkFailure, other: Response | Netw
 
 @dataclass(frozen=True, slots=True)
 class ScratchWebsite:
-    """A test website that a scenario created.
-
-    Attributes:
-        name: The name of the Ingress.
-        namespace: The namespace of the Ingress.
-        secret: The name of the TLS Secret, or "" if there is none.
-        greeters: The echo pods that serve the website.
-
-    """
+    """A test Ingress and the echo pods (`greeters`) behind it. `secret` names its TLS Secret, or is "" without TLS."""
 
     name: str
     namespace: str
@@ -312,7 +299,7 @@ def resolve(vantage: Vantage, server: str, host: str) -> Answer | NetworkFailure
 
 
 def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
-    """Return whether the answer is this address alone."""
+    """Return whether a DNS response has exactly this address."""
     return isinstance(answer, Answer) and answer.data("A") == (address,)
 
 

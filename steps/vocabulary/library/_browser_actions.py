@@ -207,8 +207,8 @@ def click_optional_element(
             _interactions.click(window, match)
 
 
-def _expand_name(journey: Journey, written: str | None) -> str:
-    return journey.expand_text(unicodedata.normalize("NFC", written or ""))
+def _expand_name(journey: Journey, template: str | None) -> str:
+    return journey.expand_text(unicodedata.normalize("NFC", template or ""))
 
 
 def _get_seconds(journey: Journey, within: str | None) -> float:

@@ -40,7 +40,7 @@ def use_match(
     near: str | None,
     by_selector: str | None,
 ) -> Generator[tuple[Window, Match]]:
-    """Like `BrowserSessions.use_element`, but yield the window and what is known about the element."""
+    """Like `BrowserSessions.use_element`, but yield the window and the element's `Match`."""
     with sessions.use_element(user, kind, name, near, is_selector=bool(by_selector)):
         session = sessions.get_session(user)
         yield session.window, cast("Match", session.match)

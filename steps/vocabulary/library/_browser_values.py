@@ -123,7 +123,7 @@ def save_page_part(
 
 
 def _list_texts(page: Page) -> Iterator[tuple[str, str]]:
-    """Yield each frame's text with its URL: by lines, so that `.+` ends with the paragraph, and as one line."""
+    """Yield (text, URL) twice per frame: with line breaks, so that `.+` stops at a paragraph's end, and without."""
     for frame, text in zip(list_loaded_frames(page), read_page_texts(page), strict=False):
         lines = [" ".join(line.split()) for line in text.replace(ELEMENT_EDGE, "").splitlines()]
         yield from ((separator.join(filter(None, lines)), frame.url) for separator in "\n ")
@@ -154,12 +154,12 @@ def save_element_text(
     name, row_text = journey.expand_text(name), journey.expand_text(near or "")
 
     def explain_problem(screen: Screen) -> str:
-        found = elements.find_elements(
+        matches = elements.find_elements(
             session.window.page, "field", name, row_text, is_selector=source == "element"
         )
-        if len(found) != 1:
-            return f"{len(found)} such elements were found; {page_checks.describe_text(screen)}"
-        text, is_masked, url = found[0].evaluate(_READ_ELEMENT_SCRIPT, SECRET_FIELDS)
+        if len(matches) != 1:
+            return f"{len(matches)} such elements were found; {page_checks.describe_text(screen)}"
+        text, is_masked, url = matches[0].evaluate(_READ_ELEMENT_SCRIPT, SECRET_FIELDS)
         if text:
             _save(
                 journey, save_as, text, url, host, is_secret=bool(secret or is_masked or is_secret_name(name))

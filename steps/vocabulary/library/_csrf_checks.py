@@ -1,4 +1,4 @@
-"""Tell a test of CSRF protection from a permission test, which a CSRF rejection must not pass."""
+"""Distinguish tests of CSRF protection from permission tests, which must not pass on a CSRF rejection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ CSRF_ADVICE = (
 _PAGE_EXPIRED = "419"
 """Laravel uses this status only for CSRF rejections."""
 _CSRF = re.compile(r"(?i)(?<![\w-])[cx]srf(?: token)?$")
-"""The bare term. A field name such as `_csrf` or `csrf_token` is expected of a form, not of a rejection."""
+"""Matches the bare term, but no field name such as `_csrf` or `csrf_token`, which indicates a form."""
 _CSRF_TITLE = re.compile(
     r"(?i)\b(?:without|no|lacks?|lacking|missing|wrong|invalid|bad|forged|expired|needs?|requires?|against)"
     r"(?: (?:an?|the|its|valid))* [cx]srf|[cx]srf (?:protection|check|attack)|cross-site request"

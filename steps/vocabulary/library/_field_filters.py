@@ -1,4 +1,4 @@
-"""Detect a JMESPath filter that selects nothing only because the document spells a text in another way."""
+"""Detect a JMESPath filter that selects nothing only because the document encodes the text differently."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 OTHER_SPELLING = "the text is there in another spelling"
 
 
-class _ReadingInterpreter(TreeInterpreter):
+class _DecodingInterpreter(TreeInterpreter):
     """Evaluates JMESPath so that a filter compares decoded texts."""
 
     def visit(self, node: Any, *args: Any, **kwargs: Any) -> Any:
@@ -36,7 +36,7 @@ def _decode_text(value: object) -> object:
 def selects_other_spelling(
     expression: str, read_document: Callable[[], object], actual: object, comparison: Comparison
 ) -> bool:
-    """Return whether a filter such as `[?name=='a']` is expected to select nothing, but a reader would find a match."""
+    """Return whether a filter such as `[?name=='a']` should select nothing, but matches once texts are decoded."""
     expects_nothing = comparison.verb in {"does not exist", "is empty"} or (
         comparison.verb == "is" and comparison.operand in {"0", "false", "[]"}
     )
@@ -45,6 +45,6 @@ def selects_other_spelling(
         return False
     parsed: Any = cast("Any", jmespath.compile(expression)).parsed
     try:
-        return bool(_ReadingInterpreter().visit(parsed, read_document()))
+        return bool(_DecodingInterpreter().visit(parsed, read_document()))
     except (JMESPathTypeError, TypeError):  # Only a newly selected element can have another type.
         return True

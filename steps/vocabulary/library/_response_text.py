@@ -1,4 +1,4 @@
-"""Apply a comparison to a part of an HTTP response, with the text that a reader gets from that part."""
+"""Apply a comparison to a part of an HTTP response, taking the decoded forms of its text into account."""
 
 from __future__ import annotations
 
@@ -37,9 +37,9 @@ def compare_part(
     if comparison.is_negative or not isinstance(actual, str):
         return False
     text = decode_utf8(actual) if kind == "header" else actual
-    wanted = simplify_typography(comparison.operand or "")
-    if comparison.verb == "contains" and any(map(str.isalnum, wanted)):
-        return wanted in simplify_typography(text)
+    expected_text = simplify_typography(comparison.operand or "")
+    if comparison.verb == "contains" and any(map(str.isalnum, expected_text)):
+        return expected_text in simplify_typography(text)
     return comparison.holds(text)
 
 

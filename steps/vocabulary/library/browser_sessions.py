@@ -1,4 +1,4 @@
-"""The browser sessions of a scenario's users, and the waiting and reporting that all browser steps share."""
+"""Manage each user's browser session in a scenario, with the polling and reporting that browser steps share."""
 
 from __future__ import annotations
 

@@ -82,9 +82,11 @@ class DeferredStep(NamedTuple):
     def run(self, get_fixture: Callable[[str], object]) -> None:
         """Call the step's function."""
         function = LIBRARY[self.parser]
-        offered = {**self.arguments, "docstring": self.docstring, "datatable": self.datatable}
+        available_arguments = {**self.arguments, "docstring": self.docstring, "datatable": self.datatable}
         arguments = {
-            name: offered[name] for name in inspect.signature(function).parameters if name in offered
+            name: available_arguments[name]
+            for name in inspect.signature(function).parameters
+            if name in available_arguments
         }
         function(**arguments, **{name: get_fixture(name) for name in sorted(self.fixture_names)})
 
@@ -182,7 +184,7 @@ def defer_step(
 
 
 def pytest_bdd_step_error(request: pytest.FixtureRequest) -> None:
-    """Tell the clean-up that its data may not exist."""
+    """Record the failure, so that the clean-up tolerates data that was never created."""
     if journey := get_item(request).stash.get(JOURNEY, None):
         journey.has_failed = True
 

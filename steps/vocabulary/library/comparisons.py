@@ -65,7 +65,7 @@ class Comparison:
         """Return whether a value meets the condition.
 
         None is a missing value. It only meets `does not exist`, so that a mistyped field does not pass `is not`.
-        A negative comparison of texts must hold for every reading of the value.
+        A negative comparison of texts must also hold for every decoded form (reading) of the value.
         """
         if actual is None or self.verb in {"exists", "does not exist"}:
             is_missing = actual is None or (isinstance(actual, _Selection) and not actual)
@@ -78,10 +78,10 @@ class Comparison:
             number = _parse_number(actual)
             return number is not None and _BOUNDS[self.verb](number, Decimal(self.operand or ""))
         if self.verb in _NEGATIONS:
-            return not (self._test(_NEGATIONS[self.verb], actual) or self._is_refuted_by_reading(actual))
+            return not (self._test(_NEGATIONS[self.verb], actual) or self._fails_when_decoded(actual))
         return self._test(self.verb, actual)
 
-    def _is_refuted_by_reading(self, actual: object) -> bool:
+    def _fails_when_decoded(self, actual: object) -> bool:
         if self.operand is None:
             return False
         if self.verb == "does not match":
@@ -141,7 +141,7 @@ def _is_json_list(text: str) -> bool:
 
 
 def _normalize(value: object) -> str:
-    """Return a value as text in which an accented letter has one spelling, as macOS may store two characters."""
+    """Return a value as text with composed accents, because macOS may store an accented letter as two characters."""
     return compose(format_value(value))
 
 

@@ -31,7 +31,7 @@ QUOTED_TEXT = r'(?:[^"\\]|\\.)*'
 
 
 class Effect(enum.IntEnum):
-    """The most that a step can change."""
+    """The largest side effect that a step can have."""
 
     READS = 0
     WRITES = 1

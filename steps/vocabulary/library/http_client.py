@@ -49,7 +49,7 @@ _MIN_SESSION_COOKIE_LENGTH = 16
 
 
 def is_secret_name(name: str) -> bool:
-    """Return whether the name of a header, field or saved value suggests a secret. A pagination token is none."""
+    """Return whether the name of a header, field or saved value suggests a secret. Pagination tokens do not."""
     return _SECRET_NAME.search(name) is not None
 
 
@@ -158,8 +158,8 @@ class HttpClient:
         if actor.name in self.cookie_users or any(map(_CSRF_HEADER.search, templates)):
             return True
         return actor.name not in self.basic_accounts and not any(
-            is_secret_name(name) or self._has_secret(written)
-            for name, written in templates.items()
+            is_secret_name(name) or self._has_secret(template)
+            for name, template in templates.items()
             if not _NON_USER_HEADER.fullmatch(name)
         )
 
@@ -178,13 +178,17 @@ class HttpClient:
         """Return the token headers of a user's browser, except those that the scenario has set or removed."""
         if actor is None or actor.get_token_headers is None:
             return {}
-        written = {name for user, name in self._journey.headers if user in {"", actor.name}}
-        return {name: value for name, value in actor.get_token_headers(url).items() if name not in written}
+        overridden_names = {name for user, name in self._journey.headers if user in {"", actor.name}}
+        return {
+            name: value
+            for name, value in actor.get_token_headers(url).items()
+            if name not in overridden_names
+        }
 
     def _send_hop(
-        self, request: Request, first: Request, *, sends_cookies: bool
+        self, request: Request, original_request: Request, *, sends_cookies: bool
     ) -> Response | NetworkFailure:
-        actor, is_redirect = request.actor, request is not first
+        actor, is_redirect = request.actor, request is not original_request
         headers = {"content-type": request.body.content_type} if request.body else {}
         headers |= self._expand_headers(request, is_redirect=is_redirect)
         account = self.basic_accounts.get(actor.name) if actor else None
@@ -195,7 +199,7 @@ class HttpClient:
         if sends_cookies:
             if actor and actor.get_cookie_header and (cookies := actor.get_cookie_header(request.url)):
                 headers.setdefault("cookie", _merge_cookies(cookies, jar, request.url))
-            if get_origin(request.url) == get_origin(first.url):
+            if get_origin(request.url) == get_origin(original_request.url):
                 headers |= self._get_page_tokens(actor, request.url)
             response = _send_unless_refused(request, headers, jar)
         else:
@@ -220,12 +224,12 @@ class HttpClient:
 
     def _expand_headers(self, request: Request, *, is_redirect: bool) -> Iterator[tuple[str, str]]:
         journey, origin = self._journey, get_origin(request.url)
-        for name, written in self._get_header_templates(request.actor).items():
-            has_secret = self._has_secret(written)
+        for name, template in self._get_header_templates(request.actor).items():
+            has_secret = self._has_secret(template)
             if request.actor is None and (has_secret or is_secret_name(name)):
                 continue
             try:
-                value = journey.expand_text(written, destination=request.url).strip()
+                value = journey.expand_text(template, destination=request.url).strip()
                 if is_secret_name(name) and not has_secret:
                     # No hosts are configured for this value, so it stays with the first that receives it.
                     first_origin = self._header_origins.setdefault((name, value), origin)
@@ -251,8 +255,8 @@ def _build_basic_header(account: Account, url: str) -> str:
 
 def _merge_cookies(browser_cookies: str, jar: RequestsCookieJar, url: str) -> str:
     """Return the browser's Cookie header, updated with the cookies that HTTP steps have received."""
-    carrier = CookieRequest("GET", url, cookies=jar).prepare()
-    pairs = f"{browser_cookies}; {carrier.headers.get('Cookie', '')}".split("; ")
+    prepared = CookieRequest("GET", url, cookies=jar).prepare()
+    pairs = f"{browser_cookies}; {prepared.headers.get('Cookie', '')}".split("; ")
     return "; ".join({pair.partition("=")[0]: pair for pair in pairs if pair}.values())
 
 

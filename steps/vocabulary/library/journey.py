@@ -95,7 +95,7 @@ def get_credential_name(placeholder: str) -> str:
 
 
 class Journey:
-    """Resolves the arguments of library steps, and holds what one step leaves for the next."""
+    """Resolves the arguments of library steps, and holds the state that the steps of one scenario share."""
 
     def __init__(
         self,
@@ -189,10 +189,10 @@ class Journey:
 
     def hide_secrets(self, text: str) -> str:
         """Return the beginning of a text that is about to be truncated, without the known secrets."""
-        known = (*self._credentials.values(), *self._saved_secrets)
+        scenario_secrets = (*self._credentials.values(), *self._saved_secrets)
         # The run's secrets come first: they include this scenario's, and overlaps are only found together.
         text = _excerpts.hide_known_secrets(text)
-        return _index.hide_secrets(text, [(secret.name, secret.reveal()) for secret in known])
+        return _index.hide_secrets(text, [(secret.name, secret.reveal()) for secret in scenario_secrets])
 
     def get_value(self, name: str, destination: str = "") -> object:
         """Return a placeholder's value. A secret needs a `destination` URL that may receive it."""

@@ -1,4 +1,4 @@
-"""The failure of a check that is made only once."""
+"""The exception for a check that fails without polling."""
 
 from __future__ import annotations
 

@@ -86,7 +86,7 @@ def _parse_labels(text: str) -> dict[str, str]:
 
 
 def _parse_host(text: str) -> str:
-    """Reject anything else than a hostname or an address, which `nc` might take for an option."""
+    """Accept only a hostname or an IP address, because `nc` might take other text for an option."""
     if not re.fullmatch(r"\w[\w.-]*|(?:[0-9a-fA-F]*:){2,}[0-9a-fA-F.]*", text):
         raise ValueError(f'"{text}" is not a hostname or an IP address')
     return text

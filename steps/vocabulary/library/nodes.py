@@ -101,7 +101,7 @@ class NodeChecker:
     def _evaluate_nodes(
         self, nodes: list[Node], evaluate: Callable[[NodeSystem], Evaluation]
     ) -> Mapping[str, Evaluation]:
-        """An unreachable node makes the result unknown, unless another node fails."""
+        """Evaluate each node. An unreachable node raises CannotObserve, unless another node fails."""
 
         def evaluate_node(node: Node) -> Evaluation | CannotObserve:
             try:

@@ -81,7 +81,7 @@ def _list_pods(api: Api, ref: Ref) -> list[JsonObject]:
 
 
 def _is_owned(pod: JsonObject, workload: Ref) -> bool:
-    """A selector alone may also match the pods of a chart's Jobs and other workloads."""
+    """Check the ownerReferences, because a selector may also match the pods of Jobs and other workloads."""
     expected = (workload.kind, workload.name)
     if workload.kind == "Deployment":
         expected = (
