@@ -23,7 +23,7 @@ class Changes:
         appeared: The ids of scenarios that the baseline did not have.
         vanished: The names of scenarios that only the baseline has.
         recovered: The ids of scenarios that were red in the immediately preceding run and pass now.
-        settings: The inventory keys that differ from the baseline.
+        versions, settings, objects: The component versions, inventory keys and cluster objects that differ.
         runs: All earlier runs, oldest first.
         findings: The comparison of findings with the previous run that finished.
 
