@@ -49,7 +49,7 @@ from clusterspec.steps.vocabulary.name_rules import (
     RECORD_LEFT_BEHIND,
     ZONE_NOT_SERVED,
 )
-from clusterspec.steps.vocabulary.names import TimeoutsByName, ZoneRecords
+from clusterspec.steps.vocabulary.names import TimeoutsByName, ZoneRecords, is_nxdomain
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.vocabulary.rules import (
     RECORD_NOT_WRITTEN,
@@ -294,15 +294,11 @@ def host_is_gone_at_primary(
     with blaming(RECORD_LEFT_BEHIND, subjects.host_ref(neighbours.first.host)):
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), neighbours.first.host),
-            _is_nxdomain,
+            is_nxdomain,
             expected=f"the primary name server returns {NXDOMAIN} for {neighbours.first.host}",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
         )
-
-
-def _is_nxdomain(answer: Answer | NetworkFailure) -> bool:
-    return isinstance(answer, Answer) and answer.rcode == NXDOMAIN
 
 
 @then("within the zone's refresh interval the VPS answers NXDOMAIN too")
@@ -312,7 +308,7 @@ def host_is_gone_at_vps(
     with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(_get_vps_address(inventory))):
         eventually(
             lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
-            _is_nxdomain,
+            is_nxdomain,
             expected=f"the VPS returns {NXDOMAIN} for {neighbours.first.host}",
             timeouts=within_refresh,
             vantage=internet.name,
