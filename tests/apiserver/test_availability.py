@@ -42,7 +42,7 @@ def reasons(space):
 
 
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet", "DaemonSet"])
-def test_each_workload_has_the_reasons_of_its_own_pods(space, kind):
+def test_each_unavailable_workload_is_reported_with_the_failure_reasons_of_its_own_pods(space, kind):
     space.workload("web", READY, READY, kind=kind)
     space.workload("web-api", READY, crashing(), crashing(), kind=kind)
     space.workload("image", waiting("ImagePullBackOff"), kind=kind)
@@ -81,7 +81,7 @@ def _ended(year=None):
     return {"reason": "Error", "exitCode": 2, "finishedAt": f"{year or now.year}-{now:%m-%dT%H:%M:%S}Z"}
 
 
-def test_a_crash_loop_is_seen_in_each_of_its_states(space):
+def test_a_crash_loop_is_detected_in_terminated_briefly_ready_and_init_containers(space):
     space.workload("ended", not_ready(container({"terminated": _ended()}, restarts=4)))
     space.workload(
         "between", {**READY, "containerStatuses": [container(ready=True, restarts=4, last=_ended())]}
@@ -95,7 +95,7 @@ def test_a_crash_loop_is_seen_in_each_of_its_states(space):
     }
 
 
-def test_an_event_explains_only_the_object_that_it_is_about(space):
+def test_an_event_supplies_the_failure_reason_only_for_its_involved_object(space):
     (mount,) = space.workload("mount", waiting("ContainerCreating"))
     (probe,) = space.workload("probe", not_ready(container()))
     space.workload("again", waiting("ContainerCreating"), kind="StatefulSet")

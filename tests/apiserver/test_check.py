@@ -110,7 +110,7 @@ def test_a_plain_cluster_is_green_until_an_application_breaks(plain, tmp_path):
     assert not any(b"canary" in file.read_bytes() for file in without_logs.rglob("*") if file.is_file())
 
 
-def test_a_user_limited_to_one_namespace_gets_its_verdict_as_json(empty_apiserver, tmp_path):
+def test_a_user_limited_to_one_namespace_gets_a_json_verdict_for_that_namespace(empty_apiserver, tmp_path):
     apiserver = empty_apiserver
     own, other = Namespace(apiserver, "checked-own"), Namespace(apiserver, "checked-other")
     own.workload("web", waiting("ImagePullBackOff", 'Back-off pulling image "example.org/app:1"'))

@@ -112,7 +112,7 @@ def owner(servers, tmp_path, monkeypatch):
     ] == []
 
 
-def test_a_context_switch_after_the_plan_runs_nothing(owner):
+def test_a_rebuild_is_refused_if_the_context_is_switched_after_the_plan(owner):
     owner.edit("[rebuild]", '[rebuild]\ncheck = ["./task", "check"]')
     plan = owner.planned().digest
     shell(owner, SWITCH)

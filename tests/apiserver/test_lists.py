@@ -66,7 +66,7 @@ def test_a_command_lists_no_kind_twice(server, command, tmp_path, monkeypatch):
     assert [kind for kind, count in counts.items() if count > 1] == []
 
 
-def test_a_check_of_the_network_lists_no_kind_twice_and_saves_one_run(server, tmp_path):
+def test_a_network_check_lists_no_kind_twice_and_saves_one_run(server, tmp_path):
     """In a process of its own, since it runs pytest."""
     command = ["check", "--network", "--secrets=keys", "--output=json", f"--kubeconfig={server.kubeconfig}"]
     with server.audited() as events:
@@ -91,7 +91,7 @@ def test_a_check_of_the_network_lists_no_kind_twice_and_saves_one_run(server, tm
     assert not any(form in text for text in written for form in (CANARY.encode(), b64encode(CANARY.encode())))
 
 
-def test_a_list_that_the_server_compresses_is_read_whole(server):
+def test_a_compressed_list_response_is_read_completely(server):
     # The API server compresses a response of more than 128 KiB, and sends it in chunks.
     path, data = "/api/v1/namespaces/default/configmaps", {"text": "x" * 200_000}
     server.request("POST", path, {"metadata": {"name": "large"}, "data": data})

@@ -170,7 +170,7 @@ def test_verify_tool_reports_new_problems_and_sends_progress(session):
     assert len(set(messages)) > 1
 
 
-def test_a_verification_names_its_gaps_and_blind_spots(session):
+def test_verify_tool_reports_unexercised_objects_and_skipped_checks(session):
     assert (
         evidence(session, "verify", "red")["coverage"]["summary"] == "1 of 1 changed object was not exercised"
     )
@@ -222,7 +222,7 @@ def test_an_unknown_tool_is_a_protocol_error(session):
     assert "the tools are" in session.unknown_tool_error.message
 
 
-def test_the_audit_log_has_only_reads(session):
+def test_the_audit_log_shows_only_get_and_list_requests(session):
     assert len(session.requests) > 100
     assert {event["verb"] for event in session.requests} == {"get", "list"}
     assert {event.get("objectRef", {}).get("subresource") for event in session.requests} <= {None, "log"}

@@ -55,7 +55,7 @@ def list_jobs(server, name):
     return server.request("GET", f"{BATCH}/jobs?labelSelector=app={name}")["items"]
 
 
-def test_steps_pass_and_fail_without_showing_a_secret(apiserver, tmp_path, monkeypatch):
+def test_object_steps_get_the_expected_verdicts_without_showing_a_secret(apiserver, tmp_path, monkeypatch):
     for name, value in {"KUBECONFIG": apiserver.kubeconfig, "CLUSTERSPEC_CACHE": tmp_path / "cache"}.items():
         monkeypatch.setenv(name, str(value))
     assert warm.run(("clusterspec", "init", "suite"), cwd=tmp_path, env=dict(os.environ)).returncode == 0
@@ -93,7 +93,7 @@ def test_an_unfinished_job_blocks_the_next_until_the_cron_job_changes(apiserver,
     assert [job["metadata"]["name"] for job in list_jobs(apiserver, "backup")] == [result.job.name]
 
 
-def test_a_cron_job_without_history_cannot_delete_the_result(apiserver, api):
+def test_a_triggered_job_is_not_subject_to_the_history_limit_of_its_cron_job(apiserver, api):
     create_cron_job(apiserver, "quiet", successfulJobsHistoryLimit=0)
     run_cron_job_once(api, "default", "quiet", ONCE)
     (job,) = list_jobs(apiserver, "quiet")

@@ -224,7 +224,7 @@ def test_tracing_trusts_the_ca_of_the_scenario(user):
     assert "no object behind it shows why" in json.dumps(answer)
 
 
-def test_a_named_scenario_lists_the_cluster_only_if_it_fails_or_has_a_profile(user):
+def test_a_named_scenario_fingerprints_the_cluster_only_on_failure_or_with_a_profile(user):
     def has_fingerprint(*words):
         answer = user.asks("run", *words)
         return (user.folder / "reports/out/runs" / answer["run_id"] / store.FINGERPRINT_FILE).exists()

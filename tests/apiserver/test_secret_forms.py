@@ -145,7 +145,7 @@ def test_each_failure_quotes_its_page_and_no_file_is_withheld(run: FinishedRun) 
     assert "was not written" not in run.outputs["the terminal"]
 
 
-def test_no_output_has_a_piece_of_a_secret(run: FinishedRun) -> None:
+def test_no_output_contains_a_fragment_of_a_secret(run: FinishedRun) -> None:
     pieces = {name: generated.find_pieces(text, run.secrets) for name, text in run.outputs.items()}
     assert {name: found for name, found in pieces.items() if found} == {}
 

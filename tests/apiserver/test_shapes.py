@@ -40,7 +40,7 @@ OUT_OF_REACH = {
 
 
 @pytest.mark.parametrize("shape", DECIDED)
-def test_init_and_then_run_is_green(shape, tmp_path):
+def test_run_is_green_after_init_on_each_cluster_type(shape, tmp_path):
     done = warm.run(["tests.apiserver.shapes", shape, tmp_path], cwd=paths.ROOT)
     assert done.returncode == 0, done.stderr
     init, run = (json.loads((tmp_path / f"{name}.json").read_text()) for name in ("init", "run"))

@@ -39,7 +39,7 @@ def verdicts(operator, command):
     return {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
 
 
-def test_commands_use_the_current_context_and_init_completes_the_file(operator):
+def test_commands_use_the_current_context_and_init_completes_a_partial_inventory(operator):
     file = operator.folder / "inventory.toml"
     run(operator, "verify -- kubectl create configmap note")
     run(operator, "drift --accept")
@@ -55,7 +55,7 @@ def test_commands_use_the_current_context_and_init_completes_the_file(operator):
 
 
 @pytest.mark.parametrize("key", ['name = "production"', 'identity = "11111111-1111-4111-8111-111111111111"'])
-def test_the_current_context_does_not_replace_another_cluster(operator, key):
+def test_commands_refuse_the_current_context_if_the_inventory_names_another_cluster(operator, key):
     file = operator.folder / "inventory.toml"
     file.write_text(SMALL + key)
     for command in ("init", "drift --accept"):
@@ -63,7 +63,7 @@ def test_the_current_context_does_not_replace_another_cluster(operator, key):
     assert (list(operator.folder.iterdir()), file.read_text()) == ([file], SMALL + key)
 
 
-def test_the_ca_applies_to_all_commands_and_only_a_named_cluster_is_changed(operator, tmp_path):
+def test_ca_file_applies_to_all_commands_and_writing_scenarios_need_an_explicit_context(operator, tmp_path):
     run(operator, "init")
     (operator.folder / "features/writing.feature").write_text(WRITING)
     with ExitStack() as stack:

@@ -246,7 +246,7 @@ def test_the_tutorial(reader):
     assert (app.logins, len(app.notes)) == (["app tester"], 1)
 
 
-def test_a_signed_in_journey_takes_at_most_five_commands_and_edits():
+def test_the_tutorial_sets_up_a_signed_in_journey_in_at_most_five_commands_and_edits():
     text = (paths.ROOT / "docs/tutorial.md").read_text(encoding="utf-8")
     (section,) = (section for section in text.split("\n## ") if "is signed in to" in section)
     assert sum(len(commands(block["session"] or "")) or 1 for block in BLOCK.finditer(section)) <= 5

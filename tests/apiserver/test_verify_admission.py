@@ -93,7 +93,7 @@ def verify_label(home, label):
     return home.run("verify", "--network=websites", "--inventory=plain.toml")
 
 
-def test_only_the_pods_that_a_label_makes_the_api_server_reject_are_new_problems(home):
+def test_only_pods_rejected_because_of_the_new_namespace_label_are_new_problems(home):
     # A check does not dry-run pods, so this baseline has none of the old rejections.
     home.run("check", "--network=websites")
     harmless = verify_label(home, "team=web")

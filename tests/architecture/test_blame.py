@@ -46,7 +46,7 @@ def test_every_step_rule_has_a_remediation() -> None:
         ("def _check(): assert found\ndef step():\n with blaming(RULE, subject): _check()\n _check()", 1),
     ],
 )
-def test_a_failure_outside_blaming_is_detected(source: str, count: int) -> None:
+def test_an_assertion_or_wait_outside_a_blaming_block_is_detected(source: str, count: int) -> None:
     assert len(_bare(ast.parse(source))) == count
 
 

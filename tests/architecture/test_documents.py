@@ -27,7 +27,7 @@ def test_the_table_of_packages_has_every_package() -> None:
     )
 
 
-def test_no_package_but_those_of_faults_and_causes_names_a_scenario() -> None:
+def test_scenario_ids_appear_only_in_the_packages_that_may_declare_them() -> None:
     """So an existing probe, a feature and its steps are enough for every scenario."""
     others = tuple(
         f"{above}{package}/"
@@ -85,11 +85,11 @@ def dead_links(page: Path) -> Iterator[str]:
             yield link[0].strip("]()")
 
 
-def test_links_between_documents_lead_somewhere() -> None:
+def test_documents_have_no_dead_links() -> None:
     assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in dead_links(page)] == []
 
 
-def test_a_link_to_an_absent_file_or_heading_is_dead(tmp_path: Path) -> None:
+def test_a_link_to_a_missing_file_or_heading_is_detected_as_dead(tmp_path: Path) -> None:
     page = tmp_path / "page.md"
     links = ("#probe", "page.md#probe-1", "#probe-2", "page.md#comment", "other.md")
     headings = "# `[probe]`\n## Probe\n```sh\n# comment\n```\n"
@@ -101,7 +101,7 @@ def linked_files(page: Path) -> set[Path]:
     return {page.parent / link["file"] for link in LINK.finditer(page.read_text(encoding="utf-8"))}
 
 
-def test_the_readme_leads_to_an_index_of_every_page() -> None:
+def test_the_readme_links_to_an_index_that_lists_every_page() -> None:
     index = ROOT / "docs/README.md"
     assert index in linked_files(ROOT / "README.md")
     moved = {index.with_name("layers.md"), index.with_name("programs.md")}

@@ -42,7 +42,7 @@ def local_names() -> list[str]:
     return [*filter(None, hosts), *paths]
 
 
-def test_no_file_names_a_registry_or_this_machine() -> None:
+def test_no_tracked_file_contains_a_registry_address_or_a_name_of_the_local_machine() -> None:
     forbidden = [*REGISTRIES, *local_names()]
     wrong = [
         f"{path.relative_to(ROOT)}: {word}"

@@ -150,7 +150,7 @@ def test_fixtures_supply_the_parameters_that_a_former_step_signature_lacks():
 
 
 @pytest.mark.usefixtures("unbound_steps")
-def test_former_step_calls_pass_and_fail_as_before():
+def test_steps_called_with_their_former_signatures_pass_and_fail_as_before():
     forgeries = importlib.import_module("clusterspec.steps.identity.forgeries")
     forgeries.altered_redirect_uris_are_rejected({})
     with pytest.raises(AssertionError, match="another port: accepted"):
@@ -162,7 +162,7 @@ def test_former_step_calls_pass_and_fail_as_before():
 
 
 @pytest.mark.usefixtures("unbound_steps")
-def test_a_step_uses_the_time_limit_of_a_former_call():
+def test_a_step_called_with_its_former_signature_uses_the_given_timeout():
     eventually = mock.MagicMock()
     steps = importlib.import_module("clusterspec.steps.dns.external_dns")
     steps.records_are_deleted(eventually, mock.MagicMock(), mock.MagicMock(), 17)

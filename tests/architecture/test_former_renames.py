@@ -127,7 +127,7 @@ def test_only_the_entries_of_imported_modules_are_parsed():
     assert list(own_table.NAMES._parsed) == list(own_table.KEYWORDS._parsed) == ["present"]
 
 
-def test_chains_of_modules_names_and_keywords_are_followed(module):
+def test_repeatedly_renamed_modules_functions_and_keywords_resolve_to_the_current_name(module):
     assert (
         module.shared is module.divided is module.divide is importlib.import_module("renamed.other").quotient
     )

@@ -98,7 +98,7 @@ def test_constructors_accept_the_positional_arguments_of_every_release():
     assert drills((), None, 3) == drills((), None, drills().image, 3) == drills(per_night=3)
 
 
-def test_a_defect_is_a_finding_with_the_rule_of_its_reason():
+def test_the_former_defect_class_creates_a_finding_with_the_rule_for_its_reason():
     model = former("health.model")
     quote = model.Evidence("event Failed", "no such key")
     defect = model.Defect(model.Ref("Secret", "wiki", "db"), "KeyNotFound", "gone", (quote,), "Add it.")
@@ -135,7 +135,7 @@ def test_a_capacity_level_accepts_its_object_as_a_string():
     assert (found.reason, found.remediation) == ("DiskFull", "See `kubectl describe node/a`.")
 
 
-def test_former_dataclasses_are_compared_and_replaced():
+def test_former_dataclasses_support_equality_and_dataclasses_replace():
     kind = former("diagnosis.candidate").Candidate
     read = kind.read(Cause(str(WIKI), "IndexStale", "old", accepted="until May"))
     assert dataclasses.replace(read, message="stale").written().accepted == "until May"

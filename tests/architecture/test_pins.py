@@ -9,7 +9,7 @@ from tests import warm
 from tests.architecture.code import ROOT
 
 
-def test_make_pin_changes_nothing(tmp_path: Path) -> None:
+def test_regenerating_the_pins_file_of_the_lab_changes_nothing(tmp_path: Path) -> None:
     for name in ("lab.toml", "lab.pins"):
         shutil.copy(ROOT / "inventories" / name, tmp_path)
     pin = ("pytest", "-p", "no:cacheprovider", "--pin", f"--inventory={tmp_path / 'lab.toml'}")

@@ -44,7 +44,7 @@ def recorded(profile: str) -> set[str]:
 
 
 @pytest.mark.parametrize("profile", rights.PROFILES)
-def test_a_manifest_grants_what_was_recorded_and_nothing_else(profile: str) -> None:
+def test_each_rbac_manifest_grants_exactly_the_recorded_permissions(profile: str) -> None:
     text = (rights.FOLDER / f"{profile}.yaml").read_text(encoding="utf-8")
     needed = recorded(profile)
     # Users' steps get single objects, which reveals no more than a list. `get *.*` would add subresources.

@@ -74,7 +74,7 @@ def test_a_lost_canary_fails_until_a_reset_succeeds(suite):
     assert (run_canary(suite)["verdict"], count_notes()) == ("pass", 1)
 
 
-def test_by_default_only_the_option_creates_a_canary(suite):
+def test_by_default_a_canary_is_created_only_with_the_create_canaries_option(suite):
     suite.write("inventories/lab.toml", INVENTORY)
     first = run_canary(suite)
     assert (first["verdict"], count_notes()) == ("not-run", 0)
@@ -97,7 +97,7 @@ def test_no_data_is_created_if_it_cannot_be_recorded(suite):
     assert (run_canary(suite)["verdict"], count_notes()) == ("unknown", 0)
 
 
-def test_a_killed_creation_is_repeated(suite):
+def test_canary_creation_is_repeated_after_the_run_was_killed(suite):
     suite.write("kill", "")
     suite.run_alone()
     (suite.root / "kill").unlink()
@@ -146,7 +146,7 @@ def test_malformed_scenarios_are_rejected_before_anything_runs(suite):
     assert suite.built == 0
 
 
-def test_a_suite_keeps_its_own_marker_of_the_same_name(suite):
+def test_a_canary_marker_that_the_suite_defines_is_not_treated_as_the_built_in_one(suite):
     step = 'from pytest_bdd import then\n@then("it runs")\ndef check(request):\n    assert request\n'
     suite.add("notes/old", FEATURE.partition("Given")[0] + "Then it runs\n", STEPS + step)
     assert "needs the step" in suite.run_alone().stdout.str()

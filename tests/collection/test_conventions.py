@@ -42,7 +42,7 @@ def test_pinned_platform_specific_check_runs_unless_the_inventory_disables_it(
     assert suite.pins[0].startswith(f"{KETTLE}: {supported if runs else 'unsupported it is a convention'}")
 
 
-def test_scenario_seen_as_unsupported_is_pinned_so_unless_already_pinned_to_run(suite: Suite) -> None:
+def test_an_unsupported_result_is_pinned_unless_the_scenario_is_already_pinned_to_run(suite: Suite) -> None:
     suite.write("inventories/lab.toml", INVENTORY.replace("[cluster]", "[cluster]\nconventions = false"))
     suite.add("water/kettle", steps=DRY)
     suite.add("water/pot")

@@ -20,7 +20,9 @@ HOT = 'assert kettle["degrees"] > 90'
 
 
 @pytest.mark.parametrize("workers", ["0", "2"])
-def test_a_killed_run_leaves_its_verdicts_on_a_page_that_is_unfinished(suite: Suite, workers: str) -> None:
+def test_a_killed_run_leaves_a_page_that_is_marked_as_unfinished_and_shows_its_verdicts(
+    suite: Suite, workers: str
+) -> None:
     suite.add("a/kettle", SMOKE)
     assert NAMED in suite.run().stdout.lines
     out = suite.root / "reports/out"
@@ -59,7 +61,7 @@ def test_a_killed_run_leaves_its_verdicts_on_a_page_that_is_unfinished(suite: Su
     assert "The run did not finish" in (out / "index.html").read_text()
 
 
-def test_a_bootstrap_that_fails_is_on_the_page_before_any_scenario(suite: Suite) -> None:
+def test_a_failed_bootstrap_is_shown_on_the_page_before_any_scenario_runs(suite: Suite) -> None:
     suite.add("water/kettle")
     suite.write(
         "conftest.py",

@@ -23,7 +23,9 @@ def test_green_nightly_run_detects_and_reverts_the_injected_fault(tmp_path: Path
     assert results["faults"] == [], "the report is that of the night, not of the planted fault"
 
 
-def test_nightly_run_with_outdated_pins_runs_them_and_reports_new_scenarios(tmp_path: Path) -> None:
+def test_nightly_run_with_outdated_pins_runs_the_pinned_scenarios_and_reports_new_ones(
+    tmp_path: Path,
+) -> None:
     inventory = nights.written(tmp_path, "core", "[nightly]\nworkers = 2\n")
     inventory.with_suffix(".pins").write_text("[conformance]\nwater-kettle-3: run\n")
     done = nights.night(tmp_path)

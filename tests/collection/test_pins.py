@@ -48,7 +48,7 @@ def test_collect_only_fails_if_scenarios_differ_from_the_pins(
 
 
 @pytest.mark.parametrize("arguments", [(), ("-m", "conformance")], ids=str)
-def test_a_run_with_outdated_pins_runs_them_and_reports_new_scenarios(
+def test_a_run_with_outdated_pins_runs_the_pinned_scenarios_and_reports_new_ones(
     pots: Suite, arguments: tuple[str, ...]
 ) -> None:
     pots.pin(f"{KETTLE}: run")
@@ -82,7 +82,7 @@ def test_a_pin_without_a_scenario_fails_the_run_only_if_pinned_to_run(
     assert "Pinned, but there is no such scenario: water-gone-3." in result.stdout.str()
 
 
-def test_a_scenario_that_has_changed_its_profile_is_expected_in_the_new_one(pots: Suite) -> None:
+def test_a_pinned_scenario_that_moved_to_another_profile_does_not_fail_the_old_profile(pots: Suite) -> None:
     pots.add("water/pot", FEATURE.replace("@conformance", "@disruptive"))
     pots.pin(f"{KETTLE}: run", f"{POT}: run")
     assert pots.run("-m", "conformance").ret == 0

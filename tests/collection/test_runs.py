@@ -174,7 +174,7 @@ def test_an_existing_cluster_is_not_disrupted_without_confirmation(suite: Suite)
 @pytest.mark.parametrize(
     ("name", "harmless"), [("disruptive", "-m conformance"), ("bootstrap", "--target=throwaway")]
 )
-def test_a_refusal_names_the_harmless_choice_first_and_keeps_the_last_report(
+def test_a_refused_run_suggests_the_harmless_option_first_and_keeps_the_last_report(
     suite: Suite, name: str, harmless: str
 ) -> None:
     suite.add("water/kettle", profile(name, "It is cooled"))
@@ -211,7 +211,7 @@ def test_bootstrap_scenarios_run_first_and_disruptive_scenarios_last(suite: Suit
     assert lines == ["test_a", "test_b", "test_c"]
 
 
-def test_steps_get_the_bootstraps_of_the_run(suite: Suite) -> None:
+def test_bootstrap_runs_fixture_provides_the_recorded_bootstraps_to_steps(suite: Suite) -> None:
     steps = STEPS.replace("def hot(kettle)", "def hot(bootstrap_runs, provider, target)").replace(
         HOT,
         "provider.destroy(); again = provider.build()\n"
@@ -234,7 +234,7 @@ def test_progress_of_a_long_wait_goes_to_the_details_file_only(suite: Suite) -> 
     assert line in (suite.root / result.stdout.lines[-1].split("details: ")[1].split()[0]).read_text()
 
 
-def test_waits_for_a_refresh_are_announced_and_left_out_by_one_option(suite: Suite) -> None:
+def test_scenarios_that_wait_for_a_zone_refresh_are_announced_and_can_be_omitted(suite: Suite) -> None:
     fixture = "import pytest\n\n@pytest.fixture\ndef within_refresh():\n    return 1\n\n"
     suite.add("water/kettle")
     steps = f"{fixture}{STEPS}".replace("def hot(kettle)", "def hot(kettle, within_refresh)")

@@ -44,13 +44,13 @@ def add_feature(suite: Suite, name: str, *steps: str, tags: str = "@conformance"
         ([*suites.pytest_options(), "--suite=."], ""),
     ],
 )
-def test_conformance_is_selected_unless_the_command_says_what_to_run(
+def test_conformance_is_the_default_profile_unless_the_arguments_select_scenarios(
     own: Suite, arguments: list[str], profile: str
 ) -> None:
     assert own.pytester.parseconfigure(*arguments).option.markexpr == profile
 
 
-def test_asterisk_steps_run_and_a_mistake_elsewhere_does_not_stop_them(own: Suite) -> None:
+def test_asterisk_steps_run_despite_a_syntax_error_in_another_feature(own: Suite) -> None:
     add_feature(own, "stars", "* a kettle", "And it is filled", "* it is hot")
     own.write("features/broken.feature", "Once upon a time\n")
     assert own.run_alone("features/stars").ret == pytest.ExitCode.OK

@@ -77,7 +77,7 @@ def lines(file: Path) -> list[str]:
     return file.read_text().splitlines()
 
 
-def test_one_worker_collects_and_each_has_its_own_name_files_and_output(suite: Suite) -> None:
+def test_only_one_worker_collects_and_each_worker_has_its_own_name_folder_and_output(suite: Suite) -> None:
     ring(suite, "abc")
     result = suite.run_alone("-n", "3", "-rP")
     assert result.ret == 0
@@ -166,7 +166,7 @@ def test_failed_cleanup_of_a_session_fixture_fails_the_run(suite: Suite) -> None
     assert "a fixture of the session was not cleaned up: OSError: the knob is stuck" in result.stdout.str()
 
 
-def test_a_selection_that_is_refused_is_one_plain_error(suite: Suite) -> None:
+def test_an_unknown_scenario_name_is_a_usage_error_without_a_traceback(suite: Suite) -> None:
     ring(suite, "ab")
     result = suite.run_alone("-n", "8", "--scenario", "kettel")
     assert (result.ret, suite.built) == (pytest.ExitCode.USAGE_ERROR, 0)

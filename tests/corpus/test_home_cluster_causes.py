@@ -66,13 +66,13 @@ def test_node_without_cni_plugin_gets_advice_to_install_one():
 
 
 @pytest.mark.parametrize("change", [{"status": "Unknown"}, {"message": "container runtime is down"}])
-def test_node_that_fails_for_another_reason_is_the_cause(change):
+def test_node_that_is_not_ready_for_a_reason_other_than_the_cni_is_the_root_cause(change):
     items = read_items(CNI)
     items[0]["status"]["conditions"][0].update(change)
     assert names(build_snapshot(items)) == ["Node n1: NotReady"]
 
 
-def test_cilium_startup_taint_leads_to_the_agent():
+def test_cilium_startup_taint_is_traced_to_the_crashing_agent():
     items, taint = read_items(CNI), "node.cilium.io/agent-not-ready"
     items[0]["status"]["conditions"][0].update(status="True", reason="KubeletReady", message="")
     items[0]["spec"]["taints"][0]["key"] = taint
@@ -82,7 +82,7 @@ def test_cilium_startup_taint_leads_to_the_agent():
     assert names(build_snapshot(items)) == ["DaemonSet kube-system/cilium: CrashLoopBackOff"]
 
 
-def test_missing_sandboxes_lead_to_a_crashing_cni_plugin():
+def test_pod_sandbox_failures_are_traced_to_a_crashing_cni_plugin():
     snapshot = build_snapshot(read_items(SANDBOX) + read_items(CNI)[1:3])
     assert names(snapshot) == ["DaemonSet kube-system/cilium: CrashLoopBackOff"]
 
@@ -115,7 +115,7 @@ def test_pods_that_may_wait_for_volumes_do_not_implicate_the_network():
     ],
     ids=["success-in-loop", "proxy-errors", "shutdown", "dns", "recovered", "once", "client-login"],
 )
-def test_retried_error_explains_a_failed_probe(log, reason, advice):
+def test_repeated_log_error_is_reported_as_the_cause_of_a_failed_probe(log, reason, advice):
     cause = only_cause(build_snapshot(read_items(PASSWORD), log))
     assert cause.reason == reason
     assert advice in cause.remediation
@@ -129,7 +129,7 @@ def test_reboot_is_recognized_from_the_node_or_from_simultaneous_exits():
     assert names(build_snapshot(pods[:1])) == ["Pod kube-system/agent-k2x7q: CrashLoopBackOff"]
 
 
-def test_grace_period_after_a_reboot_ends():
+def test_crash_loop_after_a_reboot_is_reported_only_after_the_grace_period():
     node, pod, *_ = select_kinds(read_items(REBOOT), "Node", "Pod")
     pod["status"]["containerStatuses"][0].update(
         ready=False, state={"waiting": {"reason": "CrashLoopBackOff"}}
@@ -159,12 +159,14 @@ def test_logged_port_overrides_the_declared_port(log):
 @pytest.mark.parametrize(
     "log", ["", "listening on 127.0.0.1:3000", "listening on :30001", "cannot listen on :3000"]
 )
-def test_unconfirmed_port_gets_advice_for_both_mistakes(log):
+def test_unconfirmed_port_mismatch_gets_advice_for_both_target_port_and_container_port(log):
     assert "targetPort, or the containerPort" in only_cause(build_snapshot(read_items(PORT), log)).remediation
 
 
 @pytest.mark.parametrize(("service_type", "level"), [("ClusterIP", "warning"), ("NodePort", "problem")])
-def test_service_without_application_is_a_problem_only_if_used(service_type, level):
+def test_service_without_a_workload_is_a_warning_for_cluster_ip_and_a_problem_for_node_port(
+    service_type, level
+):
     items = read_items(PORT)
     items[-1]["metadata"]["name"] = "chat"
     items[-1]["spec"].update(selector={"app": "chat"}, type=service_type)
@@ -175,7 +177,7 @@ def test_service_without_application_is_a_problem_only_if_used(service_type, lev
     "file_name", ["main.log", "main-exited.log", "agent-k2x7q.log", "agent-k2x7q-exited.log"]
 )
 @pytest.mark.parametrize("node_folder", ["n1", "192.0.2.11"])
-def test_talos_log_belongs_to_the_pod_on_its_node(tmp_path, node_folder, file_name):
+def test_talos_log_is_assigned_to_the_pod_on_the_same_node(tmp_path, node_folder, file_name):
     node, pod = read_items(f"{TALOS}/kubernetesResources/systemPods.yaml")
     other_pod = copy.deepcopy(pod)
     other_pod["metadata"].update(name="agent-b4b4b", uid="other")

@@ -61,7 +61,9 @@ class Report:
         ("connection refused", False),
     ],
 )
-def test_a_failed_lookup_leads_to_the_cluster_dns_if_its_errors_fit(error, is_linked, has_times, tmp_path):
+def test_a_failed_lookup_is_traced_to_the_cluster_dns_only_if_the_errors_match(
+    error, is_linked, has_times, tmp_path
+):
     report = Report(DNS, tmp_path)
     report.replace(LOOKUP, error)
     report.replace("https://git.example.org", "https://forge.example.org")
@@ -71,7 +73,7 @@ def test_a_failed_lookup_leads_to_the_cluster_dns_if_its_errors_fit(error, is_li
     assert (kinds == ["Deployment"]) if is_linked else ("GitRepository" in kinds)
 
 
-def test_a_failed_lookup_leads_to_a_cluster_dns_without_pods(tmp_path):
+def test_a_failed_lookup_is_traced_to_the_cluster_dns_if_no_dns_pod_is_ready(tmp_path):
     report = Report(DNS, tmp_path)
     report.replace(LOOKUP, "Temporary failure in name resolution")
     pod = report.find("Pod")[0]
@@ -188,6 +190,6 @@ def test_constant_limits_appear_only_with_verbose(capsys):
         assert ("there is no " in output, "no node was probed" in output) == (is_shown, is_shown)
 
 
-def test_short_json_has_the_log_lines(capsys):
+def test_short_json_output_includes_the_log_lines_of_a_problem(capsys):
     main(["check", f"--snapshot={REPORTS}/cause-precedes-the-fatal-line.yaml", "--short"])
     assert "unable to lock level db" in json.loads(capsys.readouterr().out)["problems"][0]["log"][0]

@@ -24,7 +24,7 @@ BACKUP_RESULTS = {
 
 
 @pytest.mark.parametrize("name", CHECK_TEXTS)
-def test_check_names_the_cause(name, capsys):
+def test_check_command_reports_the_expected_cause_for_each_sample(name, capsys):
     status = main(["check", f"--snapshot={Path(__file__).with_name('samples') / name}.yaml"])
     output = " ".join(capsys.readouterr().out.split())
     assert status == int(name.startswith("red")), output
@@ -32,7 +32,7 @@ def test_check_names_the_cause(name, capsys):
 
 
 @pytest.mark.parametrize("name", BACKUP_RESULTS)
-def test_backups_names_the_cause(name, capsys):
+def test_backups_command_reports_the_expected_cause_for_each_sample(name, capsys):
     status = main(["backups", f"--snapshot={Path(__file__).with_name('backup_samples') / name}.yaml"])
     output = " ".join(capsys.readouterr().out.split())
     expected_status, expected_text = BACKUP_RESULTS[name]

@@ -69,7 +69,7 @@ def test_static_binaries_and_scripts_have_no_libraries(tmp_path: Path) -> None:
     )
 
 
-def test_a_program_without_libraries_can_need_the_loader():
+def test_the_dynamic_loader_is_listed_for_a_program_that_needs_no_other_library():
     assert compat_libraries.of(conda.programs("kustomize") / "kustomize") == (
         Path("/lib64/ld-linux-x86-64.so.2"),
     )
@@ -95,7 +95,7 @@ def test_preloaded_containerd_root_shares_blobs_and_copies_databases(seed: Path,
     assert (seed / "content/blobs/layer").read_bytes() == b"layer"
 
 
-def test_across_file_systems_everything_is_copied(seed: Path) -> None:
+def test_preloading_copies_all_files_if_the_destination_is_on_another_file_system(seed: Path) -> None:
     with tempfile.TemporaryDirectory(dir="/dev/shm") as other:
         node = Path(other, "node")
         preload_images(seed, node)

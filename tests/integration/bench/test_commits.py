@@ -144,7 +144,7 @@ def test_an_edit_whose_text_is_not_found_is_an_error(tmp_path):
         Edit("a.yaml", "port: 81", "port: 82").apply(tmp_path)
 
 
-def test_a_selection_keeps_the_order_of_the_whole_run():
+def test_selected_cases_keep_their_order_from_the_full_run():
     whole = cases.select(CASES, [], None, 1)
     assert sorted(whole, key=CASES.index) == CASES
     assert whole != cases.select(CASES, [], None, 2)

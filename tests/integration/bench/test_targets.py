@@ -15,7 +15,7 @@ def checkout(folder: Path, recipe: str) -> Path:
     return folder
 
 
-def test_the_ratio_is_the_median_of_the_pairs() -> None:
+def test_the_reported_ratio_is_the_median_of_the_pairwise_ratios() -> None:
     pairs = [
         ({"run": 50.0}, {"run": 100.0}),
         ({"run": 90.0}, {"run": 100.0}),

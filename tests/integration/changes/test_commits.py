@@ -86,7 +86,7 @@ def repository(tmp_path):
         {"apps/kustomization.yaml": kustomization(patches=[{"target": {"name": "web"}, "patch": "…"}])},
     ],
 )
-def test_the_commit_is_found_among_harmless_ones_and_its_command_reverts_it(repository, files):
+def test_the_harmful_commit_is_blamed_and_the_suggested_command_reverts_it(repository, files):
     repository.harmless(1)
     bad = repository.commit("Update the shop", files)
     repository.commit("Update the blog", {"apps/blog.yaml": deployment("blog", "blog:9")})
@@ -168,7 +168,7 @@ def test_change_in_a_rendered_chart_is_attributed_to_the_helm_release_commit(rep
     )
 
 
-def test_of_two_commits_that_change_the_object_neither_is_named(repository):
+def test_two_commits_that_change_the_same_object_are_only_listed_as_candidates(repository):
     ids = [repository.commit("Update", {"base/web.yaml": deployment("web", image)}) for image in ("a", "b")]
     found = changes.blame_change(repository.new_image(), repository.folder)
     assert (found.commit, found.revert) == (None, "")

@@ -70,7 +70,7 @@ def suite(empty):
     return empty
 
 
-def test_a_new_suite_with_a_private_ca_passes_at_once(empty, tmp_path):
+def test_a_new_suite_with_a_private_ca_passes_without_further_edits(empty, tmp_path):
     authority = Authority.made(tmp_path, "notes")
     with serve_notes_with_tls(authority.server("localhost", days=60)) as (_, port):
         status, output = empty.run("init", f"https://localhost:{port}/")
@@ -186,7 +186,7 @@ def check_status(request, timeouts, status):
     assert suite.read_verdicts() == {"own": "pass"}, process.stdout
 
 
-def test_a_description_that_is_a_step_of_an_unused_module_is_an_error(suite):
+def test_step_text_in_a_description_is_an_error_even_if_its_step_module_is_unused(suite):
     suite.write_feature("hidden", REQUEST)
     feature = suite.folder / "features/hidden.feature"
     title = "Scenario: hidden\n"

@@ -55,7 +55,7 @@ def test_shell_completion_offers_commands_options_and_scenarios(line, offered, t
     assert set((tmp_path / "offered").read_text().split()) == offered
 
 
-def test_the_code_for_completion_is_valid_bash(capsys):
+def test_the_completion_script_is_valid_bash(capsys):
     assert main(["--completion", "bash"]) == 0
     code = f"{capsys.readouterr().out}\ncomplete -p clusterspec"
     assert (

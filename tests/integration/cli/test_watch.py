@@ -179,7 +179,9 @@ def test_saved_scenarios_rerun_in_the_kept_session(tmp_path: Path, app: NotesApp
     assert not [path for path in (tmp_path / "tmp").rglob("*") if path.is_file()]
 
 
-def test_logins_under_test_are_repeated_and_ctrl_c_cleans_up(tmp_path: Path, app: NotesApp) -> None:
+def test_login_scenarios_sign_in_again_on_each_rerun_and_ctrl_c_runs_the_cleanup(
+    tmp_path: Path, app: NotesApp
+) -> None:
     feature = build_feature(
         ends=f'{SIGNED_IN}; When she opens "/end"; Then she sees "Welcome"',
         enters='When "alice" signs in to "{extra.notes.url}"; Then she sees "Notes of alice"',

@@ -49,7 +49,7 @@ def test_the_cluster_is_only_read_and_no_secret_leaves_it(cluster: Stranger, mad
     assert paper.CANARY not in made.text
 
 
-def test_the_api_alone_is_enough_for_a_draft(cluster: Stranger) -> None:
+def test_an_inventory_can_be_drafted_from_the_kubernetes_api_alone(cluster: Stranger) -> None:
     """Without names, websites and a VPS less is known, and the loader accepts it all the same."""
     place = cluster.sources.workstation
     assert isinstance(place, Town)
@@ -117,7 +117,7 @@ def test_invalid_or_incomplete_values_become_comments(tmp_path: Path) -> None:
         ({"cluster.domain": "a\n[oops"}, "# domain = …"),
     ],
 )
-def test_a_draft_loads_whatever_was_found(facts, comment, tmp_path: Path) -> None:
+def test_a_draft_with_invalid_discovered_values_still_loads(facts, comment, tmp_path: Path) -> None:
     way = {"cluster.name": "home", "cluster.kubeconfig": "k", "credentials.k.environment": "KUBECONFIG"}
     made = render_draft([Fact(*each) for each in (way | facts).items()], tmp_path / "mine.toml")
     assert made.missing == ()

@@ -142,7 +142,7 @@ def test_a_refresh_token_is_not_used_if_its_successor_cannot_be_stored(
     assert provider.presented == []
 
 
-def test_kubectl_cannot_use_the_refresh_token_through_the_copy(write_config, provider):
+def test_kubectl_cannot_use_the_refresh_token_through_the_kubeconfig_copy(write_config, provider):
     copy = kubeconfig.read([write_config()]).path
     subprocess.run(
         ["kubectl", f"--kubeconfig={copy}", "get", "--raw=/version"], capture_output=True, check=False

@@ -127,7 +127,7 @@ def test_alerting_rules_use_only_exported_metrics(tmp_path: Path) -> None:
     assert read <= set(re.findall(r"^clusterspec_night_\w+", file.read_text(), re.MULTILINE))
 
 
-def test_each_pod_runs_its_shard_and_only_an_eviction_repeats_it(tmp_path: Path) -> None:
+def test_cronjob_pods_run_their_shard_and_are_retried_only_after_an_eviction(tmp_path: Path) -> None:
     (cronjob,) = (each for each in yaml.safe_load_all(example.built(tmp_path)) if each["kind"] == "CronJob")
     job = cronjob["spec"]["jobTemplate"]["spec"]
     (container,) = job["template"]["spec"]["containers"]

@@ -51,7 +51,7 @@ every_caller = pytest.mark.parametrize(
     "script",
     ['"$@"', '"$@"; echo >&2 command terminated with exit code 3; exit 3', 'echo >&2 Defaulted; "$@"'],
 )
-def test_the_status_and_output_are_the_commands_own(tmp_path, run, script):
+def test_exit_status_and_output_of_the_command_exclude_those_of_kubectl(tmp_path, run, script):
     process = run(create_pod(tmp_path, script), FAILING)
     assert (process.returncode, process.stdout, process.stderr) == (3, "answer", "note")
 
@@ -85,13 +85,13 @@ def test_output_that_resembles_a_marker_is_kept(tmp_path):
     assert (process.returncode, process.stdout, process.stderr) == (1, text, text)
 
 
-def test_the_step_distinguishes_a_missing_program_from_the_status_127(tmp_path):
+def test_a_missing_program_is_distinguished_from_a_command_that_exits_with_127(tmp_path):
     assert run_command(create_pod(tmp_path), ("sh", "-c", "exit 127"), 60).returncode == 127
     with pytest.raises(CannotObserve, match="not found"):
         run_command(create_pod(tmp_path), ("no-such-program",), 60)
 
 
-def test_an_image_without_a_shell_needs_the_websocket(tmp_path):
+def test_a_command_in_an_image_without_a_shell_runs_only_through_direct_exec(tmp_path):
     pod = create_pod(tmp_path, """echo >&2 'exec: "sh": executable file not found in $PATH'; exit 1""")
     process = Completed(("app",), 0, "answer", "")
     assert run_command(replace(pod, direct=lambda *_: process), ("app",), 60) == process

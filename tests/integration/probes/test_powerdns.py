@@ -52,7 +52,7 @@ def inside(server: PowerDns) -> Inside:
     return Inside(server.configuration)
 
 
-def test_returns_settings_without_secrets(inside: Inside) -> None:
+def test_settings_are_read_without_secrets(inside: Inside) -> None:
     found = probe.read_settings(inside)
     assert found["allow-axfr-ips"] == "10.0.0.0/8,100.64.0.3/32"
     assert (found["disable-axfr"], found["primary"], found["also-notify"]) == ("no", "no", "")
@@ -60,7 +60,7 @@ def test_returns_settings_without_secrets(inside: Inside) -> None:
     assert "hidden" not in str(found)
 
 
-def test_returns_the_records_of_a_zone(inside: Inside) -> None:
+def test_records_and_kind_of_a_zone_are_read(inside: Inside) -> None:
     records = probe.read_records(inside, ZONE)
     assert Record(f"www.{ZONE}.", "A", 300, "192.0.2.1") in records
     assert len(records) == 2
@@ -84,7 +84,7 @@ def test_counters_increase_with_each_query(here: LocalVantage, server: PowerDns)
         probe.read_counters(here, 1)
 
 
-def test_reads_a_sysctl(inside: Inside) -> None:
+def test_an_existing_sysctl_is_read_and_a_missing_one_raises_cannot_observe(inside: Inside) -> None:
     assert probe.read_sysctl(inside, "net.ipv4.ip_default_ttl").isdigit()
     with pytest.raises(CannotObserve):
         probe.read_sysctl(inside, "net.ipv4.there_is_no_such_thing")
@@ -104,7 +104,9 @@ def test_unsigned_update_probe_detects_an_open_server_without_changing_the_zone(
         assert "never" not in open_server.util("list-zone", ZONE)
 
 
-def test_an_answer_fits_the_edns_buffer(here: LocalVantage, tmp_path: Path) -> None:
+def test_a_udp_response_is_truncated_only_if_it_exceeds_the_edns_buffer_size(
+    here: LocalVantage, tmp_path: Path
+) -> None:
     long = [("long", "TXT", f'"{number:03}{"x" * 90}"') for number in range(15)]
     with powerdns(tmp_path, long, udp_truncation_threshold="4096") as server:
 
@@ -170,14 +172,14 @@ def pod(name: str, ready: str) -> dict[str, Any]:
     }
 
 
-def test_finds_the_pod_behind_the_vip(api: Api, web: WebServer) -> None:
+def test_the_ready_pod_behind_a_vip_is_found(api: Api, web: WebServer) -> None:
     serve(web, pod("old", "False"), pod("new", "True"))
     found = probe.find_ready_pod(api, "dns-system", VIP)
     assert (found.name, found.node, found.annotations) == ("new", "worker0", {"note": "new"})
     assert str(found) == "dns-system/new on worker0"
 
 
-def test_without_a_pod_or_a_service_it_cannot_be_observed(api: Api, web: WebServer) -> None:
+def test_a_vip_without_a_ready_pod_or_a_service_raises_cannot_observe(api: Api, web: WebServer) -> None:
     serve(web, pod("old", "False"))
     with pytest.raises(CannotObserve, match="none of its 1 pods is Ready"):
         probe.find_ready_pod(api, "dns-system", VIP)
@@ -185,7 +187,7 @@ def test_without_a_pod_or_a_service_it_cannot_be_observed(api: Api, web: WebServ
         probe.find_ready_pod(api, "dns-system", "10.0.3.4")
 
 
-def test_lists_services(api: Api, web: WebServer) -> None:
+def test_services_are_listed_with_their_type_ports_and_addresses(api: Api, web: WebServer) -> None:
     serve(web)
     inner, outer = probe.list_services(api, "dns-system")
     assert inner == Service("powerdns-api", "ClusterIP", "", ("8081/TCP",), ())
@@ -195,7 +197,7 @@ def test_lists_services(api: Api, web: WebServer) -> None:
     )
 
 
-def test_returns_the_pod_security_level(api: Api, web: WebServer) -> None:
+def test_pod_security_level_is_read_from_the_namespace_label(api: Api, web: WebServer) -> None:
     labels = {"pod-security.kubernetes.io/enforce": "privileged"}
     web.replies["/api/v1/namespaces/dns-system"] = (200, {"metadata": {"labels": labels}})
     web.replies["/api/v1/namespaces/other"] = (200, {"metadata": {}})

@@ -49,7 +49,9 @@ def test_a_member_reports_its_status(prints: Prints, here: LocalVantage) -> None
     assert called.read_text() == f"--talosconfig /config --nodes {NODE} --endpoints {NODE} etcd status\n"
 
 
-def test_a_member_without_a_leader_names_none(prints: Prints, here: LocalVantage) -> None:
+def test_etcd_status_without_a_leader_has_an_empty_leader_and_lists_the_errors(
+    prints: Prints, here: LocalVantage
+) -> None:
     prints("etcd status, without a leader")
     found = talos.etcd_status(here, NODE, None)
     errors = ("memberID:9372538179322589801 alarm:NOSPACE", "etcdserver: no leader")

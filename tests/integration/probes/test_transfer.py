@@ -32,7 +32,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PowerDns]:
         yield running
 
 
-def test_a_transfer_from_a_real_server_equals_its_database(here: LocalVantage, server: PowerDns) -> None:
+def test_a_zone_transferred_from_powerdns_matches_its_database(here: LocalVantage, server: PowerDns) -> None:
     found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
     assert isinstance(found, Transferred)
     assert (found.serial, len(found.records), found.first_message_records) == (41, 2005, 1)
@@ -44,14 +44,16 @@ def test_a_transfer_from_a_real_server_equals_its_database(here: LocalVantage, s
     assert str(found).startswith("complete: 2005 records of serial 41 (")
 
 
-def test_an_access_list_refuses_a_transfer(here: LocalVantage, tmp_path: Path) -> None:
+def test_a_transfer_is_refused_if_the_client_is_not_in_the_allowlist(
+    here: LocalVantage, tmp_path: Path
+) -> None:
     with powerdns(tmp_path, RECORDS, disable_axfr="no", allow_axfr_ips="192.0.2.0/24") as server:
         found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
     assert found == RefusedTransfer("NOTAUTH")
     assert str(found) == "refused by the server: NOTAUTH"
 
 
-def test_a_server_without_transfers_refuses(here: LocalVantage, tmp_path: Path) -> None:
+def test_a_transfer_is_refused_if_axfr_is_disabled(here: LocalVantage, tmp_path: Path) -> None:
     with powerdns(tmp_path, RECORDS, disable_axfr="yes") as server:
         found = transfer.fetch(here, "127.0.0.1", ZONE, port=server.port)
     assert isinstance(found, RefusedTransfer)

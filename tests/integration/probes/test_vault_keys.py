@@ -41,7 +41,7 @@ def settings(tmp_path_factory):
             server.kill()
 
 
-def test_only_keys_with_a_current_value_count(settings):
+def test_only_keys_with_a_current_value_are_listed(settings):
     with VaultSession(settings) as client:
         client.sys.enable_secrets_engine("kv", "team/old")
         client.secrets.kv.v1.create_or_update_secret("a", VALUES, mount_point="team/old")

@@ -74,13 +74,13 @@ def test_histories_without_a_common_commit_are_not_compared(git, tmp_path):
 
 
 @pytest.mark.usefixtures("git")
-def test_a_copy_inside_another_repository_is_no_checkout(tmp_path):
+def test_a_copy_inside_another_repository_is_rejected_as_not_a_checkout(tmp_path):
     (tmp_path / "copy").mkdir()
     with pytest.raises(NoDiff, match="not the root of a Git checkout"):
         changes(tmp_path / "copy", "main")
 
 
-def test_a_folder_without_git_is_no_checkout(tmp_path, monkeypatch):
+def test_a_folder_without_a_repository_or_a_missing_git_program_is_an_error(tmp_path, monkeypatch):
     with pytest.raises(NoDiff, match="not the root of a Git checkout"):
         changes(tmp_path, "main")
     monkeypatch.setenv("PATH", "")

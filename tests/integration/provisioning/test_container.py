@@ -97,7 +97,9 @@ def user(tmp_path: Path) -> Workstation:
 
 
 @pytest.mark.parametrize("target", ["quickstart", "run", "bootstrap", "lab-up"])
-def test_a_user_is_warned_and_the_target_runs_in_a_container(user: Workstation, target: str) -> None:
+def test_a_non_root_user_is_warned_and_the_make_target_runs_in_a_container(
+    user: Workstation, target: str
+) -> None:
     status, output = user.make(target, "OPTIONS=-k 'a or b'")
     assert status == 0, output
     assert "privileged docker container. Such a container is root on this machine" in output.splitlines()[0]
@@ -179,7 +181,7 @@ def test_a_proxy_password_is_on_no_command_line(user: Workstation) -> None:
     assert "hunter2" not in calls
 
 
-def test_a_kept_lab_has_a_shell_until_it_is_removed(user: Workstation) -> None:
+def test_lab_shell_works_in_a_kept_lab_until_lab_down_removes_it(user: Workstation) -> None:
     assert "make lab-down CONTAINER=docker" in user.make("quickstart", "KEEP=1", "CONTAINER=docker")[1]
     assert user.make("lab-shell", "HOST=vps", "COMMAND=echo '$a'")[0] == 0
     assert user.list_calls("docker", "exec")[0][-4:] == ["vps", "sh", "-c", "echo '$a'"]
@@ -217,7 +219,7 @@ def test_the_container_of_a_killed_run_is_replaced(user: Workstation) -> None:
     assert [call[1] for call in user.list_calls() if call[1] in {"rm", "run"}] == ["rm", "run", "rm"]
 
 
-def test_the_devcontainer_has_the_options_of_the_launcher(user: Workstation) -> None:
+def test_the_devcontainer_uses_the_same_run_options_as_the_launcher(user: Workstation) -> None:
     user.make("quickstart")
     settings = json.loads((user.checkout / ".devcontainer/devcontainer.json").read_text())
     options = {word for word in settings["runArgs"] if not word.startswith("--volume")}

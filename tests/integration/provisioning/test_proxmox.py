@@ -14,7 +14,9 @@ from tests.unit.provisioning.test_proxmox import EXAMPLE, TOKEN, Host, _without_
 __all__ = ["_without_pauses", "host"]
 
 
-def test_the_commands_of_the_example_switch_a_node(host: Host, tmp_path: Path, monkeypatch) -> None:
+def test_power_commands_of_the_example_inventory_stop_and_start_a_vm(
+    host: Host, tmp_path: Path, monkeypatch
+) -> None:
     """As processes, with the token in the file that the example names."""
     (tmp_path / ".config/clusterspec").mkdir(parents=True)
     (tmp_path / ".config/clusterspec/proxmox-token").write_text(f"{TOKEN}\n")

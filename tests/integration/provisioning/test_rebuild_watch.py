@@ -47,7 +47,7 @@ def test_a_command_that_takes_too_long_is_interrupted_once(
     assert (tmp_path / "log").stat().st_mode & 0o777 == 0o600
 
 
-def test_ctrl_c_reaches_the_command_once_and_a_second_one_does_not(tmp_path: Path) -> None:
+def test_only_the_first_ctrl_c_is_forwarded_to_the_command(tmp_path: Path) -> None:
     # The command lives until both were sent: a later one would end the process of the tests.
     script = "trap 'echo interrupted' INT; echo begun; until [ -e sent ]; do sleep 0.1; done; sleep 1; exit 7"
     log, soon = tmp_path / "log", Timeouts(within=30.0, every=0.01)

@@ -178,7 +178,7 @@ def test_non_root_user_gets_one_sudo_command_that_creates_no_environment(machine
     assert not any((machine.top / name).exists() for name in ("venv", "-"))
 
 
-def test_a_package_that_another_distribution_lacks_is_only_named(machine: Machine) -> None:
+def test_on_another_distribution_missing_packages_are_listed_but_not_installed(machine: Machine) -> None:
     (machine.top / "etc/os-release").write_text("ID=ubuntu\n")
     done = machine.setup("test", USER_ID="1000")
     assert (done.returncode, machine.installed()) == (0, [])

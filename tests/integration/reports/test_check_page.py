@@ -28,7 +28,7 @@ def test_check_page_counts_problems_and_highlights_the_broken_hop(browser, page,
         assert window.evaluate("document.documentElement.scrollWidth") <= width
 
 
-def test_the_keyboard_leads_from_an_application_to_its_cause(browser, page):
+def test_keyboard_navigation_moves_from_an_application_to_its_root_cause(browser, page):
     with shown(browser, page, 1300) as window:
         window.locator(".namespace > summary").first.focus()
         window.keyboard.press("Tab")

@@ -13,7 +13,7 @@ from tests.unit.reports.test_nights import history, rendered, runs
 __all__ = ["history", "runs"]
 
 
-def test_failures_with_different_causes_are_on_the_first_screen(
+def test_failures_with_different_causes_are_visible_without_scrolling(
     history: list[PastRun], tmp_path: Path
 ) -> None:
     red = replace(seven_faults.made(tmp_path), id="20251210T210411Z-0001")

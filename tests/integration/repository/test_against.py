@@ -194,7 +194,7 @@ def test_changing_an_immutable_field_is_red_unless_flux_can_safely_recreate_the_
     assert (status, [line.split()[0] for line in found]) == ((1, [FIELDS]) if is_red else (0, []))
 
 
-def test_only_new_findings_count_also_in_a_subfolder(against):
+def test_only_new_findings_are_reported_when_a_subfolder_is_checked(against):
     old = with_flux({"apps/web.yaml": deployment(image="a:latest"), "notes.yaml": "a: [\n"})
     change = {
         "home/apps/web.yaml": None,

@@ -35,7 +35,7 @@ def with_variable(name, variable, value):
 
 
 @pytest.mark.parametrize(("count", "lines"), [(4, 4), (5, 1)])
-def test_five_or_more_floating_images_are_grouped_into_one_line(tmp_path, count, lines):
+def test_five_or_more_floating_images_are_reported_on_one_line(tmp_path, count, lines):
     audit = checked(tmp_path, floating(count))
     assert (len(listed(audit)), len(listing.list_findings(audit, together=False))) == (lines, count)
 
@@ -56,30 +56,30 @@ def test_a_new_finding_is_listed_separately_from_its_existing_group(tmp_path, ca
     assert capfd.readouterr().out.startswith(f"{tmp_path}/6/a.yaml:11: versions-are-pinned")
 
 
-def test_one_image_of_one_application_is_one_line(tmp_path):
+def test_a_floating_image_used_twice_in_one_application_is_reported_on_one_line(tmp_path):
     files = {f"shop/{name}.yaml": deployment(name, "shop:latest") for name in ("web", "worker")}
     assert listed(checked(tmp_path, files)) == ["shop/web.yaml:11 versions-are-pinned"]
 
 
-def test_the_secrets_of_one_file_are_one_line(tmp_path):
+def test_literal_secrets_in_one_file_are_reported_on_one_line(tmp_path):
     text = release("shop", "{db: {password: hunter2-4711}, mail: {password: hunter2-0815}}")
     audit = checked(tmp_path, {"a.yaml": text})
     assert (len(listed(audit)), len(audit.judgements["secrets-not-literal"].findings)) == (1, 2)
 
 
 @pytest.mark.parametrize(("password", "lines"), [("hunter2-4711", 1), ("hunter2-0815", 2)])
-def test_same_password_in_a_secret_and_in_a_url_is_one_line(tmp_path, password, lines):
+def test_same_password_in_a_secret_and_in_a_url_is_reported_on_one_line(tmp_path, password, lines):
     client = with_variable("web", "DATABASE_URL", f"postgres://web:{password}@db/web")
     assert len(listed(checked(tmp_path, {"db.yaml": secret(), "web.yaml": client}))) == lines
 
 
-def test_the_keys_that_one_secret_lacks_are_one_line(tmp_path):
+def test_missing_keys_of_one_secret_are_reported_on_one_line(tmp_path):
     text = SOPS + reading("login", "user") + reading("login", "host").replace("name: web", "name: worker")
     files = with_flux({"apps/a.yaml": text}, "  decryption: {provider: sops}\n")
     assert len(listed(checked(tmp_path, files))) == 1
 
 
-def test_argo_cd_without_decryption_is_one_line(tmp_path):
+def test_sops_files_that_argo_cd_cannot_decrypt_are_reported_on_one_line(tmp_path):
     files = {}
     for name in ("shop", "wiki"):
         files[f"{name}.yaml"] = application(f"repoURL: 'https://git.example/a', path: {name}", name)
@@ -87,7 +87,7 @@ def test_argo_cd_without_decryption_is_one_line(tmp_path):
     assert listed(checked(tmp_path, files)) == ["shop.yaml:7 secrets-are-decrypted"]
 
 
-def test_a_kustomization_that_includes_the_folders_of_others_is_one_line(tmp_path):
+def test_a_kustomization_that_includes_the_folders_of_others_is_reported_on_one_line(tmp_path):
     pool = manifest("metallb.io/v1beta1", "IPAddressPool", "lan", "spec: {addresses: [192.0.2.0/28]}")
     files = {
         "k8s/operator.yaml": flux("operator", "./apps/operator"),
@@ -98,7 +98,7 @@ def test_a_kustomization_that_includes_the_folders_of_others_is_one_line(tmp_pat
     assert [line.split()[1] for line in listed(checked(tmp_path, with_flux(files)))] == ["one-owner"]
 
 
-def test_two_pairs_of_owners_are_two_lines(tmp_path):
+def test_ownership_conflicts_between_different_kustomizations_are_reported_separately(tmp_path):
     files = {"apps/a.yaml": config_map("shop") + "---\n" + config_map("wiki")}
     for name in ("shop", "wiki"):
         files |= {f"k8s/{name}.yaml": flux(name, f"./{name}"), f"{name}/a.yaml": config_map(name)}

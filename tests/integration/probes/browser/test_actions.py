@@ -220,7 +220,7 @@ def test_the_failed_step_is_printed_before_the_failed_cleanup(run: FinishedRun) 
     )
 
 
-def test_an_earlier_toast_and_response_are_quoted_first(run: FinishedRun) -> None:
+def test_a_failure_message_starts_with_the_earlier_toast_and_error_response(run: FinishedRun) -> None:
     quoted, _, _ = run.get_last_step("toast")["observed"].partition("; then ")
     assert set(quoted.split(", ")) == {
         "HTTP 507 for POST /api “Disk is full”",
@@ -229,13 +229,13 @@ def test_an_earlier_toast_and_response_are_quoted_first(run: FinishedRun) -> Non
     assert "Disk is full" in run.output
 
 
-def test_an_http_step_quotes_the_errors_of_a_frame(run: FinishedRun) -> None:
+def test_a_failed_http_step_quotes_the_errors_from_an_iframe(run: FinishedRun) -> None:
     assert run.get_last_step("frame")["observed"].startswith(
         "HTTP 200 for POST /graphql “Database is locked”, the JavaScript alert “Quota reached”; then "
     )
 
 
-def test_the_expectation_names_the_current_page(run: FinishedRun) -> None:
+def test_the_expected_value_of_a_failed_step_includes_the_current_url(run: FinishedRun) -> None:
     assert run.get_last_step("wrong-button")["expected"].endswith(f"at {run.url}/inert?_task=mail&…")
 
 
@@ -251,7 +251,9 @@ def test_a_failed_cleanup_is_red_at_its_step_and_names_the_leftover(run: Finishe
         assert f"Data may be left behind; {{unique}} was {unique}" in text
 
 
-def test_each_action_has_a_screenshot_unless_it_shows_a_later_secret(run: FinishedRun) -> None:
+def test_each_action_has_a_screenshot_unless_it_shows_a_secret_that_is_registered_later(
+    run: FinishedRun,
+) -> None:
     steps = run.scenarios["secret"]["steps"]
     names = [[attachment["name"] for attachment in step.get("attachments", ())] for step in steps]
     picture, withheld = ["after the action.jpg"], ["no picture of the action"]

@@ -208,7 +208,7 @@ def test_a_possibly_refused_password_is_not_sent_again(sign_in: SignIn, served: 
     assert len(sent(served, WRONG)) == 1
 
 
-def test_an_accepted_password_is_not_blamed_for_a_loop(sign_in: SignIn, served: Sites) -> None:
+def test_a_login_loop_is_not_blamed_on_a_password_that_was_accepted(sign_in: SignIn, served: Sites) -> None:
     account = Account(PROVIDER, "anna", RIGHT)
     outcome = sign_in({CALLBACK: redirect("/")}, account=account)
     assert str(outcome).endswith(f"is accepted, and {logins.APP} sends the browser to the login again")

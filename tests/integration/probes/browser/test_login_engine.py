@@ -243,7 +243,7 @@ def test_a_login_failure_names_its_evidence_and_is_not_an_access_denial(
     assert len(authorized + sent(servers, WRONG)) == ("password" in options)
 
 
-def test_a_denial_heading_counts_inside_the_usual_layout(sign_in: SignIn) -> None:
+def test_a_permission_denied_heading_is_detected_after_a_long_navigation_menu(sign_in: SignIn) -> None:
     layout = f"<nav>{'<a href=/>Menu</a> ' * 100}</nav><div><h1>Permission Denied</h1><p>Sorry.</p></div>"
     outcome = sign_in({FRONT: until_signed_in(redirect(logins.request()), layout)})
     assert isinstance(outcome, Refused)
@@ -267,7 +267,7 @@ def test_a_download_after_a_basic_auth_prompt_counts_as_a_login(sign_in: SignIn)
     assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)
 
 
-def test_the_messages_of_a_login_page_are_irrelevant_after_the_login(sign_in: SignIn, window: Window) -> None:
+def test_login_page_messages_are_ignored_after_a_successful_login(sign_in: SignIn, window: Window) -> None:
     login_page = page(f'<p role="alert">Please log in</p>{FORM}')
     start_page = until_signed_in(login_page, '<h1>Notes</h1><p role="alert">Disk is full</p>')
     assert sign_in({**OWN_CHECK, FRONT: start_page}, hosts=[APP]) == Arrived(FRONT)
@@ -276,7 +276,7 @@ def test_the_messages_of_a_login_page_are_irrelevant_after_the_login(sign_in: Si
     assert {event.text for event in window.activity.select_relevant(events)} == {"Disk is full"}
 
 
-def test_a_token_is_redacted_and_known_only_for_its_origin(servers: Sites, window: Window) -> None:
+def test_a_page_token_is_redacted_and_reused_only_for_its_origin(servers: Sites, window: Window) -> None:
     redacted: list[str] = []
     tokens = PageTokens(window.visitor.context, REQUEST, lambda _name, token: redacted.append(token))
     servers.answer = Web({FRONT: page("Notes"), f"{FRONT}api": redirect(f"https://{OTHER}/")})

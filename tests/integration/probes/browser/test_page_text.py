@@ -75,7 +75,7 @@ def test_a_negative_step_also_finds_ambiguously_displayed_text(page: Page) -> No
     assert found == [*SHOWN, *AMBIGUOUS]
 
 
-def test_a_control_is_found_by_its_typed_name(page: Page) -> None:
+def test_a_control_is_found_by_its_full_name_typed_with_plain_punctuation(page: Page) -> None:
     assert len(elements.find_elements(page, "button or link", "Don't save...")) == 1
     assert len(elements.find_elements(page, "field", 'Größe / "kB"')) == 1
     assert elements.find_elements(page, "button or link", "Don't") == []

@@ -23,7 +23,7 @@ def page(browser: Browser) -> Iterator[Page]:
         yield visitor.page
 
 
-def test_a_recorded_selector_requires_the_unique_text(page: Page) -> None:
+def test_a_recorded_selector_includes_the_unique_text_of_its_element(page: Page) -> None:
     replica = Replica(page, Writer(Redactor(), ["unique1234"]))
     page.evaluate("""document.body.innerHTML = "<button class=file>unique1234.txt</button>" """)
     (control,) = replica.list_controls()

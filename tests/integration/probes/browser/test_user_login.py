@@ -102,7 +102,7 @@ def test_delayed_validation_finishes_before_the_form_is_submitted(servers: Sites
         ("Access denied: invalid CSRF token", False),
     ],
 )
-def test_a_callback_page_with_status_200_can_deny_access(
+def test_a_callback_page_with_status_200_is_a_denial_only_if_its_text_says_so(
     servers: Sites, chromium: Browser, text: str, *, is_denial: bool
 ) -> None:
     outcome = sign_in_with(servers, chromium, {CALLBACK: page(text)})
@@ -110,7 +110,9 @@ def test_a_callback_page_with_status_200_can_deny_access(
     assert (isinstance(outcome, Refused) and outcome.access_denied) is is_denial
 
 
-def test_a_name_must_match_completely_and_may_be_ambiguous(servers: Sites, chromium: Browser) -> None:
+def test_element_search_matches_only_whole_names_and_can_return_several_elements(
+    servers: Sites, chromium: Browser
+) -> None:
     with chromium.visitor(servers) as visitor:
         visitor.page.set_content(
             "<button>Delete all</button> " + "<button>Edit</button> <a href=/>Home</a> " * 2
