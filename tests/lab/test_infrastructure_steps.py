@@ -145,7 +145,7 @@ def test_infrastructure_steps_pass_and_fail_as_expected(kept, tmp_path, area):
     assert "/false  Suspended" not in written
 
 
-def test_a_vault_token_is_used_at_its_own_host(kept, tmp_path):
+def test_a_vault_token_restricted_to_the_vault_host_works_without_a_probe_pod(kept, tmp_path):
     inventory = tomllib.loads(kept.inventory.read_text())
     credentials, host = inventory["credentials"], inventory["services"]["vault"]["host"]
     credentials["vault-token"] = credentials["vault-root"] | {"hosts": [host]}

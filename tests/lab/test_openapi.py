@@ -5,7 +5,7 @@ import json
 from tests.lab.test_readonly import kubectl
 
 
-def test_kubectl_applies_a_list(kept, tmp_path):
+def test_openapi_document_is_valid_so_kubectl_can_apply_a_list(kept, tmp_path):
     """One invalid part makes the whole document unavailable.
 
     metrics-server writes such a part if Go 1.27 compiles it with kube-openapi of June 2026.

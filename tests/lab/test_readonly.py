@@ -64,7 +64,9 @@ def logged(kept: Kept) -> dict[str, dict[str, Any]]:
     return {event["auditID"]: event for event in events}
 
 
-def test_readonly_scenarios_only_read(kept: Kept, restricted: Path) -> None:
+def test_readonly_scenarios_send_no_write_requests_and_read_only_listed_secrets(
+    kept: Kept, restricted: Path
+) -> None:
     before = logged(kept).keys()
     done = kept.specification("-m", "readonly", inventory=restricted, workers=3)
     events = [event for name, event in logged(kept).items() if name not in before]

@@ -70,6 +70,6 @@ def test_check_gives_the_same_verdicts_as_on_the_host(pods: Pods, tmp_path: Path
         ("python -m nightly --help", "usage: python -m nightly"),
     ],
 )
-def test_program_starts(pods: Pods, command: str, expected: str) -> None:
+def test_each_program_starts_in_the_arm64_image(pods: Pods, command: str, expected: str) -> None:
     process = pods.run("-c", "import os, sys; os.execvp(sys.argv[1], sys.argv[1:])", *command.split())
     assert (process.returncode, expected in process.stdout) == (0, True), process.stdout + process.stderr

@@ -62,7 +62,7 @@ def test_all_implemented_backlog_scenarios_pass():
 
 
 @pytest.mark.parametrize("faults", LAB.batches(TOGETHER), ids=lambda faults: faults[0].slug)
-def test_each_fault_is_named_with_its_object(faults):
+def test_each_fault_fails_its_scenarios_and_is_reported_with_its_object(faults):
     scenarios = [name for fault in faults for name in fault.must_fail]
     outcome = LAB.specification(faults[0].slug, "-n4", only=scenarios, faults=faults)
     assert outcome.verdicts == dict.fromkeys(scenarios, "fail")

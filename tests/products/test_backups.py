@@ -45,7 +45,7 @@ def empty_namespace(*secrets, of=""):
         kubectl("delete", "namespace", COPY)
 
 
-def test_a_check_is_green():
+def test_check_command_passes_on_the_healthy_lab():
     done = clusterspec("check", f"--run-dir={LAB.reports / 'check'}")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "not ready yet" not in done.stdout

@@ -160,7 +160,7 @@ def check_verdicts(guest: qemu.Guest, run_dir: Path) -> None:
     assert verdicts == expected, guest.console.read_text()[-8000:]
 
 
-def test_cgroup_v2_with_systemd_runs_the_smallest_lab(guest: qemu.Guest) -> None:
+def test_the_smallest_lab_runs_on_a_host_with_cgroup_v2_and_systemd(guest: qemu.Guest) -> None:
     stock = "stat -fc %T /sys/fs/cgroup; cat /proc/1/comm /sys/module/apparmor/parameters/enabled; ls /sys/class/net"
     assert guest.run(stock).split() == ["cgroup2fs", "systemd", "Y", "lo"]
     assert guest.run("uname -r").startswith("6.12.")

@@ -83,14 +83,14 @@ def test_each_agent_attaches_programs_only_to_the_cgroup_of_its_node(before):
     assert {node: on_connect(own / node) for node in nodes} == dict.fromkeys(nodes, 1)
 
 
-def test_conformance_has_no_red_and_no_unknown():
+def test_no_conformance_scenario_fails_or_is_unknown():
     outcome = LAB.specification("healthy", "-m", "conformance", "-n4")
     assert red(outcome) == {}
     assert {name: outcome.verdicts.get(name) for name in ON_CILIUM} == dict.fromkeys(ON_CILIUM, "pass")
 
 
 @pytest.mark.parametrize("fault", LAB.faults, ids=lambda fault: fault.slug)
-def test_a_fault_is_named_with_its_object(fault):
+def test_each_fault_is_reported_with_its_object(fault):
     outcome = LAB.specification(fault.slug, f"-n{len(fault.must_fail)}", only=fault.must_fail, faults=[fault])
     assert unnamed(outcome, fault) == []
 

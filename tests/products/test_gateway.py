@@ -129,7 +129,7 @@ def test_variant_has_at_least_twelve_faults():
 
 
 @pytest.mark.parametrize("faults", LAB.batches(TOGETHER), ids=lambda faults: faults[0].slug)
-def test_each_fault_is_named_with_its_object(inventory, faults):
+def test_each_fault_is_reported_with_its_object(inventory, faults):
     scenarios = {name for fault in faults for name in fault.must_fail}
     injected = (f"--fault={fault.slug}" for fault in faults)
     outcome = run(inventory, faults[0].slug, "--confirm-target=orchard", *injected, *scenarios)

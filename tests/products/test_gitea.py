@@ -94,7 +94,7 @@ def ada(browser: Browser, world: World) -> Iterator[Visitor]:
         yield visitor
 
 
-def test_a_session_ends_with_the_sign_out(ada: Visitor) -> None:
+def test_signing_out_invalidates_the_session(ada: Visitor) -> None:
     pages = GITEA.pages
     assert pages.signed_in(ada.page, SITE) is True
     assert pages.is_administrator(ada.page, SITE) is True
@@ -104,7 +104,7 @@ def test_a_session_ends_with_the_sign_out(ada: Visitor) -> None:
     assert pages.accepts(ada.page, SITE, held) is False
 
 
-def test_accounts_are_read_by_the_api(world: World, authority: Authority) -> None:
+def test_accounts_are_read_through_the_api(world: World, authority: Authority) -> None:
     access = Access("ada", Secret("ada", PASSWORD))
     found = GITEA.api.account(world, HOST, "ada", access, authority.file)
     assert found == Account("ada", "ada@example.org", administrator=True, source="")

@@ -79,7 +79,7 @@ def test_canary_detects_each_moved_store_but_an_older_canary_does_not(
         assert connect_canary(session, earlier_values).describe_loss() is None
 
 
-def test_disabled_stores_are_left_out_and_the_lab_gets_its_repository(
+def test_canary_skips_disabled_stores_and_the_lab_repository_is_created(
     tmp_path: Path, authority: Authority
 ) -> None:
     values: dict[str, object] = {"unique": "0123456789ab"}

@@ -57,7 +57,7 @@ def test_sign_in_denial_and_logout_pass(deployment: Deployment) -> None:
     )
 
 
-def test_an_open_page_and_a_dropped_logout_are_detected(deployment: Deployment) -> None:
+def test_an_unprotected_page_and_an_ineffective_logout_are_detected(deployment: Deployment) -> None:
     suite = deployment.suite
     applications.start_apache(
         suite.sandbox, deployment.issuer, team_requirement="valid-user", logout_path="/goodbye/"
@@ -68,13 +68,13 @@ def test_an_open_page_and_a_dropped_logout_are_detected(deployment: Deployment) 
         applications.start_apache(suite.sandbox, deployment.issuer)
 
 
-def test_a_wrong_password_is_not_a_denial(deployment: Deployment) -> None:
+def test_a_wrong_password_fails_the_access_denial_scenario(deployment: Deployment) -> None:
     deployment.suite.expect_failures(
         {"git-denial": "refused by the identity provider"}, PASSWORD=PASSWORD[::-1]
     )
 
 
-def test_totp_needs_the_right_seed(deployment: Deployment) -> None:
+def test_totp_login_passes_only_with_the_correct_seed(deployment: Deployment) -> None:
     suite = deployment.suite
     if deployment.provider.has_global_totp:
         deployment.provider.start(suite.sandbox, factors=("password", "otp"))

@@ -122,7 +122,7 @@ def test_entry_point_starts_python_in_the_checkout_as_the_image_user(pods: Pods)
     assert "usage: python -m nightly" in done.stdout, done.stderr
 
 
-def test_a_pod_sees_only_the_image(pods: Pods) -> None:
+def test_a_pod_has_a_read_only_root_and_sees_no_host_files(pods: Pods) -> None:
     seen = (
         "import os, pathlib; print(os.getuid(), pathlib.Path('/etc/hostname').exists(), *os.listdir('/opt'))"
     )

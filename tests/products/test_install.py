@@ -22,7 +22,7 @@ def user():
         yield made
 
 
-def test_install_the_wheel_by_pip(user, apiserver):
+def test_install_of_the_wheel_with_pip_works_and_omits_optional_packages(user, apiserver):
     user.install_by_pip(user.wheel())
     require_a_verdict(user, apiserver, "by-pip")
     installed = {line.split()[0].lower() for line in run(user.venv / "bin/pip", "list").splitlines()}
@@ -30,21 +30,21 @@ def test_install_the_wheel_by_pip(user, apiserver):
 
 
 @pytest.mark.parametrize("python", PYTHONS)
-def test_install_from_git(user, apiserver, python):
+def test_install_from_git_works_and_reports_the_commit_in_its_version(user, apiserver, python):
     user.install_by_uv(f"git+file://{ROOT}@{run('git', 'rev-parse', 'HEAD', cwd=ROOT).strip()}", python)
     commit = run("git", "rev-parse", "--short=10", "HEAD", cwd=ROOT)
     assert user.clusterspec("--version").stdout.endswith(f"+{commit}")
     require_a_verdict(user, apiserver, f"from-git-{PYTHONS.index(python)}")
 
 
-def test_install_from_a_zip_archive(user, apiserver):
+def test_install_from_a_zip_archive_produces_a_verdict(user, apiserver):
     archive = user.folder / "clusterspec.zip"
     run("git", "archive", "--prefix=clusterspec-main/", f"--output={archive}", "HEAD", cwd=ROOT)
     user.install_by_pip(archive)
     require_a_verdict(user, apiserver, "from-zip")
 
 
-def test_install_the_wheel_that_uv_builds_from_the_source_distribution(user, apiserver):
+def test_install_of_a_wheel_that_uv_builds_from_the_sdist_produces_a_verdict(user, apiserver):
     run(UV, "build", "--no-build-isolation", f"--python={sys.executable}", f"--out-dir={user.folder}", ROOT)
     (wheel,) = user.folder.glob("*.whl")
     user.install_by_uv(wheel)

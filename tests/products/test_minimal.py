@@ -40,7 +40,7 @@ def test_a_fault_fails_its_scenario_but_not_the_control(inventory, slug, failing
     assert cause in {entry["slug"] or entry["reason"] for entry in diagnosis}, outcome.end
 
 
-def test_an_axfr_without_icmp_needs_mtu_probing(inventory):
+def test_axfr_without_icmp_passes_only_with_mtu_probing(inventory):
     scenario, fault = "axfr-without-icmp", discover()["mtu_probing_disabled"]
     healthy = LAB.specification(scenario, only=[scenario], inventory=inventory)
     assert healthy.verdicts == {scenario: "pass"}, healthy.end

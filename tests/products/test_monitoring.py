@@ -24,6 +24,6 @@ def test_all_supported_observability_scenarios_pass():
     assert others == dict.fromkeys(WITH_GRAFANA, "unsupported")
 
 
-def test_each_fault_is_named_with_its_object():
+def test_each_fault_is_reported_with_its_object():
     only = [name for fault in LAB.faults for name in fault.must_fail]
     assert unnamed(LAB.specification("faults", "-n4", only=only, faults=LAB.faults), *LAB.faults) == []

@@ -224,7 +224,7 @@ def test_regular_nightly_runs_raise_no_alert(site: Site) -> None:
     assert {event for event, _ in site.beats.pings[-2:]} == {"start", "success"}
 
 
-def test_the_rules_raise_each_alert_when_they_should() -> None:
+def test_alerting_rules_pass_their_promtool_tests() -> None:
     promtool = built.debian(*PACKAGES) / "promtool"
     tests = RULES.with_name("clusterspec.rules.test.yaml")
     done = subprocess.run([promtool, "test", "rules", tests], capture_output=True, text=True, check=False)

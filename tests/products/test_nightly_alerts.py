@@ -47,7 +47,7 @@ def test_alerts_resolve_when_their_cause_is_gone(order, tmp_path, monkeypatch):
         alerts_become("ClusterspecNightRed")
 
 
-def test_a_journey_alerts_until_its_newest_result_is_a_pass(config, tmp_path):
+def test_a_journey_alert_fires_until_the_latest_result_is_a_pass(config, tmp_path):
     def alerts_become(*names):
         eventually(
             lambda: watch.alerts(config.inventory.cluster.name),

@@ -416,7 +416,9 @@ def test_a_failed_scenario_is_not_rerun_and_triggers_a_message_an_issue_and_an_a
 
 
 @pytest.mark.parametrize("shards", [1, 2, 3])
-def test_any_number_of_shards_is_green_and_only_the_change_is_reported(nights: Nights, shards: int) -> None:
+def test_run_is_green_with_any_number_of_shards_and_notifies_only_about_the_recovery(
+    nights: Nights, shards: int
+) -> None:
     job = nights.start(f"shards-{shards}", shards)
     assert nights.end(job) == "Complete", nights.said(job)
     assert nights.verdicts() == nights.first

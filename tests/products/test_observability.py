@@ -191,7 +191,7 @@ ROUTES = {
 }
 
 
-def test_routes_are_followed_as_amtool_does(tmp_path):
+def test_alert_routes_resolve_to_the_same_receivers_as_in_amtool(tmp_path):
     receivers = [{"name": name} for name in ("null", "one", "two")]
     cases = [
         {"team": "a, b"},
@@ -271,7 +271,7 @@ def chain(folder, url):
 
 
 @pytest.mark.parametrize("listed", [True, False], ids=["by the inbox", "by the counters"])
-def test_an_alert_is_followed_to_its_receiver(tmp_path, listed):
+def test_alert_delivery_is_checked_from_the_rule_to_the_receiver(tmp_path, listed):
     with receiver(200) as url, chain(tmp_path, url) as (server, manager):
         inbox = deliveries.inbox(HERE, url) if listed else None
         followed = deliveries.Followed(lambda: server, lambda: [manager], "Failing", OWN, "test", inbox)
@@ -289,7 +289,7 @@ def test_an_alert_is_followed_to_its_receiver(tmp_path, listed):
         becomes(lambda: alertmanager.check_replicas([manager, manager]), "Service alertmanager: ClusterSplit")
 
 
-def test_a_receiver_that_fails_is_a_finding_and_an_alert(tmp_path):
+def test_a_failing_receiver_raises_an_alert_and_is_reported_as_not_delivered(tmp_path):
     with receiver(503) as url, chain(tmp_path, url) as (server, manager):
         becomes(lambda: alertmanager.check_firing(server, "AlertmanagerFailedToSendAlerts", {}))
         followed = deliveries.Followed(lambda: server, lambda: [manager], "Failing", OWN, "test")

@@ -46,7 +46,7 @@ def test_the_rebuild_passes_twice_in_a_row():
     assert len(set(clusters)) == 3
 
 
-def test_conformance_has_no_red_and_no_unknown():
+def test_no_conformance_scenario_fails_or_is_unknown():
     outcome = LAB.specification("healthy", "-m", "conformance", "-n6", inventory=LAB.command("inventory"))
     assert red(outcome) == {}
     assert {name: outcome.verdicts.get(name) for name in WITH_ITS_SHAPES} == dict.fromkeys(

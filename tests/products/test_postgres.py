@@ -158,7 +158,7 @@ def test_backup_table_row_matches_the_status_from_the_operator():
     assert backup["last_success"] == max(ends.split())
 
 
-def test_a_check_is_green():
+def test_check_command_passes_on_the_healthy_lab():
     done = clusterspec("check", f"--run-dir={LAB.reports / 'check'}")
     assert done.returncode == 0, done.stdout + done.stderr
     assert "not ready yet" not in done.stdout

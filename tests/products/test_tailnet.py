@@ -45,7 +45,7 @@ def _built():
         yield
 
 
-def test_conformance_has_no_red_and_no_unknown():
+def test_no_conformance_scenario_fails_or_is_unknown():
     outcome = scenarios("healthy", "-m", "conformance", "-n6")
     assert red(outcome) == {}
     assert {outcome.verdicts[name] for name in (*OWN - {*DISRUPTIVE}, "axfr-grown-zone", "tailnet-mtu")} == {
@@ -53,11 +53,11 @@ def test_conformance_has_no_red_and_no_unknown():
     }
 
 
-def test_the_route_survives_its_disruptions():
+def test_disruptive_tailnet_scenarios_pass():
     assert scenarios("disruptive", only=DISRUPTIVE).verdicts == dict.fromkeys(DISRUPTIVE, "pass")
 
 
-def test_a_restarted_client_sends_only_to_the_lab():
+def test_a_restarted_client_sends_no_packets_outside_the_lab():
     """Start-up is when it would look for Tailscale's servers. The rule only counts."""
     host, chain = MEMBERS[-1], "outside"
     within(host, "iptables", "-t", "raw", "-N", chain)
@@ -79,7 +79,7 @@ def test_a_restarted_client_sends_only_to_the_lab():
 
 
 @pytest.mark.parametrize("fault", LAB.faults, ids=lambda fault: fault.slug)
-def test_a_fault_is_named_with_its_object(fault):
+def test_each_fault_is_reported_with_its_object(fault):
     spared = sorted(
         name for name in map(str, filter(fault.must_pass, SCENARIOS)) if name in OWN - {*DISRUPTIVE}
     )

@@ -103,7 +103,7 @@ def test_a_healthy_cluster_is_green(cluster: Cluster, tmp_path: Path) -> None:
     assert run(cluster, tmp_path, *OBSERVING).verdicts == dict.fromkeys(OBSERVING, "pass")
 
 
-def test_each_scenario_names_its_node_and_cause_beside_a_node_that_is_off(
+def test_each_scenario_reports_its_node_and_cause_while_another_node_is_powered_off(
     cluster: Cluster, tmp_path: Path
 ) -> None:
     cluster.talos(
@@ -134,7 +134,7 @@ def test_each_scenario_names_its_node_and_cause_beside_a_node_that_is_off(
         assert [found[each] for each, words in causes.items() if words not in found[each]] == []
 
 
-def test_a_node_that_is_off_leaves_no_scenario_green(cluster: Cluster, tmp_path: Path) -> None:
+def test_no_scenario_passes_while_a_node_is_powered_off(cluster: Cluster, tmp_path: Path) -> None:
     cluster.talos(worker10={"Off": True})
     red = dict.fromkeys(("talos-answers", "talos-health"), "fail")
     assert run(cluster, tmp_path, *OBSERVING).verdicts == dict.fromkeys(OBSERVING, "unknown") | red
@@ -169,7 +169,7 @@ def test_a_failed_check_names_its_object(cluster: Cluster, reason: str) -> None:
     )
 
 
-def test_a_reader_can_neither_check_kubernetes_nor_reboot(cluster: Cluster) -> None:
+def test_the_reader_role_can_neither_run_health_checks_nor_reboot(cluster: Cluster) -> None:
     cluster.talos(reader=True)
     with pytest.raises(CannotObserve, match="PermissionDenied"):
         talos_health.run_health_checks(HERE, PLANES, cluster.talosconfig, WORKERS, WAIT)

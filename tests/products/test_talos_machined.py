@@ -106,7 +106,7 @@ class TestANodeThatWaitsForItsImages:
             talos_api.reboot(WORKSTATION, NODE.address, talosconfig)
 
 
-def test_pod_network_that_overlaps_the_node_network_is_a_diagnostic(tmp_path: Path) -> None:
+def test_pod_network_that_overlaps_the_node_network_is_reported_as_a_talos_diagnostic(tmp_path: Path) -> None:
     with node.booted(tmp_path / "node", network={"podSubnets": ["192.0.0.0/16"]}) as talosconfig:
         eventually(
             lambda: talos_api.diagnostics(WORKSTATION, NODE.address, talosconfig),

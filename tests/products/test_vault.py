@@ -124,7 +124,7 @@ def test_a_server_reports_its_state_and_its_peers(start: Callable[[str], Server]
     server.becomes(State.SEALED)
 
 
-def test_a_snapshot_is_restored_and_needs_the_old_keys(start: Callable[[str], Server]) -> None:
+def test_a_restored_snapshot_is_unsealed_with_the_original_keys(start: Callable[[str], Server]) -> None:
     first, second = start("first"), start("second")
     made = first.call("", lambda api: api.sys.initialize(secret_shares=3, secret_threshold=2))
     token, keys = made["root_token"], made["keys_base64"]
@@ -168,7 +168,7 @@ def _written(server: Server, token: str, text: str) -> KvSecret:
     return KvSecret(1, {"text": short_sha256(text)})
 
 
-def test_an_account_is_read_as_in_openbao(start: Callable[[str], Server]) -> None:
+def test_an_oidc_account_is_read_with_its_admin_status(start: Callable[[str], Server]) -> None:
     server = start("first")
     token = drills.initialize_vault(server.client(), HERE, ONE_KEY).reveal()
     server.becomes(State.ACTIVE)

@@ -46,7 +46,7 @@ def test_registry_scenarios_pass_and_report_the_substitute(suite: Suite) -> None
     ]
 
 
-def test_a_wrong_groups_claim_and_a_dropped_logout_are_detected(suite: Suite) -> None:
+def test_a_wrong_groups_claim_and_an_ineffective_logout_are_detected(suite: Suite) -> None:
     start_zot(suite.sandbox, groups_claim="roles")
     suite.sandbox.start_proxy(extra_locations="location = /zot/auth/logout { return 204; }")
     try:

@@ -105,7 +105,9 @@ def test_plan_lists_the_cluster_the_commands_and_the_data_to_be_lost(owner: Owne
         (f"chmod -x task; {COMMIT}", "cannot start"),
     ],
 )
-def test_a_change_after_the_plan_is_refused(owner: Owner, change: str, said: str) -> None:
+def test_a_rebuild_is_refused_if_its_inputs_change_after_the_plan(
+    owner: Owner, change: str, said: str
+) -> None:
     plan = owner.planned().digest
     shell(owner, change)
     with pytest.raises(UserError, match=said):
@@ -177,7 +179,7 @@ def test_destroy_command_that_left_the_cluster_running_needs_a_new_confirmation(
     assert (runs(owner), owner.identity != OLD) == (["reset", "reset", "bootstrap"], True)
 
 
-def test_a_command_that_has_failed_after_the_api_was_gone_never_runs_again(owner: Owner) -> None:
+def test_a_destroy_command_that_failed_after_the_api_was_gone_is_not_rerun_on_resume(owner: Owner) -> None:
     also(owner, "reset", "rm identity; exit 3")
     with pytest.raises(
         UserError, match=r"(?s)exited with status 3.*may be partly destroyed.*read a new plan"
@@ -235,7 +237,7 @@ def test_failed_procedure_can_be_retried_but_a_changed_one_needs_a_new_confirmat
     assert runs(owner) == ["reset", *["bootstrap"] * 3]
 
 
-def test_the_old_cluster_is_not_taken_for_a_new_one(owner: Owner) -> None:
+def test_a_rebuild_fails_if_the_cluster_still_has_its_old_identity(owner: Owner) -> None:
     also(owner, "bootstrap", f"echo {OLD} > identity")
     with pytest.raises(UserError, match="is the old one"):
         owner.rebuild(owner.planned().digest)
@@ -244,7 +246,9 @@ def test_the_old_cluster_is_not_taken_for_a_new_one(owner: Owner) -> None:
     assert runs(owner) == ["reset", "bootstrap"]
 
 
-def test_an_older_cluster_is_not_taken_for_the_new_one(owner: Owner, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_rebuild_fails_if_the_new_cluster_is_older_than_the_rebuild(
+    owner: Owner, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(cluster_guard, "_CLOCK_SKEW", timedelta(days=-1))
     with pytest.raises(UserError, match="older than this rebuild"):
         owner.rebuild(owner.planned().digest)
@@ -261,7 +265,7 @@ def test_resources_that_were_ready_in_the_old_cluster_must_be_ready_in_the_new_o
         owner.rebuild(owner.planned().digest)
 
 
-def test_a_second_bootstrap_runs_only_the_procedure(owner: Owner) -> None:
+def test_a_second_bootstrap_reruns_the_build_command_but_not_the_destroy_command(owner: Owner) -> None:
     owner.edit("[rebuild]", "[rebuild]\nrepeatable = true")
     chosen = provider_for(owner.inventory(), ProviderOptions(rebuild=Consent(NAME, owner.planned().digest)))
     chosen.destroy()

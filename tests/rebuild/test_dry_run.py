@@ -52,7 +52,7 @@ def test_dry_run_lists_the_data_to_be_lost_and_the_expected_failures(
         owner.rebuild(said.rpartition("--confirm-plan=")[2].strip())
 
 
-def test_the_dry_run_has_the_last_proven_restore_of_this_cluster_only(
+def test_dry_run_shows_the_last_passed_restore_test_only_for_this_cluster(
     owner: Owner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)

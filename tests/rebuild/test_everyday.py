@@ -100,7 +100,7 @@ def test_an_unknown_resource_type_is_classified_by_its_attributes():
     assert valuables.classify_resource("acme_launch_template", {"cores": 2, "memory": 2048}) == ""
 
 
-def test_the_inventory_names_machines_of_any_type_in_a_real_plan():
+def test_inventory_patterns_mark_resources_of_any_type_as_machines_or_protected():
     recorded = everyday.load(RECORDED)
     assert {loss.what for loss in everyday.evaluate_plan(recorded).losses} == {""}
     losses = everyday.evaluate_plan(recorded, ["*.volumes"], ["terraform_data.machine[*]"]).losses
@@ -178,14 +178,14 @@ def test_an_unknown_resource_type_is_not_checked_until_it_is_allowed(judged):
     assert judged(plan("github_repository"), "--allow=github_repository.*")[0] == 0
 
 
-def test_a_resource_with_a_provisioner_is_not_checked(judged):
+def test_a_plan_with_a_provisioner_is_unknown(judged):
     resources = [{"address": "terraform_data.a", "provisioners": [{"type": "local-exec"}]}]
     assert judged(plan("terraform_data"))[0] == 0
     assert judged(plan("terraform_data", configuration={"root_module": {"resources": resources}}))[0] == 2
 
 
 @pytest.mark.parametrize(("version", "status"), [("v1", 0), ("secretsmanager.aws.upbound.io/v1beta1", 2)])
-def test_a_kind_is_known_only_in_its_own_group(judged, version, status):
+def test_deleting_a_custom_kind_named_like_a_core_kind_is_unknown(judged, version, status):
     before = {"manifest": {"apiVersion": version, "kind": "Secret"}}
     assert judged(plan("kubernetes_manifest", ["delete"], before))[0] == status
 

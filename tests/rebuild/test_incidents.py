@@ -36,7 +36,7 @@ def test_a_resource_stays_protected_when_its_block_is_removed(owner: Owner) -> N
         owner.planned()
 
 
-def test_a_machine_that_has_left_the_state_and_still_exists_is_refused(owner: Owner) -> None:
+def test_a_rebuild_is_refused_if_an_existing_machine_is_missing_from_the_state(owner: Owner) -> None:
     owner.refuses = True
     forget = ["tofu", "state", "rm", 'terraform_data.machine["2000"]']
     subprocess.run(forget, cwd=owner.layer(1), check=True, capture_output=True)
@@ -44,7 +44,7 @@ def test_a_machine_that_has_left_the_state_and_still_exists_is_refused(owner: Ow
         owner.planned()
 
 
-def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_destroyed(
+def test_a_rebuild_is_refused_before_the_destroy_if_a_refresh_does_not_find_a_machine(
     owner: Owner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     owner.refuses = True
@@ -66,13 +66,13 @@ def test_a_machine_that_a_refresh_does_not_find_is_refused_before_anything_is_de
     assert "terraform_data" in owner.state(2).read_text()
 
 
-def test_a_machine_that_the_provider_has_only_stopped_is_named(owner: Owner) -> None:
+def test_a_machine_that_still_exists_after_the_destroy_is_reported(owner: Owner) -> None:
     push(owner, 1, r"rm \S+/machine-\S+}", "true")
     with pytest.raises(UserError, match=r"the destroy has left:\n  machines: \S+machine-"):
         owner.rebuild(owner.planned().digest)
 
 
-def test_a_destroy_that_hangs_names_what_it_waits_for(owner: Owner) -> None:
+def test_a_destroy_that_times_out_names_the_resource_it_was_waiting_for(owner: Owner) -> None:
     push(owner, 2, r"\$\{self.input}/flux.sh remove", "exec sleep 600")
     owner.edit('deadline = "2m"', 'deadline = "5s"')
     with pytest.raises(UserError, match=r"more than 5 s\n  it waited for terraform_data\.flux"):

@@ -86,7 +86,7 @@ def test_bootstrap_script_refuses_unknown_options(options: str) -> None:
     assert (done.returncode, "usage:" in done.stderr) == (2, True)
 
 
-def test_every_type_is_in_the_layer_of_its_unit() -> None:
+def test_every_resource_type_is_declared_in_the_terraform_layer_of_its_unit() -> None:
     layers = {unit.name: unit.layer for unit in discovery.discover()}
     for name, kind in RESOURCE_TYPES.items():
         assert f'resource "lab_{name}"' in (REPOSITORY / f"terraform/{layers[kind.unit]}/main.tf").read_text()
@@ -103,7 +103,7 @@ def test_a_failed_unit_is_named_and_stops_the_script(
     assert CAUSE not in printed
 
 
-def test_start_from_leaves_the_layers_below_alone(operations: LabOperations) -> None:
+def test_start_from_option_skips_the_earlier_layers(operations: LabOperations) -> None:
     assert bootstrap(operations, "--start-from", "02-services").layer is Layer.SERVICES
     assert kept(operations) == {}
 

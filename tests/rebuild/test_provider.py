@@ -23,7 +23,7 @@ def provider(owner: Owner, plan: str | None, *, resume: bool = False) -> Rebuild
     return made
 
 
-def test_scenarios_destroy_and_build_a_cluster(owner: Owner) -> None:
+def test_provider_destroys_and_rebuilds_the_cluster_once_the_plan_is_confirmed(owner: Owner) -> None:
     before = owner.identity
     with pytest.raises(UserError, match="nothing was destroyed yet") as listed:
         provider(owner, None).check()

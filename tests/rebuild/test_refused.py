@@ -145,7 +145,7 @@ def test_environment_variable_that_alters_terraform_is_refused(name: str) -> Non
         tool.build_environment({name: "-target=x"})
 
 
-def test_nothing_is_destroyed_without_the_name_and_the_hash(owner: Owner) -> None:
+def test_nothing_is_destroyed_without_the_correct_cluster_name_and_plan_hash(owner: Owner) -> None:
     plan = owner.planned().digest
     for name, digest in ((None, plan), ("other", plan), (NAME, "0" * 64), (NAME, plan[:8]), (NAME, "")):
         for resume in (False, True):

@@ -81,7 +81,7 @@ def test_the_example_has_no_violation(slug: str, obeying: Audit) -> None:
     assert judgement.verdict is Verdict.PASS
 
 
-def test_the_example_is_readable(obeying: Audit) -> None:
+def test_the_example_has_no_unread_files(obeying: Audit) -> None:
     assert obeying.unread == ()
 
 
@@ -145,5 +145,5 @@ def test_every_rule_has_a_scenario_with_its_decision_and_reason() -> None:
     assert [slug for slug, rule in RULES.items() if not known[rule.incident].explains(scenarios[slug])] == []
 
 
-def test_the_incident_of_every_rule_exists() -> None:
+def test_every_rule_refers_to_an_existing_known_issue() -> None:
     assert {rule.incident for rule in RULES.values()} - causes.discover().keys() == set()

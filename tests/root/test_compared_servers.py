@@ -158,7 +158,7 @@ def test_a_schema_only_dump_is_reported_as_lost_rows(pair, since):
     assert "sessions" not in lost
 
 
-def test_a_table_that_is_left_out_is_red_unless_that_is_declared(pair):
+def test_a_table_missing_from_the_dump_is_a_loss_unless_it_is_declared_as_excluded(pair):
     dump = option(pair, "--ignore-table=shop.tags", "-T 'tags*'")
     assert "tags (2 rows)" in sides.lost(pair.compared(dump, WRITES))
     declared = pair.compared(dump, WRITES, ComparisonScope(selection=BackupExclusions(tables=("shop.tags",))))
@@ -174,7 +174,7 @@ def test_characters_corrupted_by_the_dump_are_reported_as_a_loss(pair):
     assert "differs from data that predates the backup in 1 of 3 rows of" in lost
 
 
-def test_a_transaction_that_was_open_during_the_dump_is_no_loss(pair):
+def test_a_transaction_that_was_open_during_the_dump_is_not_a_loss(pair):
     pair.compared("")
     wait = option(pair, "sleep", "pg_sleep")
     with ThreadPoolExecutor() as threads:

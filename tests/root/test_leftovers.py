@@ -36,7 +36,7 @@ def test_a_lab_that_never_existed_has_no_leftovers(state: Path) -> None:
     assert str(found) == "nothing is left of cs-probes-never"
 
 
-def test_finds_processes_by_their_environment(state: Path, stack: ExitStack) -> None:
+def test_leftover_processes_are_found_by_their_environment(state: Path, stack: ExitStack) -> None:
     for lab in (LAB, f"{LAB}0", "x"):
         process = stack.enter_context(subprocess.Popen(["sleep", "60"], env={"CLUSTERSPEC_LAB": lab}))
         stack.callback(process.kill)
@@ -47,7 +47,7 @@ def test_finds_processes_by_their_environment(state: Path, stack: ExitStack) -> 
     assert not found.nothing
 
 
-def test_finds_cgroups_and_the_processes_in_them(state: Path, stack: ExitStack) -> None:
+def test_leftover_cgroups_and_their_processes_are_found(state: Path, stack: ExitStack) -> None:
     hierarchy = next(one for one in (CGROUPS / "pids", CGROUPS) if (one / "cgroup.procs").exists())
     group = hierarchy / "clusterspec" / LAB / "worker0"
     mine = [folder for folder in (group.parent.parent, group.parent, group) if not folder.exists()]
@@ -63,7 +63,7 @@ def test_finds_cgroups_and_the_processes_in_them(state: Path, stack: ExitStack) 
     assert [(one.pid, one.known_by) for one in found.processes] == [(process.pid, "cgroup")]
 
 
-def test_finds_namespaces_links_and_mounts(state: Path, stack: ExitStack) -> None:
+def test_leftover_namespaces_links_and_mounts_are_found(state: Path, stack: ExitStack) -> None:
     ip(f"netns add {LAB}-worker0")
     stack.callback(ip, f"netns delete {LAB}-worker0")
     link = f"left{os.getpid()}"[:15]
@@ -85,7 +85,7 @@ def test_finds_namespaces_links_and_mounts(state: Path, stack: ExitStack) -> Non
     assert f"links (1): {link}" in str(found)
 
 
-def test_finds_files_and_lists_at_most_one_hundred(state: Path) -> None:
+def test_at_most_one_hundred_leftover_files_are_listed(state: Path) -> None:
     state.mkdir(parents=True)
     assert find_leftovers(LAB, state).files == (str(state),)  # an empty folder is left, too
     for number in range(150):

@@ -14,13 +14,13 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from tests.unit.probes.servers import Network
 
 
-def test_reads_interfaces_of_iproute2_as_well(network: Network) -> None:
+def test_interfaces_are_parsed_from_real_iproute2_output(network: Network) -> None:
     found = {one.name: one for one in node.list_interfaces(node.shell_host(network.client))}
     assert found["eth0"].ipv4 == ("10.99.0.1",)
     assert found["eth0"].up
 
 
-def test_captures_packets_of_a_real_network(network: Network) -> None:
+def test_packet_capture_distinguishes_dns_notify_messages_on_a_real_network(network: Network) -> None:
     question = dns.message.make_query("example.com", "SOA")
     notification = dns.message.make_query("example.com", "SOA")
     notification.set_opcode(dns.opcode.NOTIFY)

@@ -142,7 +142,7 @@ def mariadb(tmp_path, system):
             server.kill()
 
 
-def test_a_dump_replaces_the_database_and_half_a_dump_is_red(mariadb, tmp_path):
+def test_a_complete_dump_replaces_the_database_and_a_truncated_dump_is_a_finding(mariadb, tmp_path):
     fill = "create database shop; create table shop.t (a int, b text); insert into shop.t values (1, 'one')"
     assert not databases.query(mariadb, "mariadb", "", fill).returncode
     dumped = mariadb("mariadb-dump --no-defaults -h127.0.0.1 shop").stdout

@@ -23,7 +23,7 @@ def group() -> Iterator[Path]:
     made.rmdir()
 
 
-def test_a_socket_belongs_to_the_namespace_and_to_the_cgroup(network: Network, group: Path) -> None:
+def test_a_socket_is_created_in_the_given_network_namespace_and_cgroup(network: Network, group: Path) -> None:
     with replace(network.client, cgroup=group).dial_udp(network.address, 9, timeout=1) as made:
         assert not made.get_inheritable()
         listed = network.client.run(["ss", "--udp", "--numeric", "--cgroup"]).stdout

@@ -58,11 +58,11 @@ def test_debian_system_contains_no_host_specific_files(system: Path) -> None:
 
 
 @pytest.mark.usefixtures("system")
-def test_every_tool_is_in_the_system() -> None:
+def test_every_listed_tool_is_installed_in_the_debian_system() -> None:
     assert set(tools.PROGRAMS) <= {file.name for file in tools.folder().iterdir()}
 
 
-def test_a_machine_does_not_boot_in_the_namespace_that_started_it(tmp_path: Path) -> None:
+def test_boot_script_refuses_to_run_in_the_mount_namespace_of_its_caller(tmp_path: Path) -> None:
     script = 'OUTER_MOUNTS=$(readlink /proc/self/ns/mnt) exec sh "$0" "$1"'
     alone = ["unshare", "--mount", "--uts", "--pid", "--net", "--fork"]
     command = [*alone, "sh", "-c", script, machine.SCRIPTS / "boot.sh", tmp_path]

@@ -202,7 +202,9 @@ def test_refused_timed_out_and_unreachable_connections_are_distinguished(
     assert time.monotonic() - began < 5.0
 
 
-def test_a_reset_connection_and_one_closed_in_order_differ(network: Network, vantage: Vantage) -> None:
+def test_a_connection_reset_is_distinguished_from_an_orderly_close(
+    network: Network, vantage: Vantage
+) -> None:
     url = f"http://{network.address}:{PORT}/"
     with listening(network, reset):
         torn = http.get(vantage, url, timeout=3)
@@ -213,7 +215,7 @@ def test_a_reset_connection_and_one_closed_in_order_differ(network: Network, van
     assert closed == Truncated("closed without an answer")
 
 
-def test_a_slow_reader_gets_all_of_a_large_answer(network: Network, tmp_path: Path) -> None:
+def test_a_slow_reader_receives_a_large_response_completely(network: Network, tmp_path: Path) -> None:
     vantage, large = ssh_vantage(network, tmp_path), bytes(2_000_000)
     with listening(network, lambda peer: peer.sendall(large)), vantage.dial(network.address, PORT) as sock:
         time.sleep(1.0)  # until every buffer on the way is full
@@ -339,7 +341,7 @@ def test_names_are_resolved_by_the_vantages_own_name_servers(network: Network) -
     assert silence == Unresolvable("www.example", f"name server {network.dropped} did not answer")
 
 
-def test_runs_a_program_in_the_namespace(network: Network) -> None:
+def test_a_program_runs_in_the_namespace_and_a_missing_one_raises_cannot_observe(network: Network) -> None:
     done = network.client.run(("ip", "-brief", "address", "show", "eth0"))
     assert done.returncode == 0
     assert done.argv == ("ip", "-brief", "address", "show", "eth0")
@@ -348,7 +350,7 @@ def test_runs_a_program_in_the_namespace(network: Network) -> None:
         network.client.run(("no-such-program",))
 
 
-def test_runs_a_program_behind_a_prefix(vantage: Vantage) -> None:
+def test_a_program_run_through_an_exec_prefix_returns_its_status_and_output(vantage: Vantage) -> None:
     done = vantage.run(("sh", "-c", "echo out; echo no >&2; exit 3"))
     assert (done.returncode, done.stdout, done.stderr) == (3, "out\n", "no\n")
     assert str(done) == "`sh -c echo out; echo no >&2; exit 3` exited with status 3: no"

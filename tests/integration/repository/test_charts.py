@@ -79,7 +79,7 @@ def test_chart_dependencies_are_checked_without_being_fetched(tmp_path):
     assert listed(checked(tmp_path, lock)) == found[1:]
 
 
-def test_a_chart_that_helm_refuses_or_that_is_missing_is_unread(tmp_path):
+def test_a_missing_chart_or_one_that_helm_rejects_is_reported_as_unread(tmp_path):
     audit = checked(tmp_path / "a", CHART | {"charts/web/templates/b.yaml": '{{ fail "no host" }}'})
     assert (listed(audit), unknown(audit)) == (
         ["charts/web/Chart.yaml:1 unread?"],

@@ -87,7 +87,7 @@ def test_a_baseline_accepts_existing_findings_but_not_new_ones(run, tmp_path):
         ({"clusterspec-baseline.toml": "findings = [1]"}, "", "not a valid baseline"),
     ],
 )
-def test_bad_input_gets_one_error(run, files, words, why):
+def test_invalid_input_prints_a_one_line_usage_error(run, files, words, why):
     status, said = run(files, *words.split())
     assert (status, len(said.splitlines()), why in said) == (4, 1, True), said
 

@@ -334,7 +334,7 @@ def apply_advice(folders, advice):
 
 
 @pytest.mark.parametrize("name", DEADLOCKS)
-def test_a_deadlock_is_an_error_and_its_advice_removes_it(tmp_path, name):
+def test_a_deadlock_is_an_error_and_applying_the_advice_resolves_it(tmp_path, name):
     folders, link, edit = DEADLOCKS[name]
     results = audit(tmp_path / "before", folders).judgements
     (finding,) = results[RULE].findings
@@ -347,7 +347,7 @@ def test_a_deadlock_is_an_error_and_its_advice_removes_it(tmp_path, name):
     assert [finding for rule in ORDER_RULES for finding in edited[rule].findings] == []
 
 
-def test_each_link_of_the_chain_has_its_file_and_line(tmp_path):
+def test_each_dependency_in_a_deadlock_is_reported_with_its_file_and_line(tmp_path):
     (finding,) = audit(tmp_path, LATE_SECRET).judgements[RULE].findings
     places = re.findall(r"\((\S+):(\d+)\)", finding.found)
     lines = [(tmp_path / file).read_text().splitlines()[int(line) - 1].strip() for file, line in places]
@@ -509,7 +509,7 @@ def test_an_object_that_a_child_application_cannot_apply_is_only_a_note(tmp_path
     assert "may deadlock: before Argo CD 3.4" in result.notes[0].found
 
 
-def test_a_parent_may_check_what_its_child_creates_but_not_depend_on_it(tmp_path):
+def test_a_kustomization_may_health_check_objects_of_its_child_but_not_depend_on_the_child(tmp_path):
     folders = {
         "k8s": [kustomization("early", healthChecks=CHECK)],
         "early": [kustomization("late")],
@@ -522,7 +522,7 @@ def test_a_parent_may_check_what_its_child_creates_but_not_depend_on_it(tmp_path
     assert results["dependencies-lead-somewhere"].findings[0].aspect == "cycle"
 
 
-def test_the_graph_marks_the_cycle_and_what_waits_for_it(tmp_path):
+def test_the_graph_marks_a_cycle_and_the_kustomizations_that_it_blocks(tmp_path):
     stages = [*LATE_SECRET["k8s"], kustomization("last", "late"), kustomization("free")]
     folders = {**LATE_SECRET, "k8s": stages, "last": [SETTINGS], "free": OTHERS}
     (graph,) = build_graphs(audit(tmp_path, folders).repository)
@@ -562,7 +562,7 @@ def test_only_option_runs_one_rule_and_lists_its_notes(tmp_path, capfd):
     assert main(["decisions", str(tmp_path), "--only", "deadlock"]) == 4
 
 
-def test_the_root_of_ksail_is_relative_to_its_source_folder(tmp_path):
+def test_the_ksail_root_path_is_resolved_relative_to_its_source_directory(tmp_path):
     spec = {
         "cluster": {"gitOpsEngine": "Flux"},
         "workload": {"sourceDirectory": "src", "kustomizationFile": "clusters/prod"},

@@ -99,7 +99,7 @@ def test_order_that_flux_fixes_by_retrying_is_reported_only_if_enabled_or_deadlo
     assert bool(audit.judgements["crds-come-first"].findings) is is_red
 
 
-def test_unpinned_urls_of_one_repository_are_one_line(tmp_path):
+def test_unpinned_urls_of_one_repository_are_reported_on_one_line(tmp_path):
     addresses = (f"https://raw.githubusercontent.com/owner/crds/main/{name}.yaml" for name in "abc")
     found = listed(checked(tmp_path, {"kustomization.yaml": resources(*addresses)}))
     assert [line for line in found if "versions" in line] == ["kustomization.yaml:2 versions-are-pinned"]
@@ -121,7 +121,7 @@ def test_baseline_entry_of_a_disabled_rule_is_not_counted_as_fixed(tmp_path):
     assert checked(tmp_path, {"a.yaml": config_map("a")}).mended == 0
 
 
-def test_a_chart_that_the_baseline_has_as_unread_stays_accepted(tmp_path):
+def test_a_chart_accepted_as_unread_in_the_baseline_is_not_reported_as_a_render_failure(tmp_path):
     files = {"a/Chart.yaml": "apiVersion: v2\nname: a\nversion: 1.0.0\n", "a/templates/a.yaml": "{{ if }}"}
     audit = checked(tmp_path, files)
     assert listed(audit) == ["a/Chart.yaml:1 charts-render"]
@@ -176,13 +176,13 @@ def test_an_application_that_is_commented_out_has_no_floating_version(tmp_path):
 
 
 @pytest.mark.parametrize(("image", "lines"), [("a:latest", 1), ("b:latest", 2)])
-def test_one_image_in_one_file_is_one_line(tmp_path, image, lines):
+def test_a_floating_image_used_twice_in_one_file_is_reported_on_one_line(tmp_path, image, lines):
     text = deployment(image="a:latest", more=f"        - {{name: second, image: '{image}'}}\n")
     assert len(listed(checked(tmp_path, {"a.yaml": text}))) == lines
 
 
 @pytest.mark.parametrize(("password", "lines"), [("hunter2-4711", 1), ("hunter2-0815", 2)])
-def test_same_password_in_server_and_client_is_one_line(tmp_path, password, lines):
+def test_same_password_in_server_and_client_is_reported_on_one_line(tmp_path, password, lines):
     files = {
         f"{name}.yaml": deployment(name, more=f"          env: [{{name: DB_PASSWORD, value: {value}}}]\n")
         for name, value in (("db", "hunter2-4711"), ("web", password))
@@ -190,7 +190,7 @@ def test_same_password_in_server_and_client_is_one_line(tmp_path, password, line
     assert len(listed(checked(tmp_path, files))) == lines
 
 
-def test_the_namespaces_of_one_dependant_are_one_line(tmp_path):
+def test_namespaces_created_by_one_dependent_kustomization_are_reported_on_one_line(tmp_path):
     files = {"k8s/shop.yaml": flux("shop", "./shop", "  dependsOn: [{name: apps}]\n")}
     for name in ("shop", "wiki"):
         files[f"shop/{name}.yaml"] = manifest("v1", "Namespace", name)

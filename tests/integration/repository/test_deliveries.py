@@ -240,7 +240,7 @@ def test_an_imprecise_rule_only_warns_unless_enabled_or_the_finding_is_new(tmp_p
 @pytest.mark.parametrize(
     "reference", ["text", [1], {"kind": [], "name": {}}, {"kind": "ExternalArtifact", "name": []}]
 )
-def test_a_source_of_the_wrong_type_breaks_no_reader(tmp_path, reference):
+def test_a_malformed_source_ref_crashes_no_rule(tmp_path, reference):
     wrong = manifest(
         "kustomize.toolkit.fluxcd.io/v1", "Kustomization", "wiki", path="./apps/wiki", sourceRef=reference
     )

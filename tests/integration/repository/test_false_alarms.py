@@ -37,7 +37,7 @@ SETTINGS = "clusterspec-decisions.toml"
         {"up.sh": f"kubectl apply -f - <<EOF\n{STORE}EOF\n"},
     ],
 )
-def test_an_object_that_something_unread_may_define_is_not_missing(tmp_path, hiding):
+def test_a_missing_object_is_unknown_if_an_unread_file_may_define_it(tmp_path, hiding):
     assert "stores-resolve" in unknown(checked(tmp_path, {"a.yaml": EXTERNAL, **hiding}))
 
 
@@ -61,7 +61,7 @@ def test_objects_behind_a_failed_render_are_not_reported_as_missing_or_unreachab
     )
 
 
-def test_one_cause_is_one_finding_with_a_count(tmp_path):
+def test_findings_with_the_same_cause_are_merged_and_counted(tmp_path):
     audit = checked(tmp_path, {f"{name}.yaml": EXTERNAL.replace("NAME", name) for name in "abcde"})
     (found,) = listing.list_findings(audit)
     assert found.found.endswith("(and 4 more: b.yaml:5, c.yaml:5, d.yaml:5, …)")

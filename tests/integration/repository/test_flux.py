@@ -48,7 +48,7 @@ def cluster(tmp_path: Path, **more: str) -> Repository:
     return repository(tmp_path, {**files, **{name.replace("__", "/"): text for name, text in more.items()}})
 
 
-def test_reads_a_cluster_from_its_root(tmp_path: Path) -> None:
+def test_a_cluster_and_its_kustomizations_are_read_from_the_flux_root(tmp_path: Path) -> None:
     read = cluster(tmp_path)
     assert read.unread == ()
     (found,) = read.clusters
@@ -131,7 +131,7 @@ def test_a_cluster_scoped_object_has_no_namespace(tmp_path: Path) -> None:
     assert {(each.namespace, each.name) for each in read.kinds("ClusterIssuer")} == {("", "my-prod")}
 
 
-def test_reads_several_clusters(tmp_path: Path) -> None:
+def test_each_folder_under_clusters_is_read_as_a_separate_cluster(tmp_path: Path) -> None:
     files = {
         f"clusters/{name}/apps.yaml": flux("apps", f"./apps/{name}") for name in ("production", "staging")
     } | {
@@ -145,7 +145,7 @@ def test_reads_several_clusters(tmp_path: Path) -> None:
     ]
 
 
-def test_reads_the_root_from_terraform(tmp_path: Path) -> None:
+def test_the_flux_root_is_read_from_the_terraform_bootstrap_resource(tmp_path: Path) -> None:
     stale = SYNC.replace("./k8s", "./old")
     read = cluster(
         tmp_path,
@@ -157,7 +157,7 @@ def test_reads_the_root_from_terraform(tmp_path: Path) -> None:
     assert [each.name for each in read.clusters] == ["k8s"]
 
 
-def test_reads_the_root_from_the_operator(tmp_path: Path) -> None:
+def test_the_flux_root_is_read_from_a_flux_instance(tmp_path: Path) -> None:
     instance = (
         "apiVersion: fluxcd.controlplane.io/v1\nkind: FluxInstance\nmetadata:\n  name: flux\n  namespace: flux-system\n"
         "spec:\n  sync:\n    kind: GitRepository\n    url: https://git.example/a\n    path: cluster\n"
@@ -190,7 +190,7 @@ def test_a_source_in_another_repository_is_unread(tmp_path: Path) -> None:
     assert [each.path for each in read.clusters[0].kustomizations] == ["k8s", "k8s/apps", None]
 
 
-def test_reads_external_artifacts(tmp_path: Path) -> None:
+def test_a_path_in_an_external_artifact_is_resolved_to_its_source_folder(tmp_path: Path) -> None:
     generator = (
         "apiVersion: source.extensions.fluxcd.io/v1beta1\nkind: ArtifactGenerator\nmetadata:\n  name: parts\n"
         "spec:\n  sources: [{alias: all, kind: GitRepository, name: flux-system}]\n  artifacts:\n    - name: apps\n"

@@ -40,7 +40,7 @@ module "child" {
 """
 
 
-def test_evaluates_expressions(tmp_path: Path) -> None:
+def test_hcl_expressions_are_evaluated_with_tfvars_and_module_inputs(tmp_path: Path) -> None:
     read = repository(
         tmp_path,
         {
@@ -73,7 +73,7 @@ def test_a_circular_reference_stays_an_unevaluated_expression(tmp_path: Path) ->
     assert isinstance(read.blocks[1].body["z"], Expression)
 
 
-def test_a_syntax_error_is_unread_with_its_line(tmp_path: Path) -> None:
+def test_a_file_with_a_syntax_error_is_reported_as_unread_with_the_line_number(tmp_path: Path) -> None:
     read = repository(tmp_path, {"main.tf": 'good "one" { a = 1 }\n\nbad { = }\n'})
     (unread,) = read.unread
     assert (unread.kind, str(unread.place)) == ("hcl", "main.tf:3")

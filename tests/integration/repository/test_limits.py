@@ -181,6 +181,6 @@ def test_parsed_yaml_equals_the_result_of_safe_load(value):
 
 @settings(SEEDED, max_examples=200)
 @given(st.lists(st.sampled_from([*"${}:=-#%/^,\\*[a1", "${a"]), max_size=12).map("".join))
-def test_any_text_can_be_substituted(text):
+def test_substitution_accepts_any_text_and_unescapes_doubled_dollar_signs(text):
     assert isinstance(Variables({"a": "one"}).substitute(text), str)
     assert Variables({"a": "one"}).substitute(text.replace("$", "$$"), strict=True) == text

@@ -232,7 +232,7 @@ def test_an_application_unlisted_for_ten_commits_is_no_longer_reported(tmp_path,
     assert len(listed(checked(tmp_path, {}))) == lines
 
 
-def test_a_shallow_clone_reports_only_what_a_change_leaves_unlisted(tmp_path, capfd):
+def test_in_a_shallow_clone_an_unlisted_file_is_reported_only_with_the_against_option(tmp_path, capfd):
     commit(write(tmp_path / "origin", LISTED), {})
     commit(tmp_path / "origin", {})
     commit(tmp_path / "origin", UNLISTED)
@@ -257,9 +257,7 @@ def test_advice_for_objects_beside_their_crd_chart_is_a_new_kustomization(tmp_pa
 
 
 @pytest.mark.parametrize(("more", "expected"), [("", False), ("  dependsOn: [{name: apps}]\n", True)])
-def test_health_check_of_another_kustomization_is_reported_only_if_that_depends_on_it(
-    tmp_path, more, expected
-):
+def test_health_check_on_an_object_of_a_dependent_kustomization_is_reported(tmp_path, more, expected):
     check = "  healthChecks: [{apiVersion: apps/v1, kind: Deployment, name: web, namespace: default}]\n"
     files = {
         "apps/a.yaml": config_map("a"),

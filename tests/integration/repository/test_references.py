@@ -163,7 +163,7 @@ def test_documented_or_provided_secret_is_not_reported_as_missing(tmp_path, file
     assert verdict(tmp_path, SEALED + reading("token"), files=files) == expected
 
 
-def test_references_to_one_missing_object_are_one_line(tmp_path):
+def test_references_to_one_missing_object_are_reported_on_one_line(tmp_path):
     text = (
         FRONT
         + route("name: intrenal")
@@ -178,17 +178,17 @@ def test_references_to_one_missing_object_are_one_line(tmp_path):
     assert "similar name: Gateway default/internal (and 1 more" in found.found
 
 
-def test_a_file_that_its_kustomization_does_not_list_defines_nothing(tmp_path):
+def test_an_object_in_a_file_that_its_kustomization_does_not_list_counts_as_missing(tmp_path):
     files = {"apps/kustomization.yaml": resources("all.yaml"), "apps/service.yaml": SERVICE}
     assert verdict(tmp_path, GATEWAY + route(), files=files) == "fail"
 
 
 @pytest.mark.parametrize(("spec", "expected"), [("", "fail"), ("  decryption: {provider: sops}\n", "pass")])
-def test_sops_needs_decryption(tmp_path, spec, expected):
+def test_a_sops_file_passes_only_if_its_kustomization_enables_decryption(tmp_path, spec, expected):
     assert verdict(tmp_path, SOPS, "secrets-are-decrypted", spec=spec) == expected
 
 
-def test_a_root_gets_its_decryption_by_a_patch(tmp_path):
+def test_decryption_added_to_the_root_kustomization_by_a_patch_is_recognized(tmp_path):
     change = '[{"op": "add", "path": "/spec/decryption", "value": {"provider": "sops"}}]'
     patch = f"patches: [{{target: {{kind: Kustomization}}, patch: '{change}'}}]\n"
     files = {
@@ -226,7 +226,7 @@ def test_undefined_substitution_variables_are_violations(tmp_path, host, spec, f
     assert verdict(tmp_path, text, "variables-are-defined", files, spec) == expected
 
 
-def test_a_script_keeps_its_variables_without_post_build(tmp_path):
+def test_shell_variables_are_not_reported_as_undefined_without_post_build(tmp_path):
     assert verdict(tmp_path, config_map("a", data="run: echo ${HOME}"), "variables-are-defined") == "pass"
 
 
@@ -271,7 +271,7 @@ def test_sops_file_is_not_reported_if_an_argo_cd_plugin_may_decrypt_it(tmp_path)
     assert (judged.verdict.value, len(judged.outside)) == ("pass", 1)
 
 
-def test_an_unread_file_that_may_hide_a_reference_is_still_unknown(tmp_path):
+def test_an_unread_file_that_may_contain_a_reference_makes_the_rule_unknown(tmp_path):
     assert verdict(tmp_path, SERVICE, files={"apps/broken.yaml": "secretRef: [\n"}) == "unknown"
 
 
@@ -296,7 +296,7 @@ LIBRARY = "dependencies: [{name: common, version: 1.0.0, repository: 'https://ch
         (chart('a: {{ (lookup "v1" "Secret" "a" "b").data.c }}\n'), ["unknown"]),
     ],
 )
-def test_a_chart_that_helm_refuses_is_one_line(tmp_path, files, levels):
+def test_a_chart_that_helm_rejects_is_reported_on_one_line(tmp_path, files, levels):
     assert [finding.level for finding in listing.list_findings(checked(tmp_path, files))] == levels
 
 

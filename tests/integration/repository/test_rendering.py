@@ -126,7 +126,7 @@ def test_files_ignored_by_the_flux_source_are_not_rendered(tmp_path):
     assert unread.why == "Flux cannot read apps/notes.yaml: its source ignores it"
 
 
-def test_clusters_without_a_bootstrap_file_are_whole_folders(tmp_path):
+def test_without_a_bootstrap_file_a_cluster_folder_includes_its_subfolders(tmp_path):
     files = {
         "clusters/home/infra.yaml": flux("infra", "./infra"),
         "clusters/home/more/apps.yaml": flux("apps", "./apps", "  dependsOn: [{name: infra}]\n"),

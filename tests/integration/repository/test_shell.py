@@ -30,7 +30,7 @@ def test_shell_commands_are_parsed_with_their_line_numbers(tmp_path: Path) -> No
     assert [each.words for each in script.commands if each.name == "echo"] == [("echo", "$twice")]
 
 
-def test_reads_provisioners_of_terraform(tmp_path: Path) -> None:
+def test_commands_are_read_from_terraform_local_exec_provisioners(tmp_path: Path) -> None:
     text = """
     resource "null_resource" "wait" {
       provisioner "local-exec" {
@@ -46,7 +46,7 @@ def test_reads_provisioners_of_terraform(tmp_path: Path) -> None:
     assert str(command.place) == "main.tf:4"
 
 
-def test_a_syntax_error_is_unread(tmp_path: Path) -> None:
+def test_a_script_with_a_syntax_error_is_reported_as_unread(tmp_path: Path) -> None:
     read = repository(tmp_path, {"broken.sh": "if true; then\n"})
     (unread,) = read.unread
     assert (unread.kind, unread.place.file) == ("shell", "broken.sh")

@@ -172,7 +172,7 @@ def test_files_that_no_kustomization_includes_are_checked(tmp_path, name, text, 
         ),
     ],
 )
-def test_a_secret_that_only_a_render_would_show_is_found(tmp_path, files, spec, found):
+def test_a_literal_secret_that_appears_only_after_rendering_is_found(tmp_path, files, spec, found):
     assert listed(checked(tmp_path, with_flux(files, spec))) == [f"{found} {SECRETS}"]
 
 
@@ -204,7 +204,7 @@ def test_values_from_a_generated_config_map_are_reported_in_their_source_file(tm
         (deployment(image="{{ image }}"), {PINS, "bootstrap-has-no-deadlock"}),
     ],
 )
-def test_an_unread_file_makes_only_the_rules_unknown_that_it_concerns(tmp_path, text, rules):
+def test_an_unread_file_makes_only_the_affected_rules_unknown(tmp_path, text, rules):
     audit = checked(tmp_path, with_flux(ONE | {"other.yaml": text}))
     assert ([each.object for each in audit.unread], unknown(audit)) == (["other.yaml"], rules)
 

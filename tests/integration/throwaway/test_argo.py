@@ -91,7 +91,7 @@ def test_the_root_application_is_found(plan):
     assert [root["spec"]["source"]["repoURL"] for root in plan.roots] == [URL]
 
 
-def test_no_file_has_the_real_remote(plan):
+def test_the_real_git_remote_is_replaced_in_every_file(plan):
     assert [name for name, text in plan.copy.iter_texts() if "owner/cluster" in text] == []
     objects = index_objects(plan.deployment)
     assert objects["Application argocd/child"].get("spec", "source", "targetRevision") in plan.branches
@@ -127,11 +127,11 @@ def test_inline_values_templates_and_json_files_are_trimmed(plan):
     assert json.loads(plan.copy.read("child/media.json"))["kind"] == "Deployment"
 
 
-def test_every_change_is_listed(plan):
+def test_the_plan_lists_every_changed_object(plan):
     assert list_unlisted_changes(plan) == []
 
 
-def test_a_root_that_applies_the_top_folder_fetches_the_copy(plan_files):
+def test_a_root_application_for_the_top_folder_is_pointed_at_the_repository_copy(plan_files):
     plan = plan_files({"root.yaml": application("root", path="."), "web.yaml": workload("web")})
     assert plan.roots[0]["spec"]["source"]["repoURL"] == URL
 
@@ -149,7 +149,9 @@ def test_a_root_in_the_values_of_argocd_apps_is_found(plan_files):
 
 
 @pytest.mark.parametrize(("other", "first"), [("infrastructure", "k8s"), ("production", "k8s/apps")])
-def test_several_roots_are_offered_together_unless_they_are_environments(plan_files, other, first):
+def test_several_root_applications_are_suggested_together_unless_they_are_environments(
+    plan_files, other, first
+):
     files = {f"k8s/{name}/root.yaml": application(name, path="web") for name in ("apps", other)}
     with pytest.raises(SeveralRoots) as several:
         plan_files({**files, "web/web.yaml": workload("web")})

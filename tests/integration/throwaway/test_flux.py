@@ -161,13 +161,13 @@ def test_the_checkout_is_unchanged(planned):
     assert planned[1] == planned[2]
 
 
-def test_every_change_is_listed_and_no_other(plan):
+def test_the_plan_lists_exactly_the_changed_objects(plan):
     assert list_unlisted_changes(plan) == []
     for name in ("Deployment apps/web", "GitRepository flux-system/other", "Deployment apps/tools"):
         assert describe_changes(plan, name) == ""
 
 
-def test_only_the_sources_of_this_repository_fetch_the_copy(plan, objects):
+def test_only_sources_for_this_repository_are_pointed_at_the_repository_copy(plan, objects):
     expected = {"interval": "10m", "url": URL, "ref": {"branch": "main"}}
     for name in ("flux-system", "charts"):
         assert objects[f"GitRepository flux-system/{name}"].get("spec") == expected
@@ -177,7 +177,7 @@ def test_only_the_sources_of_this_repository_fetch_the_copy(plan, objects):
 
 
 @pytest.mark.parametrize("name", ["media", "linked", "json-patched"])
-def test_a_network_volume_becomes_an_empty_one(plan, objects, name):
+def test_a_network_volume_is_replaced_by_an_empty_dir(plan, objects, name):
     volumes = objects[f"Deployment apps/{name}"].get("spec", "template", "spec", "volumes")
     assert volumes == [{"name": "media", "emptyDir": {}}]
     assert describe_changes(plan, f"Deployment apps/{name}") == "deployed without its network volume"
@@ -203,7 +203,7 @@ def test_accepted_objects_are_unchanged(plan, objects):
         assert describe_changes(plan, name) == ""
 
 
-def test_nothing_waits_for_a_left_out_object(plan, objects):
+def test_dependencies_and_health_checks_on_an_omitted_object_are_removed(plan, objects):
     assert objects["HelmRelease apps/wiki"].get("spec", "dependsOn") == [{"name": "velero"}]
     assert objects["HelmRelease apps/blog"].get("spec", "dependsOn") == []
     assert objects["Kustomization flux-system/apps"].get("spec", "dependsOn") == [{"name": "flux-system"}]
@@ -232,7 +232,7 @@ def test_skips_and_patches_are_applied(objects):
 @pytest.mark.parametrize(
     ("kind", "url"), [("OCIRepository", "oci://registry.example/cluster"), ("GitRepository", HTTPS)]
 )
-def test_the_source_of_flux_operator_is_replaced(plan_files, kind, url):
+def test_the_sync_source_of_a_flux_instance_is_replaced(plan_files, kind, url):
     sync = {"kind": kind, "name": "cluster", "url": url, "path": "k8s"}
     files = {
         "k8s/flux.yaml": manifest(

@@ -60,7 +60,7 @@ def test_an_existing_inventory_gets_the_throwaway_table_only_once(run_init, tmp_
     assert load(file).throwaway.install == ("argocd",)
 
 
-def test_a_repository_without_a_controller_is_one_error(run_init):
+def test_init_fails_with_advice_if_the_repository_has_no_flux_or_argo_cd_root(run_init):
     result = run_init({"web.yaml": workload("web")}, "--print")
     assert result.returncode != 0
     assert "no root Kustomization of Flux and no Application of Argo CD" in result.stderr

@@ -25,7 +25,7 @@ def test_the_copy_has_uncommitted_and_untracked_files_but_no_ignored_ones(checko
     assert copy.read("changed") == "new"
 
 
-def test_keys_and_kubeconfigs_are_not_copied_and_no_link_reaches_them(checkout, tmp_path):
+def test_keys_and_kubeconfigs_are_not_copied_even_through_a_symlink(checkout, tmp_path):
     write_files(checkout, {"age.key": f"{AGE_KEY}\r\n", "admin.conf": KUBECONFIG.encode("utf-16")})
     write_files(tmp_path, {"home/config.yaml": KUBECONFIG})
     (checkout / "key").symlink_to(checkout / "age.key")

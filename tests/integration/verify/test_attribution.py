@@ -64,7 +64,7 @@ def test_a_label_on_the_path_is_blamed_only_if_nothing_else_has_changed(edits, b
     assert found.cause.commit
 
 
-def test_a_missing_dns_record_is_attributed_to_its_writer(tmp_path):
+def test_a_missing_dns_record_is_attributed_to_a_change_of_external_dns(tmp_path):
     comparison, snapshot = pushed(["filter", "elsewhere"], tmp_path, "example.org/external-dns:1")
     cause = Cause("Name a.example.org", "NameNotResolved", affects=("a.example.org",))
     entry = DigestEntry(cause, tuple(scenario.id for scenario in recorded(snapshot).scenarios))
@@ -85,7 +85,7 @@ def test_a_regression_warning_gets_a_commit_only_if_its_object_is_affected(tmp_p
     assert not unrelated.cause.change
 
 
-def test_websites_that_fail_by_one_change_are_one_problem(tmp_path):
+def test_websites_broken_by_the_same_change_are_merged_into_one_problem(tmp_path):
     comparison, snapshot = pushed(["elsewhere"], tmp_path)
     run = recorded(snapshot)
     failures = {

@@ -66,7 +66,7 @@ def test_a_pvc_that_loses_its_volume_is_reported(before, after, problems, warnin
     assert result.colour == ("red" if problems else "green")
 
 
-def test_the_data_of_a_terminating_pvc_can_still_be_saved(tmp_path):
+def test_advice_for_a_terminating_pvc_is_to_change_the_reclaim_policy(tmp_path):
     result = verify_change(tmp_path, build_storage(), build_storage(deletionTimestamp=ago(0)))
     assert result.problems[0].cause.remediation.startswith("To keep the data, set the reclaim policy")
 
@@ -85,7 +85,7 @@ def test_data_loss_stays_red_until_it_is_allowed(tmp_path):
     )
 
 
-def test_a_baseline_of_an_older_release_shows_the_loss(tmp_path):
+def test_a_deleted_pvc_is_detected_against_a_baseline_from_an_older_release(tmp_path):
     workstation = Workstation(tmp_path)
     file = workstation.check(build_storage()).folders[0] / "fingerprint.json.gz"
     stored = json.loads(gzip.decompress(file.read_bytes()))
@@ -191,7 +191,7 @@ def test_a_pod_template_that_endangers_data_is_a_warning(before, after, warnings
     assert named(entry for entry in result.warnings if not entry.scenarios) == warnings
 
 
-def test_a_relative_path_that_an_older_release_did_not_record_has_not_changed(tmp_path):
+def test_a_relative_path_missing_from_an_older_baseline_is_not_reported_as_changed(tmp_path):
     workstation, config = Workstation(tmp_path), "[lfs]\nPATH = lfs\n[ui]\nTITLE = "
     file = workstation.check(build_application(f"{config}old")).folders[0] / "fingerprint.json.gz"
     stored = json.loads(gzip.decompress(file.read_bytes()))

@@ -77,7 +77,7 @@ def test_chart_inputs_include_its_local_dependencies_but_not_its_readme(tmp_path
     assert Change(GitHistory(tmp_path), old, new).built_from("wiki") == {"common/_names.tpl"}
 
 
-def test_a_change_starts_at_the_newest_known_ancestor(tmp_path):
+def test_changed_files_are_listed_since_the_newest_known_ancestor(tmp_path):
     repository = Repository(tmp_path)
     first, second, _, last = (repository.commit({name: ""}) for name in "abcd")
     assert Change.up_to(last, GitHistory(tmp_path), [first, second, NEW]).files == {"c", "d"}

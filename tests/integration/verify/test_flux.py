@@ -52,7 +52,7 @@ def test_a_commit_is_green_only_after_every_consumer_has_applied_it(title, repla
         "releases: values not read",
     ],
 )
-def test_the_checkout_is_enough_without_an_earlier_run(title, replay):
+def test_with_a_checkout_the_verdict_is_the_same_without_an_earlier_run(title, replay):
     assert replay(title, earlier=False)[0].colour == STEPS[title][1].colour
 
 
@@ -66,7 +66,7 @@ def test_the_checkout_is_enough_without_an_earlier_run(title, replay):
         "releases: values of a suspended one",
     ],
 )
-def test_the_earlier_run_is_enough_without_a_checkout(title, replay):
+def test_an_unapplied_commit_is_unknown_with_an_earlier_run_but_no_checkout(title, replay):
     assert replay(title, checkout=False)[0].colour == "unknown"
 
 

@@ -119,7 +119,9 @@ def test_a_stuck_release_that_the_commit_does_not_affect_is_not_awaited(tmp_path
     ids=["health checks", "reconciled again", "revert", "no history"],
 )
 @pytest.mark.parametrize(("released", "colour"), [((2, "new"), "green"), ((-900, "old"), "unknown")])
-def test_a_release_may_precede_the_end_of_the_reconciliation(history, released, colour, tmp_path):
+def test_a_helm_upgrade_counts_even_if_it_finished_before_the_reconciliation_ended(
+    history, released, colour, tmp_path
+):
     after = {"secret": "two", "tag": 2, "history": history, "released": released}
     assert verify_commit(tmp_path, {}, after)[0].colour == colour
 
@@ -158,7 +160,9 @@ def build_producer(values="one", other="one", interval="1h"):
         ({"interval": "2h"}, (-900, "old"), "green"),
     ],
 )
-def test_values_are_followed_through_an_external_secret(edit, released, colour, tmp_path):
+def test_verify_waits_for_a_release_with_the_new_values_of_an_external_secret(
+    edit, released, colour, tmp_path
+):
     after = {"producer": build_producer(**edit), "released": released, "history": [(1, 1, 1)]}
     result, _ = verify_commit(tmp_path, {"producer": build_producer()}, after)
     assert result.colour == colour

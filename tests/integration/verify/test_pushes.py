@@ -194,7 +194,7 @@ def test_random_series_report_real_faults_once_and_never_blame_a_harmless_commit
 
 
 @pytest.mark.parametrize("repair", ["revert", "fix"])
-def test_a_change_that_an_early_stop_left_out_is_selected_and_blamed_later(repair, operator):
+def test_a_change_skipped_by_an_early_stop_is_checked_and_blamed_in_the_next_run(repair, operator):
     route, login = operator.commit(("break", "wiki", "route")), operator.commit(("break", "blog", "login"))
     assert list_blame(operator.push()) == [(("wiki", "route"), route, True)]
     operator.commit((repair, "wiki", "route"))
@@ -336,7 +336,7 @@ def test_a_first_result_without_a_related_change_is_only_a_warning(operator):
     )
 
 
-def test_a_warning_on_a_controller_gets_the_commit_and_stays_while_it_is_reported(operator):
+def test_a_controller_warning_names_the_commit_and_is_kept_until_it_stops_occurring(operator):
     served = Scenario(promises.STILL_SERVED, "", "", Verdict.PASS, steps=(Step("Then", "", Verdict.PASS),))
     warning = Cause("Service edge/proxy", "RedirectBroken", "http://wiki.example.org: HTTP 404", warning=True)
     bad = operator.commit(("fix", "wiki", "route"))

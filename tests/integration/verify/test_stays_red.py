@@ -99,7 +99,7 @@ def test_a_failure_that_no_change_caused_does_not_fail_later_changes(workstation
     assert (result.colour, len(result.still_there)) == ("green", 2)
 
 
-def test_an_open_problem_outlives_the_saved_runs(workstation):
+def test_an_open_problem_stays_red_after_the_saved_runs_are_deleted(workstation):
     workstation.verify(build_site(crash=1))
     shutil.rmtree(workstation.out / "runs")
     workstation.check(build_site(crash=1))
@@ -107,7 +107,7 @@ def test_an_open_problem_outlives_the_saved_runs(workstation):
 
 
 @pytest.mark.parametrize("is_verified", [True, False])
-def test_a_later_commit_is_not_blamed(is_verified, tmp_path):
+def test_an_open_problem_is_not_blamed_on_a_later_harmless_commit(is_verified, tmp_path):
     repository, workstation = Repository(tmp_path), Workstation(tmp_path)
     manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\nspec: "
     good, bad = (repository.commit({"apps/web.yaml": f"{manifest}{{image: {tag}}}"}) for tag in "ab")

@@ -59,7 +59,9 @@ def build_cluster(repository, domain, writer, reader, replicas=1):
         "changed before the writer began",
     ],
 )
-def test_a_secret_may_be_read_before_its_writer_ends(writer, reader, replicas, colour, tmp_path):
+def test_a_substituted_secret_counts_as_read_even_before_its_kustomization_has_finished(
+    writer, reader, replicas, colour, tmp_path
+):
     repository, earlier = Repository(tmp_path), (-900, -900, 1)
     old, _ = build_cluster(repository, "one", earlier, earlier)
     new, commit = build_cluster(repository, "two", writer, reader, replicas)

@@ -136,7 +136,7 @@ def test_without_a_changed_object_only_failures_older_than_the_commit_count_as_o
     assert ages == {age}
 
 
-def test_a_commit_that_has_changed_only_the_value_of_a_secret_is_named(tmp_path):
+def test_a_commit_that_changes_only_a_secret_value_can_be_blamed(tmp_path):
     repository = Repository(tmp_path)
     old, new = (repository.commit({"apps/secret.yaml": f"kind: Secret\ndata: {value}"}) for value in "ab")
     found, _ = verified(shop(revision=old), {0: shop(ended(), revision=new)}, tmp_path, revision=new)
@@ -182,7 +182,7 @@ def test_a_revision_that_cannot_be_built_is_red(tmp_path):
     assert found.problems[0].cause.change == f"within {OLD[:10]}..{NEW[:10]}"
 
 
-def test_health_checks_that_wait_for_an_old_failure_are_not_waited_for(tmp_path):
+def test_verify_does_not_wait_for_health_checks_that_an_old_failure_blocks(tmp_path):
     checking = [("Ready", "Unknown", "Progressing"), ("Healthy", "Unknown", "Progressing")]
     found, seconds = verified(
         shop(), {0: shop(revision=NEW, applied=OLD, attempted=NEW, said=checking)}, tmp_path

@@ -29,7 +29,7 @@ def binaries(tmp_path: Path) -> Path:
     return tmp_path / "bin"
 
 
-def test_the_labs_images_are_defined() -> None:
+def test_image_definitions_include_the_images_that_the_lab_needs() -> None:
     images = {image.name for image in definitions.load()}
     assert {
         "pause",

@@ -16,7 +16,7 @@ def building(elapsed: float, detail: str = "") -> Tick:
     return Tick("etcd", 2, 8, State.BUILDING, elapsed, detail)
 
 
-def test_a_log_gets_a_line_at_each_change_and_every_fifteen_seconds() -> None:
+def test_log_output_gets_a_line_on_each_state_change_and_every_fifteen_seconds() -> None:
     stream = io.StringIO()
     console = Console(stream)
     for second in range(32):

@@ -63,7 +63,7 @@ def test_artifact_wait_time_excludes_periods_in_which_a_unit_runs():
     assert [pauses.after(moment) for moment in (0.0, 90.0, 200.0, 400.0)] == [270.0, 270.0, 180.0, 0.0]
 
 
-def test_units_name_artifacts_that_exist():
+def test_every_artifact_that_a_unit_needs_exists():
     pinned = pins.load()
     known = {one.name for one in (*pinned.modules, *pinned.condas)} | {build.IMAGES, build.MANIFESTS}
     named = {name for each in discovery.discover() for name in each.artifacts}

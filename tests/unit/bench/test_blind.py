@@ -60,13 +60,13 @@ CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
         ([run(reason="kavu could not be read", verdict="unknown")], False, "none"),
     ],
 )
-def test_a_cause_is_right_only_with_the_object_and_the_reason(runs, red, expected):
+def test_a_cause_is_scored_as_right_only_if_object_and_reason_match(runs, red, expected):
     score = scoring.score(SEALED, PLANTED, runs)
     assert (bool(score.red), score.cause) == (red, expected)
 
 
 @pytest.mark.parametrize("about", ["Deployment rosa/rosa", "Pod rosa/rosa-5d-x2"])
-def test_a_pod_and_its_owner_are_the_same_object(about):
+def test_a_pod_and_its_owner_are_scored_as_the_same_object(about):
     assert scoring.score(MEMORY, PLANTED, [run(cause(about, "OOMKilled"))]).cause == "right"
 
 

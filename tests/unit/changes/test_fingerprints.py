@@ -32,7 +32,7 @@ def said(before, after):
     return [f"{found.object}: {found.what}" for found in differences(before, after)]
 
 
-def test_a_difference_has_fields_time_applier_and_range():
+def test_a_difference_includes_the_changed_fields_time_applier_and_commit_range():
     after = shop("b" * 40)
     container(write(after[str(WEB)])).update(args=[], image="registry.example/app:2.0")
     (found,) = differences(shop(), after)
@@ -43,7 +43,7 @@ def test_a_difference_has_fields_time_applier_and_range():
     assert (found.applier, found.range) == (APPS, ("a" * 40, "b" * 40))
 
 
-def test_the_keys_of_a_configmap_and_helm_values_are_compared():
+def test_configmap_data_and_helm_values_are_compared_key_by_key():
     before = shop() | by_name(
         [made("HelmRelease shop/cache", spec={"values": {"auth": {"a": "b"}, "size": "9Gi"}})]
     )

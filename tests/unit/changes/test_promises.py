@@ -106,7 +106,7 @@ def test_a_background_worker_selects_the_journeys_that_share_its_database():
     assert select_ids([canary], "Deployment shop/mailer", CLUSTER | by_name([worker])) == ["canary"]
 
 
-def test_only_a_change_in_front_of_the_application_selects_certificate_checks():
+def test_certificate_checks_are_selected_by_ingress_or_certificate_changes_but_not_workloads():
     certificate = made("Certificate shop/tls", spec={"secretName": "tls"}) | {
         "apiVersion": "cert-manager.io/v1"
     }

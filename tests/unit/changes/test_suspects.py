@@ -133,7 +133,7 @@ def test_checks_between_nightly_runs_narrow_the_commit_range(night):
     assert "bbbbbbbbbb..cccccccccc" in night(at_commit(broken, "d" * 40), FAILS).problems[0].cause.message
 
 
-def test_an_edit_from_before_the_last_pass_is_not_named(night):
+def test_an_edit_made_before_the_last_passing_run_is_not_a_suspect(night):
     changed = edited(shop(), str(WEB), "b", day=1, image="app:2")
     night(changed, PASSES)
     assert night(changed, failing_by(CRASH)).problems[0].cause.change == ""

@@ -298,7 +298,7 @@ def test_every_rule_is_listed_explained_and_in_the_manual(capsys):
 
 
 @pytest.mark.parametrize(("slug", "status"), [("out-of-memory", 0), ("workload-image-missing", 1)])
-def test_the_slug_of_a_known_issue_can_be_disabled(check, slug, status):
+def test_a_known_issue_can_be_disabled_by_its_slug(check, slug, status):
     site = Site("batch")
     site.workload("worker", ended(137, "OOMKilled"))
     assert check([site], f"--disable={slug}")[0] == status

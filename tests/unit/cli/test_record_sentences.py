@@ -77,7 +77,7 @@ def test_text_with_a_secret_or_a_control_character_is_not_used_as_an_element_nam
         (f"{BASE}/invite/{KNOWN}", None),
     ],
 )
-def test_opened_url_loses_its_secrets(writer, url, expected):
+def test_secrets_are_removed_from_the_url_of_a_recorded_step(writer, url, expected):
     assert writer.format_step(writer.make_open_step(url, BASE))[1] == (
         f"she opens {expected}" if expected else ""
     )

@@ -118,7 +118,7 @@ def test_a_suspect_is_labelled_in_every_output_and_has_only_read_only_advice(tmp
     assert "suspect: etcd-quorum-lost" in junit.render(run, judged, tmp_path, Redactor())
 
 
-def test_a_suspect_in_a_saved_run_loses_the_advice_to_restore(tmp_path):
+def test_reanalysis_replaces_the_restore_advice_of_a_suspect_with_read_only_advice(tmp_path):
     slug = "etcd-quorum-lost"
     saved = Cause("EtcdMember nuc", slug, "It is down.", "Restore a snapshot.", suspect=True, slug=slug)
     run = Run("1", "c", "t", "", scenarios=(replace(red(UNSEEN), diagnosis=(saved,), causes=(slug,)),))

@@ -224,7 +224,7 @@ def test_an_object_reference_stored_as_text_is_decoded_as_a_reference() -> None:
         ),
     ],
 )
-def test_a_finding_of_an_earlier_release_is_read(kind: str, fields: dict[str, Any]) -> None:
+def test_a_finding_stored_by_an_earlier_release_is_decoded(kind: str, fields: dict[str, Any]) -> None:
     (read,) = facts.find_instances([{"type": kind, "fields": {"reason": "OOMKilled", **fields}}], Finding)
     assert (read.object.name, read.rule, read.warning) == ("a", OOM_KILLED, True)
     assert read.evidence == ("log: no memory",)

@@ -179,7 +179,7 @@ def _observed(scenario: str, cause: str) -> Evidence:
 
 
 @pytest.mark.parametrize("cause", by_hand_identity.OBSERVED)
-def test_a_cause_is_recognised_by_what_its_scenario_observed(cause: str) -> None:
+def test_each_cause_is_matched_from_the_observations_of_its_scenario(cause: str) -> None:
     assert discover()[cause].matches(_observed("x", cause))
 
 

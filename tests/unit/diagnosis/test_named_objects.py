@@ -33,7 +33,7 @@ def test_a_tls_secret_is_not_reported_as_missing_while_its_certificate_is_pendin
     assert ISSUES["tls-secret-missing"].matches(Evidence(None, (), snapshots)) == ready
 
 
-def test_a_permanent_token_is_named_by_its_secret():
+def test_a_permanent_bootstrap_token_is_reported_on_its_secret():
     token = access._parse_token({"metadata": {"name": "bootstrap-token-abcdef"}})
     (issue,) = (
         each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "bootstrap-token-permanent"

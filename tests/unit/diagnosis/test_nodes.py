@@ -41,7 +41,7 @@ def _subject(programs: Mapping[str, tuple[NodeService, ...]] | None = None) -> C
     return replace(made, on_node=place, programs=given, vantages={"workstation": LocalVantage("here")})
 
 
-def test_a_node_that_does_not_answer_is_left_out() -> None:
+def test_an_unreachable_node_is_omitted_from_the_probe_results() -> None:
     given = _subject()
     found = nodes.probe_each_node(given, lambda name: given.on_node(name).name)
     assert found == {name: name for name in ("controlplane0", "controlplane1", "controlplane2")}
@@ -55,7 +55,7 @@ def test_a_node_that_does_not_answer_is_left_out() -> None:
         (SILENT, SILENT, SILENT),
     ],
 )
-def test_the_body_of_a_kubelets_answer_is_not_kept(
+def test_the_body_of_a_kubelet_response_is_not_stored(
     monkeypatch: pytest.MonkeyPatch,
     reply: Response | NetworkFailure,
     connection: Connected | NetworkFailure,
@@ -86,14 +86,16 @@ def test_an_open_kubelet_is_reported_even_if_the_snapshot_request_timed_out(peer
 @pytest.mark.parametrize(
     ("holder", "node", "named"), [("", "", True), (LEADER.holder, "", False), ("", "worker0", False)]
 )
-def test_a_free_lease_and_a_pod_without_a_node_show_that_no_scheduler_runs(holder, node, named):
+def test_leaderless_scheduler_is_diagnosed_only_with_an_unheld_lease_and_an_unscheduled_pod(
+    holder, node, named
+):
     (issue,) = (each for each in control_plane_issues.KNOWN_ISSUES if each.slug == "leaderless-scheduler")
     plane = replace(CONTROL_PLANE, leaders={"kube-scheduler": replace(LEADER, holder=holder)})
     pod = facts.encode(Pod("greeter", "scratch", node, "Pending", ready=False))
     assert issue.matches(Evidence(next(iter(SCENARIOS)), (pod,), {type(plane): plane})) == named
 
 
-def test_services_of_other_machines_are_left_out() -> None:
+def test_services_are_collected_only_from_cluster_nodes() -> None:
     given = {"worker0": (KUBELET,), "vps": (KUBELET,)}
     assert nodes.COLLECTORS["programs"](_subject(given)) == {"worker0": (KUBELET,)}
 

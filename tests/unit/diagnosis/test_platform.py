@@ -39,7 +39,7 @@ def test_a_backup_is_overdue_when_its_job_has_not_succeeded_for_a_day(
     assert discover()["backup-overdue"].matches(made([job(**changes)])) is overdue
 
 
-def test_without_an_observation_no_backup_is_overdue() -> None:
+def test_no_backup_is_reported_as_overdue_if_the_jobs_could_not_be_read() -> None:
     unseen = replace(PLATFORM, jobs=Unavailable("no API"))
     assert not discover()["backup-overdue"].matches(made([unseen], [CronJob("* * * * *", suspended=True)]))
 
@@ -47,7 +47,7 @@ def test_without_an_observation_no_backup_is_overdue() -> None:
 @pytest.mark.parametrize(
     "observed", [Revision(1), NotRestored("a restored Vault", "the pod vault/drill", "no archive")]
 )
-def test_an_empty_or_unrestorable_backup_is_useless(observed: object) -> None:
+def test_an_empty_or_unrestorable_backup_matches_the_backup_useless_issue(observed: object) -> None:
     assert discover()["backup-useless"].matches(made([], [observed]))
 
 
@@ -121,7 +121,7 @@ def test_collecting_the_sealing_key_pair_raises_without_its_files(tmp_path: Path
         secrets.COLLECTORS["pair"](replace(one, inventory=replace(one.inventory, credentials=files)))
 
 
-def test_a_node_that_is_off_does_not_hide_the_mirrors_of_others() -> None:
+def test_registry_mirrors_of_other_nodes_are_collected_while_one_node_is_unreachable() -> None:
     def on_node(node: str) -> Any:
         if node == "worker0":
             raise LookupError("no probe pod is ready on worker0")

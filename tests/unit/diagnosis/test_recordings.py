@@ -119,11 +119,11 @@ def _matched(one: KnownIssue, recording: str) -> bool:
     return any(map(one.matches, evidence(recording)))
 
 
-def test_a_recording_is_matched_by_its_cause() -> None:
+def test_every_recording_matches_its_expected_cause() -> None:
     assert [each for each in RECORDINGS if not _matched(discover()[cause_of(each)], each)] == []
 
 
-def test_the_cause_of_a_recording_has_the_object_of_its_fault() -> None:
+def test_the_cause_matched_in_a_recording_names_the_object_of_the_injected_fault() -> None:
     for recording in (each for each in RECORDINGS if each.endswith(RUN)):
         one, wanted = discover()[cause_of(recording)], expand_text(TARGET, FAULTS[fault_of(recording)].object)
         for each in filter(one.matches, evidence(recording)):
@@ -142,7 +142,7 @@ def test_faults_that_object_rules_diagnose_match_no_known_issue(recording: str) 
         assert [one.slug for one in issues if one.explains(each.scenario) and one.matches(each)] == []
 
 
-def test_a_certificate_that_was_just_renewed_does_not_blame_the_vps() -> None:
+def test_a_just_renewed_certificate_is_not_mistaken_for_tls_termination_at_the_vps() -> None:
     each = made(by_hand_names.HEALTHY)
     found = each.snapshot(certificates.Observations)
     host, site = next(iter(found.websites.items()))

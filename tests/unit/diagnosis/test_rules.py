@@ -107,7 +107,7 @@ def test_a_traced_cause_is_filtered_by_any_of_its_names(name):
     assert get_status(failure, accept=[("Kustomization a/other", name)]) == 1
 
 
-def test_only_an_alias_matches_the_whole_rule():
+def test_disabling_by_slug_covers_a_whole_rule_only_if_the_slug_is_an_alias():
     assert get_status(make_failure(Cause("Deployment a/b", "Paused")), disable=["rollout-paused"]) == 0
     assert get_status(make_failure(TRACED), disable=["git-login-refused"]) == 1
 
@@ -131,12 +131,12 @@ def test_a_disabled_cause_is_omitted_while_another_cause_is_reported():
 
 
 @pytest.mark.parametrize("causes", [(), (BLAMED,)])
-def test_a_saved_run_keeps_its_exit_status(causes, tmp_path):
+def test_reanalyzing_a_saved_run_keeps_its_exit_status(causes, tmp_path):
     run = make_run(make_failure(*causes), disable=["UnexpectedAnswer", "StepFailed"])
     assert evaluate_run(reanalyze_causes(run, tmp_path)).exit_code == 0
 
 
-def test_every_observation_precedes_a_suspect_in_every_output(tmp_path):
+def test_observations_are_printed_before_the_suspect_in_every_output_format(tmp_path):
     errors = [f"HTTP 40{number}" for number in range(5)]
     failures = (make_failure(SUSPECT, name=f"s{number}", error=error) for number, error in enumerate(errors))
     run = reanalyze_causes(make_run(*failures), tmp_path)

@@ -30,7 +30,7 @@ def test_a_cause_round_trips_through_a_finding(name, detail):
     assert finding_to_cause(cause_to_finding(cause)) == cause
 
 
-def test_a_recorded_cause_has_its_object_and_its_rule():
+def test_a_stored_cause_converts_to_a_finding_with_its_object_and_rule():
     read = cause_to_finding(Cause("Service shop/web", "ErrorAnswer"))
     assert (read.object, read.rule, read.shallow) == (
         Ref("Service", "shop", "web"),

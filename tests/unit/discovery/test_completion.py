@@ -53,7 +53,7 @@ def contains(whole, part):
         'credentials.own.environment = "OWN"\n[cluster]\nkubeconfig = "own"\n',
     ],
 )
-def test_all_values_and_characters_are_kept(file, text):
+def test_completing_an_inventory_keeps_its_existing_values_and_text(file, text):
     file.write_bytes(text.encode())
     assert is_incomplete(load(file))
     assert complete(file) == []
@@ -70,7 +70,7 @@ def test_all_values_and_characters_are_kept(file, text):
 
 @pytest.mark.parametrize("newline", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-32"])
-def test_encoding_and_line_endings_are_kept(file, encoding, newline):
+def test_completing_an_inventory_keeps_its_encoding_and_line_endings(file, encoding, newline):
     file.write_bytes(SMALL.encode())
     complete(file)
     expected = userfiles.read_text(file)
@@ -79,7 +79,7 @@ def test_encoding_and_line_endings_are_kept(file, encoding, newline):
     assert file.read_bytes() == expected.replace("\n", newline).encode(encoding)
 
 
-def test_symlink_and_mode_are_kept(file):
+def test_completing_an_inventory_keeps_its_symlink_and_file_mode(file):
     target = file.with_name("target.toml")
     target.touch()
     target.chmod(0o640)
@@ -88,7 +88,7 @@ def test_symlink_and_mode_are_kept(file):
     assert (load(target).cluster.name, stat.S_IMODE(target.stat().st_mode)) == ("home", 0o640)
 
 
-def test_only_a_conflicting_key_is_left_out(file):
+def test_completing_an_inventory_omits_only_a_key_that_conflicts_with_an_existing_value(file):
     file.write_text('[cluster]\nservice_network = "10.244.0.0/24"\n')
     assert complete(file) == ["cluster.pod_network"]
     assert load(file).cluster.kubeconfig == "kubeconfig"

@@ -111,7 +111,7 @@ def test_agreeing_sources_or_a_guess_beside_a_fact_are_not_a_tie(tmp_path):
     assert draft.render_draft([*WAY, *facts], tmp_path / "a.toml").guessed == 0
 
 
-def test_alertmanager_is_drafted_beside_a_store_that_is_not_supported(tmp_path):
+def test_alertmanager_is_drafted_and_unsupported_products_are_listed(tmp_path):
     known = cluster(
         program("mimir", "grafana/mimir"),
         program("alertmanager", "prom/alertmanager", 9093),
