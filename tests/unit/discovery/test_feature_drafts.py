@@ -102,7 +102,7 @@ def test_page_that_lacks_its_configured_login_gets_a_note_instead_of_a_step(draf
     assert "without the login" in drafts.notes[0]
 
 
-def test_a_configured_redirect_is_expected(draft):
+def test_a_configured_redirect_is_drafted_as_a_redirect_step(draft):
     target = f"https://{PROVIDER}/"
     drafts = draft(
         always(301, Location=target), build_app(annotations={f"{NGINX}/permanent-redirect": target})
@@ -125,7 +125,7 @@ def test_text_from_the_cluster_cannot_inject_steps_or_placeholders(draft, monkey
     assert list_steps(draft(always(200))) == [RUNS]
 
 
-def test_names_and_ids_do_not_collide(draft, tmp_path):
+def test_drafted_file_names_and_ids_do_not_collide_with_existing_ones(draft, tmp_path):
     (tmp_path / "features/apps/wiki.feature").write_text("Feature: Mine")
     (tmp_path / "features/mine.feature").write_text("@id:app-wiki-2-runs", encoding="utf-16")
     hosts = (WIKI, "a.example.org", "a.example.net", "b-c.example.org", "b_c.example.org")
@@ -145,7 +145,9 @@ def test_names_and_ids_do_not_collide(draft, tmp_path):
         (f'Then "https://old.{WIKI}" requires a login at "{WIKI}"\n# "{WIKI}"', True),
     ],
 )
-def test_a_host_with_a_feature_is_skipped_even_if_that_is_disabled(draft, tmp_path, text, is_drafted):
+def test_no_draft_is_written_for_a_host_that_has_a_feature_even_a_disabled_one(
+    draft, tmp_path, text, is_drafted
+):
     (tmp_path / "features/mine.feature.off").write_text(text)
     assert bool(draft(always(200)).files) is is_drafted
 

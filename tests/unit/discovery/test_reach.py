@@ -167,5 +167,5 @@ def test_only_a_daily_etcd_snapshot_schedule_is_drafted(schedule, drafted):
     ("kubelet", "supported"),
     [("v1.34.9+k3s1", True), ("v1.31.0-eks-1", True), ("v1.30.0", False), ("v1.35.0", False), ("", False)],
 )
-def test_a_kubelet_may_be_three_minor_versions_older_than_the_api(kubelet, supported):
+def test_a_kubelet_is_supported_if_at_most_three_minor_versions_older_than_the_api_server(kubelet, supported):
     assert skew.is_supported("v1.34.3", kubelet) is supported

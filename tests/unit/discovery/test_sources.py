@@ -28,7 +28,7 @@ def values(facts: Sequence[Fact]) -> Mapping[str, object]:
     return {fact.key: fact.value for fact in reversed(facts)}
 
 
-def test_the_products_are_recognised_as_their_charts_install_them(tmp_path: Path) -> None:
+def test_products_installed_from_their_helm_charts_are_discovered(tmp_path: Path) -> None:
     example = ROOT / "inventories/example-live.toml"
     owner = validate_document(
         tomllib.loads(example.read_text().replace("# firecrawl =", "firecrawl =")), example

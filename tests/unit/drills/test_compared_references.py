@@ -27,7 +27,9 @@ insert into user values (1, 1600000000);
         pytest.param(3, START + 60, True, id="no such user"),
     ],
 )
-def test_only_a_new_parent_explains_a_missing_row(user_id: int, created: int, *, is_doubted: bool) -> None:
+def test_a_row_missing_from_the_backup_is_expected_only_if_its_parent_row_is_new(
+    user_id: int, created: int, *, is_doubted: bool
+) -> None:
     with contextlib.closing(sqlite3.connect(":memory:", isolation_level=None)) as database:
         database.executescript(SCHEMA)
         backup = sqlite._read_tables(database.serialize())

@@ -173,7 +173,7 @@ def started(site, answer=None):
     return paper
 
 
-def test_every_object_opts_out_of_backups(shop):
+def test_every_restore_test_object_is_excluded_from_backups(shop):
     paper = started(with_restic(shop))
     assert {one["kind"] for one in paper.created} >= {"Secret", "Pod", "PersistentVolumeClaim"}
     assert all(one["metadata"]["labels"]["velero.io/exclude-from-backup"] == "true" for one in paper.created)

@@ -19,7 +19,7 @@ def test_every_scenario_expected_to_fail_runs_with_some_fault() -> None:
     assert {name for names in OBSERVERS.values() for name in names} == turned
 
 
-def test_fault_runs_all_its_scenarios_if_few_or_else_covers_each_feature() -> None:
+def test_a_fault_runs_all_its_scenarios_or_at_least_one_per_feature_if_there_are_many() -> None:
     for slug, chosen in OBSERVERS.items():
         turned = set(filter(FAULTS[slug].is_expected_to_fail, CONFORMANCE))
         assert set(chosen) == turned if len(turned) <= FEW else set(chosen) <= turned, slug

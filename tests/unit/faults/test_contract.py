@@ -685,7 +685,7 @@ def test_external_secrets_resyncs_after_vault_is_unsealed(world: World) -> None:
     assert prompted == {STORE, f"{ASKED}/read"}  # not the one with generators only
 
 
-def test_vault_recovers_when_its_unseal_key_is_back(world: World) -> None:
+def test_vault_recovers_when_the_overwritten_unseal_key_is_restored(world: World) -> None:
     kind, restart = KINDS["unseal key overwritten"], secrets.VaultSealed(2)
     memo = said(kind)
     kind.inject(target(), memo)

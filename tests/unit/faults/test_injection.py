@@ -122,7 +122,7 @@ def test_symptom_must_disappear_after_the_revert(tmp_path: Path) -> None:
         pass
 
 
-def test_the_same_fault_twice_is_refused(tmp_path: Path) -> None:
+def test_injecting_a_fault_that_is_already_injected_is_refused(tmp_path: Path) -> None:
     outer, inner = Recording(), Recording()
     with inject_fault(fault(outer), target(), tmp_path):
         with (
@@ -156,7 +156,9 @@ def test_partly_written_journal_entry_is_ignored(tmp_path: Path) -> None:
         assert entries == ()
 
 
-def test_the_next_run_reverts_an_adverse_condition(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_leftover_network_condition_is_reverted_by_the_next_run(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     slug, reverted = "icmp_dropped_at_gateway", []
     monkeypatch.setattr(injection, "revert", lambda condition, *_, **__: reverted.append(condition.slug))
     with journal.write_entry(tmp_path, slug, {"parts": [{"was": {}, "held": []}] * 2}):

@@ -34,7 +34,9 @@ def test_pods_of_a_workload_with_the_same_name_prefix_are_not_counted(
     assert shown(monkeypatch, "operator-webhook-84959c9bc7-5w6dt", wanted=0)
 
 
-def test_a_pod_that_is_still_there_is_counted(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_pod_count_symptom_is_absent_while_the_count_differs_from_the_expected_one(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     assert not shown(monkeypatch, "operator-78fd69fdff-5d2zg", wanted=0)
     assert not shown(monkeypatch, wanted=1)
 

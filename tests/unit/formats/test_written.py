@@ -97,7 +97,7 @@ def test_a_zone_may_expire_after_more_than_a_month(tmp_path):
     assert load(tmp_path / "home.toml").dns.expire == 3_600_000
 
 
-def test_a_bare_address_in_a_pool_is_one_error(read):
+def test_a_pool_address_without_a_prefix_length_is_rejected_with_a_suggestion(read):
     (error,) = errors(read, TEXT + '[[pools]]\nname = "a"\naddresses = ["10.0.3.2"]\nauto_assign = true')
     assert error.allowed.endswith('"10.0.3.2/32"')
 

@@ -178,7 +178,7 @@ def test_an_invalid_file_has_no_contexts(tmp_path):
     assert (contexts.read_contexts([file]), contexts.read_context([file])) == ([], None)
 
 
-def test_a_pipe_is_left_for_the_command(tmp_path):
+def test_a_kubeconfig_pipe_is_not_consumed_before_the_command_reads_it(tmp_path):
     content = write(tmp_path / "config", HOME, current="home").read_bytes()
     reader, writer = os.pipe()
     os.write(writer, content)

@@ -72,7 +72,7 @@ def test_without_an_allowed_context_the_command_sees_no_cluster(file):
         assert read(Path(environment["KUBECONFIG"])) == document()
 
 
-def test_the_first_allowed_context_is_current_and_its_entries_win(tmp_path):
+def test_the_first_allowed_context_becomes_current_and_wins_name_conflicts(tmp_path):
     allowed = [
         *load(tmp_path / "a", entries("a", cluster_name="default", user_name="default")),
         *load(tmp_path / "b", entries("b", cluster_name="default", user_name="default")),
@@ -89,7 +89,9 @@ def test_the_first_allowed_context_is_current_and_its_entries_win(tmp_path):
 @pytest.mark.parametrize(
     ("value", "is_redirected"), [("config", True), ("other", False), ("config:other", False), ("", False)]
 )
-def test_a_variable_is_redirected_only_if_it_names_the_users_files(variable, value, is_redirected, file):
+def test_a_variable_is_redirected_only_if_it_points_to_the_users_kubeconfig(
+    variable, value, is_redirected, file
+):
     given = {variable: value, "KUBECONFIG": str(file), "EDITOR": "vi"}
     with isolate(file, environment=given) as environment:
         private = environment["KUBECONFIG"]
@@ -126,7 +128,7 @@ def test_an_unchanged_private_kubeconfig_does_not_undo_the_users_edit(file):
     assert read(file) == document(REBUILT, current="home")
 
 
-def test_the_kubeconfig_of_a_running_command_is_merged_by_recover(file, state):
+def test_recover_merges_the_private_kubeconfig_left_by_a_command_that_kept_running(file, state):
     (state / "other").mkdir()
     (state / "clusterspec-kubeconfig-1-unwritten").mkdir()
     with isolate(file, state_directory=state, is_running=lambda: True) as environment:
@@ -235,34 +237,36 @@ FOLLOWED = {
 
 
 @pytest.mark.parametrize(("allowed", "written", "expected"), FOLLOWED.values(), ids=FOLLOWED)
-def test_the_private_kubeconfig_follows_only_the_rebuilt_cluster(allowed, written, expected, file, follower):
+def test_follow_mode_copies_only_the_rebuilt_cluster_into_the_private_kubeconfig(
+    allowed, written, expected, file, follower
+):
     with isolate(file, allowed, follow=True) as environment:
         follower.run(lambda: write(file, *written[0], current=written[1]))
         assert summarize(environment["KUBECONFIG"]) == expected
     assert follower.calls == ["start", "stop", "join"]
 
 
-def test_another_user_of_a_server_with_the_same_ca_is_not_followed(file, follower):
+def test_follow_mode_ignores_another_context_with_the_same_ca(file, follower):
     home = entries("home", cluster_entry=NEW_CA)
     with isolate(write(file, home), follow=True) as environment:
         follower.run(lambda: write(file, home, entries("new", cluster_entry=NEW_CA)))
         assert summarize(environment["KUBECONFIG"]) == UNCHANGED
 
 
-def test_following_continues_after_a_missing_file_and_a_first_change(file, follower):
+def test_follow_mode_continues_after_the_file_is_deleted_and_rewritten(file, follower):
     again = entries("home", user_entry=user("rebuilt-again"))
     with isolate(file, follow=True) as environment:
         follower.run(file.unlink, lambda: write(file, REBUILT), lambda: None, lambda: write(file, again))
         assert summarize(environment["KUBECONFIG"])[1]["home"][1] == "guard-token-rebuilt-again"
 
 
-def test_following_stops_when_the_command_writes_its_private_kubeconfig(file, follower):
+def test_follow_mode_stops_when_the_command_writes_its_private_kubeconfig(file, follower):
     with isolate(file, follow=True) as environment:
         private = Path(environment["KUBECONFIG"])
         follower.run(lambda: write(private, entries("new"), current="new"), lambda: write(file, REBUILT))
         assert summarize(private)[0] == "new"
 
 
-def test_the_users_files_are_not_followed_by_default(file, follower):
+def test_follow_mode_is_disabled_by_default(file, follower):
     with isolate(file):
         assert follower.calls == []

@@ -162,7 +162,7 @@ def test_an_entry_stays_in_its_file_and_a_new_one_goes_to_the_first_existing_fil
     assert not (tmp_path / "missing").exists()
 
 
-def test_the_first_file_decides_whether_a_shared_entry_differs(tmp_path):
+def test_a_name_conflict_is_evaluated_against_the_first_file_that_defines_the_entry(tmp_path):
     first = write(tmp_path / "a", HOME, WORK)
     second = write(tmp_path / "b", {"user": {"work-user": user("new")}})
     merge(tmp_path, [first, second], [entries("new", user_name="work-user")])
@@ -182,12 +182,12 @@ def test_without_an_existing_file_the_first_is_created_for_its_owner_only(tmp_pa
     assert not (tmp_path / "b").exists()
 
 
-def test_without_files_nothing_is_written(tmp_path):
+def test_nothing_is_written_if_the_list_of_kubeconfig_files_is_empty(tmp_path):
     merge(tmp_path, [], [NEW], "new", allowed=())
     assert [path.name for path in tmp_path.iterdir()] == ["private"]
 
 
-def test_a_symbolic_link_to_the_kubeconfig_stays(tmp_path):
+def test_merging_keeps_a_symlink_to_the_kubeconfig_and_updates_its_target(tmp_path):
     (link := tmp_path / "link").symlink_to(write(tmp_path / "config", HOME, current="home"))
     merge(tmp_path, [link], [REBUILT], "home")
     assert link.is_symlink()

@@ -94,7 +94,9 @@ def rule(verb, resource, *names, group=""):
         ([ANONYMOUS], rule("*", "*"), SHIPPED, "problem"),
     ],
 )
-def test_a_grant_is_a_problem_only_if_it_writes_or_reads_secrets(subjects, granted, metadata, level):
+def test_a_broad_rbac_grant_is_a_problem_only_if_it_allows_writes_or_reading_secrets(
+    subjects, granted, metadata, level
+):
     site = Site("shop")
     of_cluster(site, RBAC, "ClusterRole", "own", rules=[granted])
     reference = {"kind": "ClusterRole", "name": "own"}

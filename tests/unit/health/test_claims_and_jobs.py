@@ -21,7 +21,7 @@ def bound_volume(site, claim, **metadata):
     volume["metadata"] |= metadata
 
 
-def test_a_pvc_with_an_empty_class_names_the_pvc_that_holds_its_pv():
+def test_a_pending_pvc_without_a_class_names_the_pvc_that_the_matching_pv_is_bound_to():
     site = Site("shop")
     bound_volume(site, "other")
     failures.claim(site, "Pending", storageClassName="")
@@ -32,7 +32,7 @@ def test_a_pvc_with_an_empty_class_names_the_pvc_that_holds_its_pv():
     )
 
 
-def test_a_stuck_pvc_is_not_reported_again_as_its_pv():
+def test_the_pv_of_a_pvc_stuck_terminating_is_not_reported_separately():
     site = Site("shop")
     bound_volume(site, "data", **deleted(600, "kubernetes.io/pv-protection"))
     site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted(600, "example.org/snapshot"))
@@ -116,7 +116,7 @@ def test_a_missed_run_is_detected_for_every_schedule_syntax(schedule):
     assert names(site) == ["CronJob shop/backup: ScheduleMissed"]
 
 
-def test_a_job_that_always_takes_hours_may_skip_starts():
+def test_skipped_starts_are_not_reported_for_a_cron_job_whose_jobs_always_take_hours():
     site = Site("shop")
     done = {**said("Complete", "True"), "startTime": ago(20000), "completionTime": ago(9000)}
     site.add("Job", "sync-1", done, site.owned("CronJob", "sync"))

@@ -28,7 +28,7 @@ def refused(kind: Any, raw: object) -> str:
     [("500ms", 0.5), ("1s", 1.0), ("2.5s", 2.5), ("2m", 120.0), ("1.5h", 5400.0)],
     ids=str,
 )
-def test_a_duration_is_a_number_and_a_unit(raw: str, seconds: float) -> None:
+def test_a_number_with_a_unit_is_parsed_as_seconds(raw: str, seconds: float) -> None:
     assert parse(kinds.Duration, raw) == pytest.approx(seconds)
 
 
@@ -108,7 +108,7 @@ def test_valid_domain_is_accepted(raw: str) -> None:
     assert parse(kinds.Domain, raw) == raw
 
 
-def test_a_domain_is_read_in_lower_case() -> None:
+def test_a_domain_is_converted_to_lower_case() -> None:
     assert parse(kinds.Domain, "Home.example.org") == "home.example.org"
 
 

@@ -96,7 +96,7 @@ BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}, *a{n}]\n" for 
     ],
     ids=lambda each: each[:12],
 )
-def test_a_broken_file_is_refused_with_the_cause(home, text, said):
+def test_an_invalid_kubeconfig_is_rejected_with_the_reason_and_without_its_token(home, text, said):
     (home / "config").write_text(text)
     with pytest.raises(UserError, match=said) as raised:
         kubeconfig.find(home / "config")

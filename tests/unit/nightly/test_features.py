@@ -112,7 +112,7 @@ def test_a_feature_is_up_only_if_all_its_scenarios_passed(config, watchers, verd
     }
 
 
-def test_a_pass_in_an_unreliable_run_is_no_success(config, watchers):
+def test_a_pass_in_an_unreliable_run_is_reported_as_unknown(config, watchers):
     report(config, ALL_PASS, doubt="The fault was not detected.")
     assert watchers.results[0][1].startswith("apps/wiki is unknown: login: unknown: The fault was not")
     assert {*read_metric(config, "scenario_success").values()} == {0}
@@ -188,13 +188,13 @@ def test_monitor_of_an_unknown_feature_is_reported_as_unknown(config, watchers):
     )
 
 
-def test_an_installation_reports_no_result_for_a_feature(config, watchers):
+def test_the_first_heartbeat_at_installation_sends_no_feature_results(config, watchers):
     config.out.mkdir()
     results = channels.send_first_heartbeat(config)
     assert (results["features"][:9], results["heartbeat"], watchers.results) == ("not tried", "works", [])
 
 
-def test_a_whole_push_url_does_not_turn_a_failure_into_a_success(watchers):
+def test_query_parameters_in_a_push_url_do_not_turn_a_failure_into_a_success(watchers):
     for kind, path in (
         ("uptime-kuma", f"api/push/{PUSH_TOKEN}?status=up&ping="),
         ("healthchecks", f"{CHECK}?a=1"),

@@ -141,7 +141,9 @@ def with_journeys(folder, provider):
 
 
 @pytest.mark.parametrize("provider", ["existing", "none"])
-def test_journeys_get_their_own_units_and_the_credentials_of_the_nightly_run(write, tmp_path, provider):
+def test_journeys_get_their_own_systemd_units_and_the_credentials_of_the_nightly_run(
+    write, tmp_path, provider
+):
     file = with_journeys(tmp_path / "mine", provider)
     status, said = write(file, "--scenario=apps/wiki", "--every=5m")
     assert (status, "apps/wiki: In Uptime Kuma, set the heartbeat interval to 2100 s" in said) == (0, True), (

@@ -94,7 +94,7 @@ def published(out: Path) -> str:
     return made.id
 
 
-def test_complete_documents_are_copied(tmp_path: Path) -> None:
+def test_complete_reports_are_copied_to_the_publishing_folder(tmp_path: Path) -> None:
     pages = tmp_path / "pages"
     pages.mkdir()
     name = published(tmp_path / "out")
@@ -174,7 +174,7 @@ def test_upgrade_verdict_follows_from_the_difference_between_runs(
     assert said.startswith(reason)
 
 
-def test_a_failure_is_red_without_pins_and_leads_with_its_observation() -> None:
+def test_a_failure_without_pins_is_red_and_is_listed_as_the_first_reason() -> None:
     cause = Cause(
         "Secret wiki/db", "KeyMissing", "it has no key url", "Add it", affects=("wiki.example.org",)
     )

@@ -25,7 +25,7 @@ def with_window(folder: Path, keys: str) -> Inventory:
 
 
 @pytest.mark.parametrize("end", ["2027-01-09T19:00:00Z", '"2027-01-09 14:00-05:00"'])
-def test_run_that_overlaps_a_maintenance_window_is_in_the_window(tmp_path: Path, end: str) -> None:
+def test_run_that_partly_overlaps_a_maintenance_window_counts_as_inside_it(tmp_path: Path, end: str) -> None:
     inventory = with_window(tmp_path, f"start = {START}\nend = {end}")
     (window,) = inventory.nightly.maintenance
     nights = [(-9, -1), (-9, 0), (60, 120), (7199, 9000), (7200, 9000)]

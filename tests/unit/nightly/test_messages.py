@@ -51,7 +51,9 @@ def test_oversized_message_is_truncated_and_escaped_for_each_chat_service(chats:
     assert not ACTIVE.search(said)
 
 
-def test_both_heartbeats_get_the_first_reasons_and_the_problems(watchers: Services) -> None:
+def test_healthchecks_and_gatus_get_the_first_failure_reasons_and_the_channel_errors(
+    watchers: Services,
+) -> None:
     problems = ("The issues failed.",)
     heartbeat.report_outcome(
         Heartbeat("healthchecks", watchers.url, "a"), Secret("a", CHECK), WORST, problems

@@ -139,7 +139,7 @@ def test_a_login_portal_in_a_foreign_domain_is_not_contacted(visit: Visit, serve
     ]
 
 
-def test_a_link_to_a_provider_that_fails_is_an_outage(visit: Visit) -> None:
+def test_a_login_link_that_ends_in_a_server_error_is_an_outage(visit: Visit) -> None:
     login = {FRONT: page('<a href="/login">Sign in</a>'), f"{FRONT}login": page(BUTTON)}
     entrance = visit({**login, f"{FRONT}oauth2/start": page("oops", 500)}).entrance(FRONT)
     assert (

@@ -51,7 +51,7 @@ class Cluster:
         return self.objects[path]["items"]
 
 
-def test_a_missing_cron_job_is_none() -> None:
+def test_a_cron_job_is_read_and_a_missing_one_returns_none() -> None:
     path = "/apis/batch/v1/namespaces/kube-system/cronjobs/etcd-snapshot"
     status = {"lastSuccessfulTime": "2025-12-10T08:00:00Z"}
     api: Any = Cluster({path: {"spec": {"schedule": "17 3 * * *", "suspend": True}, "status": status}})
@@ -75,7 +75,7 @@ def test_job_status_has_pod_counts_and_the_failure_reason() -> None:
     assert str(backups.get_job(api, "a", "b")) == "b: 0 succeeded, 1 failed, given up (BackoffLimitExceeded)"
 
 
-def test_the_newest_snapshot_comes_last() -> None:
+def test_snapshots_are_listed_oldest_first() -> None:
     pod = Pod(
         {
             "/bin/sh": (
@@ -131,7 +131,9 @@ def bound(claim: str, **place: Any) -> dict[str, Any]:
         ([bound("c", csi={"driver": "of-another"})], None),
     ],
 )
-def test_finds_the_folder_of_a_local_volume(volumes: list[dict[str, Any]], found: Folder | None) -> None:
+def test_snapshot_directory_is_resolved_from_the_local_volume_of_the_cron_job(
+    volumes: list[dict[str, Any]], found: Folder | None
+) -> None:
     path = "/apis/batch/v1/namespaces/vault/cronjobs/vault-snapshot"
     job = {"spec": {"jobTemplate": {"spec": {"template": {"spec": JOB}}}}}
     api: Any = Cluster({path: job, "/api/v1/persistentvolumes": {"items": volumes}})
@@ -146,7 +148,7 @@ def test_snapshot_directory_is_unknown_without_a_bound_volume() -> None:
         backups.find_snapshot_dir(api, "vault", "vault-snapshot")
 
 
-def test_finds_snapshots_below_the_root_of_a_node() -> None:
+def test_snapshots_on_a_node_are_listed_through_its_root_file_system() -> None:
     node = Pod({"/bin/sh": (0, "vault-1.snap 0 1764288000\n", "")})
     (found,) = backups.list_snapshots_on_node(node, "/v/c")
     assert (found.file, found.size) == ("/proc/1/root/v/c/vault-1.snap", 0)
@@ -163,6 +165,6 @@ def test_finds_snapshots_below_the_root_of_a_node() -> None:
         ("never", None),
     ],
 )
-def test_finds_the_next_run_of_a_schedule(schedule: str, following: datetime | None) -> None:
+def test_the_next_run_is_computed_from_the_cron_schedule(schedule: str, following: datetime | None) -> None:
     now = datetime(2026, 12, 18, 18, tzinfo=UTC)
     assert backups.CronJob(schedule, suspended=False).next_run(now) == following

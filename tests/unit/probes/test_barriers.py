@@ -95,5 +95,5 @@ def test_a_login_path_or_login_html_inside_json_is_not_a_login_page():
         ("Welcome", "<!-- <h1>Welcome</h1> -->", False),
     ],
 )
-def test_text_matches_whole_words(text, body, matches):
+def test_body_text_is_matched_only_as_whole_words(text, body, matches):
     assert body_has_words(Response(200, {}, body.encode()), text) is matches

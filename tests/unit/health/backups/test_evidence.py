@@ -81,7 +81,7 @@ def edited(item, field, age):
         ),
     ],
 )
-def test_formerly_false_passes_have_the_right_state_and_fail_the_requirement(
+def test_samples_that_once_passed_wrongly_get_the_right_state_and_fail_the_requirement(
     capsys, name, status, expected, words
 ):
     file = REPORTED / f"{name}.yaml"

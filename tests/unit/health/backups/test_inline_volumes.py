@@ -58,7 +58,7 @@ def read_states(site):
         ({"csi": {"driver": "smb.csi.k8s.io"}}, {}, "csi:web:data"),
     ],
 )
-def test_writable_persistent_volume_has_a_row_and_no_finding(source, options, name):
+def test_writable_persistent_volume_is_listed_without_a_finding(source, options, name):
     (row,) = table.build_rows(taken(make_site(source, **options)))
     assert (row.kind, row.name, row.state, row.findings) == ("InlineVolume", name, "no backup", ())
 
@@ -78,7 +78,7 @@ def test_writable_persistent_volume_has_a_row_and_no_finding(source, options, na
         ({"emptyDir": {}}, {}),
     ],
 )
-def test_volume_without_application_data_has_no_row(source, options):
+def test_volume_without_application_data_is_not_listed(source, options):
     assert read_states(make_site(source, **options)) == {}
 
 
@@ -93,7 +93,7 @@ def test_volume_without_application_data_has_no_row(source, options):
         ("wiki-pvc-1", host_path("/var/lib/volumes/"), "TZ", 1),
     ],
 )
-def test_directory_of_a_provisioner_has_no_row(name, source, variable, rows):
+def test_volume_of_a_provisioner_helper_pod_is_not_listed(name, source, variable, rows):
     site = Site("storage")
     container = {
         "name": "app",
@@ -105,7 +105,7 @@ def test_directory_of_a_provisioner_has_no_row(name, source, variable, rows):
     assert len(read_states(site)) == rows
 
 
-def test_etcd_of_the_control_plane_has_no_row():
+def test_etcd_data_directory_of_the_control_plane_is_not_listed():
     site = make_site(host_path("/var/lib/etcd"), namespace="kube-system", mountPath="/var/lib/etcd")
     site.item("Pod")["metadata"]["labels"]["component"] = "etcd"
     assert read_states(site) == {}
@@ -140,7 +140,7 @@ def test_source_share_is_not_reported_as_the_destination():
     ("pod", "volume", "state"),
     [("web-0", "data", "backed up"), ("web-5d8f-x2x4z", "data", "backed up"), ("web-0", "tmp", "no backup")],
 )
-def test_velero_upload_must_be_of_this_volume(pod, volume, state):
+def test_velero_upload_counts_only_for_the_volume_that_it_backed_up(pod, volume, state):
     site = make_site(NFS)
     objects.velero(site, defaultVolumesToFsBackup=True)
     labels = {"velero.io/backup-name": objects.velero_run(site, HOUR)}
@@ -173,7 +173,7 @@ def test_removed_backup_is_reported(tmp_path):
     assert row.findings == ("InlineVolume home/hostPath:/srv/wiki: BackupRemoved",)
 
 
-def test_command_prints_path_and_node(tmp_path, monkeypatch, capsys):
+def test_backups_command_prints_the_path_and_node_of_a_host_path_volume(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     health.save(taken(make_site(host_path("/srv/postgres"))), tmp_path / "snapshot.json")
     assert cli.main(["backups", "--snapshot", "snapshot.json"]) == 0

@@ -75,7 +75,7 @@ def test_backup_states_meet_both_accuracy_targets_on_recorded_restores(rows):
     assert score.meets_targets, "\n".join(score.lines())
 
 
-def test_a_row_is_backed_up_if_and_only_if_its_marker_was_restored(rows):
+def test_backed_up_state_agrees_with_the_restore_result_except_in_listed_cases(rows):
     others = {
         (case.tool, case.state): row.state
         for case, row in rows.items()

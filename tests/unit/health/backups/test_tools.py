@@ -102,7 +102,7 @@ def test_one_missed_backup_run_is_tolerated(shop, tool, hours):
 
 
 @pytest.mark.parametrize("tool", TOOLS)
-def test_a_success_of_ten_days_ago_is_overdue(shop, tool):
+def test_a_backup_that_last_succeeded_ten_days_ago_is_overdue(shop, tool):
     build, subject = TOOLS[tool]
     build(shop, last=10 * DAY)
     assert problems(shop) == [f"{subject}: Overdue"]
@@ -114,7 +114,7 @@ def test_a_failed_volsync_mover_is_a_problem(shop):
     assert problems(shop) == ["ReplicationSource shop/web: Failed"]
 
 
-def test_a_manual_volsync_trigger_runs_once_and_no_trigger_runs_continuously(shop):
+def test_volsync_runs_once_with_a_manual_trigger_and_continuously_without_a_trigger(shop):
     source = objects.volsync(shop, last=10 * DAY, trigger={"manual": "once"})
     assert (row(shop).state, problems(shop)) == ("only once", [])
     del source["spec"]["trigger"]
@@ -158,7 +158,7 @@ def test_a_forbidden_backup_kind_makes_the_backup_state_unknown(shop):
     assert ([row.state for row in table.build_rows(snapshot)], problems(snapshot)) == (["unknown"], [])
 
 
-def test_kopiur_selects_by_labels_and_needs_its_repository(shop):
+def test_a_pvc_that_kopiur_selects_by_label_is_failing_if_the_repository_is_missing(shop):
     objects.claim(shop, "chosen", labels={"backup": "yes"})
     selector = {
         "labelSelector": {"matchLabels": {"backup": "yes"}},
@@ -264,7 +264,7 @@ def test_a_pvc_newer_than_the_last_velero_run_is_not_yet_backed_up(site):
     assert (row(site).state, problems(site, promised_backups={"*": DAY})) == ("not yet", [])
 
 
-def test_a_failed_velero_run_is_one_problem(shop):
+def test_a_failed_velero_run_is_reported_as_a_single_problem(shop):
     velero_with_files(shop, 10 * DAY)
     name = objects.velero_run(shop, HOUR, "PartiallyFailed")
     assert problems(shop) == [f"Backup velero/{name}: PartiallyFailed"]
@@ -306,7 +306,9 @@ def test_a_database_backup_is_overdue_by_its_last_success_and_not_its_last_start
         ("Ready", "backed up", []),
     ],
 )
-def test_only_the_archiving_condition_of_a_database_fails_its_backup(site, failing, state, expected):
+def test_only_a_failing_archiving_condition_marks_a_database_backup_as_failing(
+    site, failing, state, expected
+):
     site.add("Secret", "s3", data={"id": "eA=="})
     objects.postgres(site, status={"lastSuccessfulBackup": ago(HOUR)}, backup=STORE)
     said = {

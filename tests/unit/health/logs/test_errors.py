@@ -185,7 +185,7 @@ def test_a_warning_event_is_reported_only_if_it_is_frequent_and_ongoing(count, f
     ("text", "seconds", "requests", "goes_on"),
     [(REFUSED, 600, 2, True), (REFUSED, 30, 2, False), ("uploaded part 17", 600, 1, False)],
 )
-def test_a_flood_of_errors_is_read_far_enough_back(text, seconds, requests, goes_on):
+def test_more_log_lines_are_requested_if_errors_fill_the_first_response(text, seconds, requests, goes_on):
     asked = []
 
     def read(**query):

@@ -49,11 +49,11 @@ def test_each_unread_log_is_saved_with_its_reason(answer, expected):
 
 
 @pytest.mark.parametrize("answer", [(400, "container is waiting to start"), (404, 'pods "web0-0" not found')])
-def test_a_log_that_does_not_exist_is_not_unread(answer):
+def test_a_log_that_does_not_exist_is_not_counted_as_unread(answer):
     assert with_answers(site_with(1), Answering(lambda *_: answer)).unread_logs == ()
 
 
-def test_a_kubelet_that_does_not_answer_is_waited_for_once():
+def test_log_requests_to_a_kubelet_stop_after_the_first_timeout():
     api = Answering(lambda *_: TimedOut(10))
     assert len(with_answers(site_with(40), api).unread_logs) == 40
     assert len(api.asked) <= excerpts.MAX_CONCURRENT_REQUESTS
@@ -84,7 +84,7 @@ def test_logs_are_counted_as_unread_when_log_collection_is_disabled():
     ],
     ids=["long lines, which the kubelet cuts", "a deep stack"],
 )
-def test_the_cause_of_a_crash_is_among_the_lines_that_are_kept(lines):
+def test_a_shortened_crash_log_keeps_the_line_with_the_cause(lines):
     def kubelet(_pod, options):
         return "".join(f"{line}\n" for line in lines[-int(options["tailLines"]) :])[
             : int(options["limitBytes"])

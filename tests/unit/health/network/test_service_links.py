@@ -77,7 +77,7 @@ def test_a_missing_service_and_an_exhausted_quota_are_one_finding(crashes):
     assert "ResourceQuota shop/team" not in finding.effects
 
 
-def test_a_quota_that_refuses_pods_is_one_problem():
+def test_a_quota_that_rejects_pods_is_reported_as_a_single_problem():
     site = Site("shop")
     site.add("ResourceQuota", "team", {"hard": {"pods": "1"}, "used": {"pods": "1"}})
     refusal = (

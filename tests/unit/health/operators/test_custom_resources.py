@@ -333,14 +333,14 @@ def unserved_gateway(age):
     )
 
 
-def test_a_class_without_a_controller_is_the_cause_of_its_gateway_and_routes():
+def test_a_gateway_class_without_a_controller_is_the_root_cause_for_its_gateway_and_routes():
     (cause,) = health.find_root_causes(snapshot_of(*unserved_gateway(HOUR)))
     assert str(cause.finding.object) == "GatewayClass one"
     assert cause.finding.message.endswith("it names the controller a.example/b")
     assert {finding.object.kind for finding in cause.symptoms} == {"Gateway", "HTTPRoute"}
 
 
-def test_a_new_gateway_has_a_grace_period():
+def test_a_new_gateway_is_not_reported_during_its_grace_period():
     assert verdicts(*unserved_gateway(5)) == []
 
 
@@ -382,7 +382,7 @@ def test_an_offline_optional_node_and_its_longhorn_node_are_not_reported(optiona
         ("VerticalPodAutoscaler", ["gone"], ["warning TargetNotFound"]),
     ],
 )
-def test_an_absent_target_is_a_problem_if_a_policy_protects_nothing(kind, names, found):
+def test_a_missing_policy_target_is_a_problem_if_the_policy_protects_nothing(kind, names, found):
     targets = [{"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "name": name} for name in names]
     assert verdicts(make(ROUTE), make(f"a.example/{kind}", spec={"targetRefs": targets})) == found
 

@@ -39,7 +39,7 @@ def test_every_shipped_entry_names_repository_file_and_version():
         (HEAD + 'ignore = "status.x"\n' + HEAD + 'balances = "one"', "number 2: balances takes two labels"),
     ],
 )
-def test_a_bad_file_gets_one_error_that_names_the_cause(tmp_path, written, error):
+def test_an_invalid_operator_file_is_rejected_with_its_path_and_the_reason(tmp_path, written, error):
     path = tmp_path / "mine.toml"
     path.write_text(written)
     with pytest.raises(descriptions.BadOperatorFile) as raised:

@@ -24,7 +24,7 @@ def test_a_helm_release_reports_its_original_error(summary):
 
 
 @pytest.mark.parametrize(("seconds", "expected"), [(7200, "Unknown plugin"), (0, "exit status 2")])
-def test_a_lasting_outage_outweighs_a_failed_backup(seconds, expected):
+def test_a_lasting_database_outage_is_reported_instead_of_its_failed_backup(seconds, expected):
     conditions = (
         "Ready False ClusterIsNotReady Cluster Is Not Ready",
         "LastBackupSucceeded False LastBackupFailed exit status 2",
@@ -46,7 +46,7 @@ def test_a_lasting_outage_outweighs_a_failed_backup(seconds, expected):
     ],
     ids=["JSON", "middle", "request id", "Java", "Go"],
 )
-def test_shortening_keeps_the_reason(template):
+def test_a_shortened_message_keeps_the_failure_reason(template):
     message = shorten_message(f"container app logs: {to_single_line(template)}")
     assert "REASON" in message
     assert len(message) < 290

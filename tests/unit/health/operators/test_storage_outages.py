@@ -32,7 +32,7 @@ def build_ceph(check, message="12 pgs inactive", health="HEALTH_WARN", seconds=3
         ("TOO_FEW_OSDS", "OSD count 2 < osd_pool_default_size 3", 3600, "warning HealthWarn"),
     ],
 )
-def test_ceph_is_rated_by_impact(check, message, seconds, expected):
+def test_the_severity_of_a_ceph_health_check_depends_on_its_impact(check, message, seconds, expected):
     assert verdicts(build_ceph(check, message, seconds=seconds)) == [expected]
 
 
@@ -57,14 +57,16 @@ def build_failed_mount(driver, volume_name="pv-data", reason="FailedMount"):
         ("nfs.csi.k8s.io", "pv-data", "PG_AVAILABILITY", "HEALTH_WARN", False),
     ],
 )
-def test_ceph_explains_only_the_mounts_that_it_blocks(driver, volume_name, check, health, is_explained):
+def test_ceph_is_the_root_cause_only_of_the_mounts_that_it_blocks(
+    driver, volume_name, check, health, is_explained
+):
     site = build_failed_mount(driver, volume_name)
     site.items.append(build_ceph(check, health=health))
     expected = {"CephCluster"} if is_explained else {"CephCluster", "Deployment"}
     assert {cause.object.kind for cause in causes(site)} == expected
 
 
-def test_a_faulted_longhorn_volume_explains_its_attachment():
+def test_a_faulted_longhorn_volume_is_the_root_cause_of_its_failed_attachment():
     site = build_failed_mount("driver.longhorn.io", reason="FailedAttachVolume")
     objects.longhorn(site)
     site.item("Volume")["status"]["robustness"] = "faulted"

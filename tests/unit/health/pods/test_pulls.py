@@ -104,7 +104,7 @@ def test_a_permanent_pull_error_gets_no_grace_period():
 
 
 @pytest.mark.parametrize(("count", "levels"), [(1, []), (4, ["warning"])])
-def test_a_sandbox_that_keeps_failing_is_a_warning_within_its_grace(count, levels):
+def test_repeated_sandbox_failures_are_a_warning_during_the_grace_period(count, levels):
     site = Site("shop")
     site.workload("web", creating(20))
     site.warn("FailedCreatePodSandBox", "no IP addresses available in range set", count=count)

@@ -76,7 +76,7 @@ def test_only_optional_nodes_may_differ_from_the_inventory(site):
     ]
 
 
-def test_flux_reports_only_its_own_controllers(site):
+def test_the_flux_scenario_reports_only_flux_controllers(site):
     site.workload("source-controller", replicas=0)
     site.workload("kustomize-controller", crashing())
     site.workload("wiki", crashing())
@@ -96,7 +96,7 @@ def test_the_stores_scenario_reports_only_secret_stores(site):
     assert problems(site, "stores") == ["SecretStore shop/vault: InvalidProviderConfig"]
 
 
-def test_a_terminating_pvc_in_use_is_a_finding_and_a_fact(site):
+def test_a_terminating_pvc_in_use_is_reported_as_stuck_and_listed_as_terminating(site):
     deleted = {"deletionTimestamp": ago(5), "finalizers": ["kubernetes.io/pvc-protection"]}
     site.add("PersistentVolumeClaim", "data", {"phase": "Bound"}, deleted, spec={})
     site.workload("web", READY, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}])

@@ -280,7 +280,7 @@ def test_a_full_node_that_holds_the_volume_is_reported_as_a_capacity_problem():
     assert cause.message.endswith("is on east; container app requests memory 6Gi")
 
 
-def test_a_scheduler_that_is_down_is_one_cause():
+def test_a_scheduler_that_is_down_is_the_only_root_cause_of_pending_pods():
     site = Site("shop")
     no_pod_is_looked_at(site)
     assert names(site) == ["Lease kube-system/kube-scheduler: SchedulerDown"]

@@ -127,7 +127,7 @@ def test_the_inferred_clock_flag_survives_saving(tmp_path):
     assert health.from_json(health.to_json(bundle(tmp_path, {}))).clock_inferred
 
 
-def test_manifests_are_refused(tmp_path):
+def test_manifests_without_a_status_are_rejected_as_a_snapshot(tmp_path):
     site = Site("shop")
     site.web()
     site.item("Deployment")["status"] = {}

@@ -226,7 +226,7 @@ def test_skipped_content_is_saved_and_printed(tmp_path, capsys):
     assert "1 file: no Kubernetes object, and no log of a container (inspection-report/k8s/get-all)" in said
 
 
-def test_an_empty_list_says_that_a_namespace_has_no_such_object(tmp_path):
+def test_an_empty_list_proves_that_an_object_is_missing_only_in_its_namespace(tmp_path):
     items = [item for item in cluster(READY) if item["kind"] != "ConfigMap"]
     snapshot = loaded(tmp_path, sosreport(items)[0])
     assert snapshot.lacks(health.Ref("ConfigMap", "shop", "web"))
@@ -241,7 +241,7 @@ def test_manifests_are_refused_even_if_a_crd_has_an_empty_status(tmp_path):
         loaded(tmp_path, {"cni.yaml": MANIFESTS + definition})
 
 
-def test_objects_without_a_uid_are_read_if_none_has_one(tmp_path):
+def test_objects_without_a_uid_are_read_if_no_object_in_the_file_has_one(tmp_path):
     site = Site("shop")
     site.web(READY)
     snapshot = loaded(tmp_path, json.dumps(site.items))

@@ -101,7 +101,9 @@ def test_a_dump_truncated_in_a_log_keeps_the_complete_lines(tmp_path, write, end
         ("", "==== START logs for cont", "unknown", 0),
     ],
 )
-def test_text_around_the_objects_is_counted(tmp_path, write, before, after, verdict, lines):
+def test_non_object_lines_around_the_objects_are_counted_as_skipped(
+    tmp_path, write, before, after, verdict, lines
+):
     items = cluster(READY)
     snapshot = loaded(tmp_path, before + write(listed(items)) + after)
     assert (len(snapshot.objects), colour(snapshot)) == (len(items), verdict)

@@ -59,12 +59,12 @@ def write_dump(tmp_path):
         ('"phase"', '"initContainerStatuses": null, "phase"'),
     ],
 )
-def test_an_unambiguous_value_is_converted(write_dump, original, replacement):
+def test_a_value_of_the_wrong_type_is_converted_if_it_is_unambiguous(write_dump, original, replacement):
     expected = health.load(write_dump()).objects
     assert health.load(write_dump(original, replacement)).objects == expected
 
 
-def test_a_saved_snapshot_is_converted_too(write_dump):
+def test_values_of_the_wrong_type_are_also_converted_in_a_saved_snapshot(write_dump):
     snapshot = health.load(write_dump())
     assert health.load(write_dump(": 9", ': "9"', health.to_json(snapshot))).objects == snapshot.objects
 
@@ -81,7 +81,7 @@ def test_a_saved_snapshot_is_converted_too(write_dump):
         ('"2025-01-01T00:00:00Z"', "5", "metadata.creationTimestamp is an integer; expected a timestamp"),
     ],
 )
-def test_an_unconvertible_value_is_one_error_that_names_the_field(
+def test_an_unconvertible_value_is_a_usage_error_that_names_the_field(
     write_dump, capsys, original, replacement, message
 ):
     assert main(["check", f"--snapshot={write_dump(original, replacement)}"]) == 4
@@ -95,7 +95,7 @@ def test_a_redacted_value_is_not_a_type_error(write_dump):
     assert list(health.load(dump).objects) == ["Pod shop/web"]
 
 
-def test_a_custom_resource_may_have_its_own_types():
+def test_custom_resource_fields_are_not_forced_to_the_types_of_core_kinds():
     spec = {"suspend": "false", "replicas": {"min": 1}, "ports": 1}
     item = {
         "apiVersion": "example.org/v1",

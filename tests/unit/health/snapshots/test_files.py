@@ -148,7 +148,7 @@ def test_saving_a_snapshot_to_a_dash_is_rejected(capsys):
         (None, "No such file"),
     ],
 )
-def test_a_bad_file_is_one_error(tmp_path, capsys, content, said):
+def test_an_invalid_snapshot_file_is_a_usage_error_with_the_reason(tmp_path, capsys, content, said):
     if content is not None:
         (tmp_path / "file").write_text(content)
     assert main(["check", f"--snapshot={tmp_path}/file"]) == 4

@@ -41,7 +41,7 @@ def test_formatted_url_omits_tokens_and_keeps_plain_parameters(rest, expected):
         ("expected <name>", "expected <name>"),
     ],
 )
-def test_an_error_body_is_quoted_as_its_message(body, expected):
+def test_the_error_message_is_extracted_from_a_response_body(body, expected):
     assert " ".join(extract_error_text(body).split()) == expected
 
 
