@@ -80,7 +80,7 @@ def test_a_body_that_cannot_be_decompressed_is_not_checked(here, talking):
 
 @pytest.mark.parametrize(("opening", "closing"), [("[", "]"), ('{"a":', "}")])
 @pytest.mark.parametrize("load", [load_json, load_first_json])
-def test_json_may_have_100_levels(opening, closing, load):
+def test_json_nested_deeper_than_100_levels_is_rejected(opening, closing, load):
     assert load(f"{opening * 100}1{closing * 100}")
     for depth in (101, 100_000):
         with pytest.raises(JsonTooDeep, match="limit of 100 levels"):

@@ -65,7 +65,7 @@ def ask(api, method="GET"):
     return getattr(reply, "status", reply)
 
 
-def test_a_connection_is_kept_until_the_last_burst_ends(server):
+def test_a_connection_is_reused_until_the_outermost_burst_ends(server):
     api, counts = server(*[answers] * 6)
     with api.burst:
         ask(api)

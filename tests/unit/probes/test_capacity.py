@@ -92,7 +92,7 @@ def test_nearly_full_quotas_address_pools_and_pod_ranges_are_reported():
     ]
 
 
-def test_etcd_has_its_default_quota_unless_it_reports_one():
+def test_etcd_usage_is_compared_with_the_default_quota_unless_the_member_reports_one():
     states = {
         "a": Status("1", "1", "3.5", database_bytes=1900 * 2**20),
         "b": Status("2", "1", "3.6", database_bytes=1900 * 2**20, quota_bytes=8 * 2**30),

@@ -35,7 +35,7 @@ def api(pods: list[Any]) -> Any:
     return SimpleNamespace(get=lambda *_asked: found, list=lambda *_asked, **_how: pods, vantage=HERE)
 
 
-def test_reads_the_coredns_configuration_and_the_forward_address_of_a_zone() -> None:
+def test_coredns_configuration_and_zone_forward_address_are_read_from_a_running_pod() -> None:
     found = corefile.cluster_dns(api(PODS), "kube-system")
     assert (found.image, found.node) == ("dns:1", "b")
     assert found.measured.startswith(COREFILE)

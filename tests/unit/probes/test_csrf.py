@@ -54,19 +54,19 @@ def rejection(monkeypatch):
 
 
 @pytest.mark.usefixtures("rejection")
-def test_a_rejection_does_not_prove_that_an_application_denies_access(here):
+def test_a_csrf_rejection_does_not_prove_that_an_application_denies_access(here):
     gitea = session.Session("gitea", "git.test", here, None)
     with pytest.raises(CannotObserve, match="CSRF protection"):
         list(gitea.check_denied("a guest", "delete it", "DELETE", "/repository", ""))
 
 
 @pytest.mark.usefixtures("rejection")
-def test_a_rejection_does_not_prove_that_a_default_password_is_wrong(here):
+def test_a_csrf_rejection_does_not_prove_that_a_default_password_is_wrong(here):
     with pytest.raises(CannotObserve, match="CSRF protection"):
         Visitor(Ref("Host", "", "wiki.test"), "wiki.test", here).data("/login", {"password": "admin"})
 
 
-def test_a_rejection_is_neither_a_login_nor_a_missing_permission(rejection):
+def test_a_csrf_rejection_is_classified_as_neither_a_login_page_nor_a_denial(rejection):
     assert barriers.detect_barrier("https://wiki.test/", (), rejection).kind == "unclear"
     page = walk.Page("https://sso.test/", 403, {}, rejection.text)
     assert [provider.refusal(page).why for provider in (authentik, keycloak)] == ["", ""]

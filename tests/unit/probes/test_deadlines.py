@@ -42,7 +42,7 @@ def decide_verdict(error: BaseException) -> Verdict:
 
 
 @pytest.mark.parametrize(("text", "load"), [("9.1 5.0 2.0 25/900 77\n", 12), ("0 0 0 0/0 0", 0), ("", 0)])
-def test_load_is_the_current_run_queue(
+def test_host_load_is_the_number_of_runnable_tasks_per_cpu(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, text: str, load: int
 ) -> None:
     monkeypatch.setattr(os, "cpu_count", lambda: 2)
@@ -150,7 +150,7 @@ def test_concurrency_falls_with_the_load_and_recovers(host: BusyHost) -> None:
         assert fixed.can_start(5)
 
 
-def test_other_clusters_keep_wall_clock_timeouts(host: BusyHost) -> None:
+def test_timeouts_are_not_extended_if_load_compensation_is_disabled(host: BusyHost) -> None:
     host.set_slowdown(30, 600)
     deadlines.set_compensation(enabled=False)
     assert deadlines.scale_timeout(10) == deadlines.compute_cap(10) == 10

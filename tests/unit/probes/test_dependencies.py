@@ -91,7 +91,7 @@ def needs(listed: Listed) -> Needs:
     return dependencies.build_graph(api, NAMESPACES)
 
 
-def test_an_application_depends_on_vault_and_the_root_certificate() -> None:
+def test_dependencies_of_an_application_include_indirect_ones_such_as_vault_and_the_root_ca() -> None:
     found = needs(platform())
     assert found.workloads("gitea") == ("Deployment gitea/gitea",)
     assert {

@@ -100,13 +100,13 @@ def test_a_tcp_query_returns_the_records(here: LocalVantage, tcp: int) -> None:
     assert found.data("SOA") == tuple(ZONE["example.", "SOA"])
 
 
-def test_uses_tcp_where_the_vantage_point_has_no_udp(tcp: int) -> None:
+def test_a_query_uses_tcp_if_the_vantage_point_has_no_udp(tcp: int) -> None:
     found = probe.query(TcpOnly(), "127.0.0.1", "www.example", "A", port=tcp)
     assert isinstance(found, probe.Answer)
     assert (found.records, found.transport) == (ANSWER.records, "tcp")
 
 
-def test_returns_the_transports_of_a_vantage_point(here: LocalVantage) -> None:
+def test_udp_is_listed_as_a_transport_only_for_vantage_points_that_support_it(here: LocalVantage) -> None:
     assert probe.transports(here) == {"TCP", "UDP"}
     assert probe.transports(TcpOnly()) == {"TCP"}
     assert probe.transports(ExecVantage("the VPS", ("ssh", "vps"), joined=True)) == {"TCP"}
@@ -119,7 +119,7 @@ def test_nxdomain_is_returned_as_an_answer(here: LocalVantage, udp: int) -> None
     assert found.authority == (f"example. SOA {ZONE['example.', 'SOA'][0]}",)
 
 
-def test_a_truncated_reply_is_returned(here: LocalVantage, udp: int) -> None:
+def test_a_truncated_reply_is_returned_with_its_truncation_flag(here: LocalVantage, udp: int) -> None:
     found = probe.query(here, "127.0.0.1", "big.example", "TXT", port=udp)
     assert isinstance(found, probe.Answer)
     assert found.truncated

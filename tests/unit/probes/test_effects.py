@@ -33,7 +33,7 @@ def test_metric_selectors_are_extracted_from_a_promql_expression(expression, rea
     assert [(selector.metric, selector.job) for selector in promql.extract_selectors(expression)] == read
 
 
-def test_thresholds_become_comparisons_that_keep_every_series():
+def test_threshold_comparisons_are_rewritten_with_the_bool_modifier():
     found = promql.without_thresholds('a{b!="<"} >= 3 and c != bool 0 and d<on (e) f')
     assert found.split() == 'a{b!="<"} >= bool 3 and c != bool 0 and d< bool on (e) f'.split()  # noqa: SIM905
 
@@ -92,7 +92,7 @@ WORKING_DAY = (0, 0, 5, 9, 7, 1)
     ],
     ids=["stopped", "a moment", "first weekend", "quiet night", "never flowed", "the usual state by now"],
 )
-def test_a_flow_has_ceased_only_if_it_never_paused_that_long_in_a_week(amounts, has_ceased):
+def test_a_flow_counts_as_stopped_only_if_its_pause_is_the_longest_of_the_week(amounts, has_ceased):
     assert bool(every_four_hours(*amounts).ceased()) is has_ceased
 
 

@@ -48,7 +48,7 @@ def test_the_collector_is_not_blamed_for_silent_pods():
 @pytest.mark.parametrize(
     ("same", "later", "reasons"), [(0, 0, ["NotCompared"]), (0, 2, ["NotCompared"]), (1, 0, [])]
 )
-def test_a_restore_test_reports_that_it_compared_nothing(same, later, reasons):
+def test_a_restore_test_that_compared_nothing_is_reported_as_not_compared(same, later, reasons):
     findings = Comparison("repositories", "at noon", same, later).findings(
         Mock(**{"copy.origin.backup.plan": SERVICE})
     )

@@ -28,7 +28,9 @@ def certs(tmp_path: Path) -> etcd.Certificates:
     return found
 
 
-def test_reads_the_status_of_a_member(here: LocalVantage, web: WebServer, certs: etcd.Certificates) -> None:
+def test_member_status_includes_the_leader_version_and_errors(
+    here: LocalVantage, web: WebServer, certs: etcd.Certificates
+) -> None:
     web.replies["/v3/maintenance/status"] = (200, STATUS)
     found = etcd.get_member_status(here, web.url, certs)
     assert found == etcd.Status("8211f1d0f64f3269", "8211f1d0f64f3269", "3.7.3")
@@ -62,7 +64,7 @@ def test_a_refused_connection_and_a_malformed_response_are_distinguished(
     assert etcd.EtcdRefused(503, "x") != TimedOut()
 
 
-def test_a_member_that_never_started_has_no_name(
+def test_a_member_that_never_started_is_listed_with_an_empty_name(
     here: LocalVantage, web: WebServer, certs: etcd.Certificates
 ) -> None:
     first = {"ID": "9372538179322589801", "name": "a", "peerURLs": ["https://10.0.1.1:2380"]}

@@ -31,7 +31,7 @@ def pem(tmp_path: Path) -> str:
     return Authority.made(tmp_path, "test").file.read_text()
 
 
-def test_reads_the_validity_of_client_cas(api: Api, web: WebServer, pem: str) -> None:
+def test_validity_is_read_for_each_client_ca_certificate(api: Api, web: WebServer, pem: str) -> None:
     data = {
         "client-ca-file": pem,
         "requestheader-client-ca-file": pem + pem,
@@ -46,7 +46,9 @@ def test_reads_the_validity_of_client_cas(api: Api, web: WebServer, pem: str) ->
     assert {each.days for each in found} <= {9, 10}
 
 
-def test_reads_the_validity_of_webhook_and_api_service_ca_bundles(api: Api, web: WebServer, pem: str) -> None:
+def test_validity_is_read_from_webhook_crd_and_api_service_ca_bundles(
+    api: Api, web: WebServer, pem: str
+) -> None:
     bundle = b64encode(pem.encode()).decode()
     hooks = [
         {"name": "a.example", "clientConfig": {"caBundle": bundle}},
@@ -73,7 +75,7 @@ def test_reads_the_validity_of_webhook_and_api_service_ca_bundles(api: Api, web:
     ]
 
 
-def test_server_validity_is_refused_if_the_port_is_closed(here: LocalVantage) -> None:
+def test_reading_server_validity_returns_refused_if_the_port_is_closed(here: LocalVantage) -> None:
     assert expiry.read_server_validity(here, {"worker0": "127.0.0.1"}, 1) == (Refused(),)
 
 

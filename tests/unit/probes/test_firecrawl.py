@@ -31,7 +31,7 @@ def test_a_scrape_bypasses_the_cache(here, web):
         ("no worker", HEADING, "ScrapeFailed", "Scrape timed out"),
     ],
 )
-def test_a_failure_names_its_cause(here, web, answer, heading, reason, says):
+def test_a_failed_scrape_is_reported_with_its_cause(here, web, answer, heading, reason, says):
     (found,) = scrape(here, web, answer, heading)
     assert (found.object, found.reason) == ("Application firecrawl", reason)
     assert says in found.message

@@ -107,7 +107,7 @@ def test_an_alert_with_a_failure_event_is_marked_as_failed(api: Api, web: WebSer
     ("status", "body", "failure"),
     [(206, b"\x1f", ""), (404, b"404 page not found", "not found (404): 404 page not found")],
 )
-def test_downloads_one_byte_of_an_artifact(
+def test_a_trial_artifact_download_accepts_a_partial_response_and_reports_a_404(
     api: Api, web: WebServer, status: int, body: bytes, failure: str
 ) -> None:
     has(web, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", FLUX["GitRepositories"].json)
@@ -185,7 +185,7 @@ def _kustomization(name: str, *objects: str) -> Kustomization:
     return Kustomization("Kustomization", "flux-system", name, ready=True, objects=frozenset(objects))
 
 
-def test_finds_objects_with_two_owners() -> None:
+def test_an_object_owned_by_two_kustomizations_is_reported() -> None:
     one, two = _kustomization("one", "ConfigMap a/b", "ConfigMap a/c"), _kustomization("two", "ConfigMap a/b")
     assert ownership.find_shared_objects([one, two]) == (
         Shared("ConfigMap a/b", ("flux-system/one", "flux-system/two")),
@@ -245,7 +245,7 @@ def test_an_edited_certificate_secret_is_reported_as_edited_and_not_as_unowned(
     assert [held.key for held in found.unowned] == ["Secret a/copy"]
 
 
-def test_reads_the_flux_notifications_that_the_test_website_received(api: Api, web: WebServer) -> None:
+def test_flux_notifications_received_by_the_test_website_are_parsed(api: Api, web: WebServer) -> None:
     path = f"/api/v1/namespaces/apps/pods/website:{applied.PORT}/proxy/received"
     web.replies[path] = 200, f"{json.dumps(FLUX['a message to a generic provider'].json)}\n\n".encode()
     (message,) = applied.read_notifications(api, "apps", "website")

@@ -15,7 +15,7 @@ from clusterspec.probes.web import http
 from tests.unit.probes.servers import Authority, Talk, WebServer
 
 
-def test_returns_responses_with_any_status(here: LocalVantage, web: WebServer) -> None:
+def test_an_error_status_is_returned_as_a_response(here: LocalVantage, web: WebServer) -> None:
     web.replies["/"] = (503, b"not yet")
     answer = http.get(here, web.url + "/")
     assert answer == http.Response(503, {}, b"not yet", 0.0, f"127.0.0.1:{web.port}")
@@ -24,7 +24,7 @@ def test_returns_responses_with_any_status(here: LocalVantage, web: WebServer) -
     assert str(answer) == f"HTTP 503 from 127.0.0.1:{web.port}: 'not yet'"
 
 
-def test_does_not_follow_redirects_or_proxies_of_the_environment(
+def test_get_follows_no_redirect_and_ignores_proxy_variables(
     here: LocalVantage, web: WebServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("HTTP_PROXY", "http://127.0.0.1:1")
@@ -36,14 +36,14 @@ def test_does_not_follow_redirects_or_proxies_of_the_environment(
     assert [asked[2]["X-Asked"] for asked in web.asked] == ["yes"]
 
 
-def test_a_session_posts_and_keeps_cookies(here: LocalVantage, web: WebServer) -> None:
+def test_a_session_posts_a_body_and_returns_the_json_response(here: LocalVantage, web: WebServer) -> None:
     web.replies["/json"] = (200, {"a": 1})
     with http.session(here) as session:
         assert session.post(web.url + "/json", data=b"sent").json() == {"a": 1}
     assert web.asked[0][3] == b"sent"
 
 
-def test_a_short_body_is_truncated(here: LocalVantage, web: WebServer) -> None:
+def test_a_body_that_ends_early_is_returned_as_truncated(here: LocalVantage, web: WebServer) -> None:
     web.replies["/"] = (200, b"half <cut>")
     assert http.get(here, web.url + "/") == Truncated("closed within the body of the answer")
 

@@ -91,7 +91,7 @@ def changed(item: dict[str, Any], **paths: Any) -> dict[str, Any]:
     return copy
 
 
-def test_reads_nodes(api: probe.Api, web: WebServer) -> None:
+def test_nodes_are_read_with_their_conditions_and_taints(api: probe.Api, web: WebServer) -> None:
     worker = changed(NODE, metadata={"name": "a-worker"}, status__conditions=[], spec={"unschedulable": True})
     web.replies["/api/v1/nodes?limit=500"] = collection(NODE, worker)
     first, second = probe.nodes(api)
@@ -127,7 +127,7 @@ def test_a_dual_stack_node_is_read_with_its_ipv4_range_and_address(api: probe.Ap
     assert (node.pod_cidr, node.ipv4) == ("10.42.0.0/24", ("192.0.2.10",))
 
 
-def test_the_host_bits_of_a_pool_are_ignored() -> None:
+def test_host_bits_in_the_cidr_of_an_address_pool_are_ignored() -> None:
     pool = metallb.AddressPool("all", ("10.0.3.100/28",), auto_assign=True)
     assert pool.ranges == {(IPv4Address("10.0.3.96"), IPv4Address("10.0.3.111"))}
 
@@ -140,7 +140,7 @@ def test_a_node_whose_ready_condition_is_unknown_is_not_ready(api: probe.Api, we
     assert str(node) == "controlplane0 not Ready, Ready=Unknown (NodeStatusUnknown: Kubelet stopped)"
 
 
-def test_reads_all_pages(api: probe.Api, web: WebServer) -> None:
+def test_all_pages_of_a_paginated_list_are_read(api: probe.Api, web: WebServer) -> None:
     web.replies["/api/v1/nodes?limit=500"] = collection(NODE, resume="a b")
     web.replies["/api/v1/nodes?limit=500&continue=a+b"] = collection(
         changed(NODE, metadata__name="controlplane1")
@@ -217,7 +217,9 @@ def test_the_environments_proxy_is_not_used_for_loopback(
     assert probe.nodes(probe.Api(kubeconfig(web.url), here)) == ()
 
 
-def test_reads_pods(api: probe.Api, web: WebServer) -> None:
+def test_pods_are_read_with_their_readiness_restarts_and_waiting_reason(
+    api: probe.Api, web: WebServer
+) -> None:
     pod: dict[str, Any] = {
         "metadata": {"name": "coredns-1", "namespace": "kube-system"},
         "spec": {
@@ -263,7 +265,9 @@ def test_reads_pods(api: probe.Api, web: WebServer) -> None:
     assert str(second) == "kube-system/broken on worker0: Terminating (ImagePullBackOff)"
 
 
-def test_reads_workloads(api: probe.Api, web: WebServer) -> None:
+def test_workloads_are_read_with_their_desired_ready_and_updated_counts(
+    api: probe.Api, web: WebServer
+) -> None:
     metadata = {"name": "w", "namespace": "n", "generation": 3}
     counted = {"observedGeneration": 3, "readyReplicas": 2, "updatedReplicas": 2}
     daemons = {
@@ -299,7 +303,7 @@ def test_a_deployment_with_an_outdated_observed_generation_is_not_complete(
     assert probe.daemonset(api, "n", "absent") is None
 
 
-def test_reads_services(api: probe.Api, web: WebServer) -> None:
+def test_services_are_read_with_their_addresses_and_ports(api: probe.Api, web: WebServer) -> None:
     service = {
         "metadata": {"name": "ingress", "namespace": "n"},
         "spec": {
@@ -329,7 +333,7 @@ def test_reads_services(api: probe.Api, web: WebServer) -> None:
     assert probe.service(api, "n", "absent") is None
 
 
-def test_reads_events_in_order(api: probe.Api, web: WebServer) -> None:
+def test_events_are_sorted_by_their_last_occurrence(api: probe.Api, web: WebServer) -> None:
     def event(reason: str, **when: Any) -> dict[str, Any]:
         about = {"kind": "Pod", "name": "p"}
         return {
@@ -355,7 +359,9 @@ def test_reads_events_in_order(api: probe.Api, web: WebServer) -> None:
     assert str(found[1]) == "14:00:02 Warning Pod/p Late (x4): m"
 
 
-def test_reads_metrics(api: probe.Api, web: WebServer) -> None:
+def test_node_metrics_are_parsed_and_an_unavailable_metrics_api_raises(
+    api: probe.Api, web: WebServer
+) -> None:
     path = "/apis/metrics.k8s.io/v1beta1/nodes?limit=500"
     web.replies[path] = collection(
         {
@@ -371,7 +377,7 @@ def test_reads_metrics(api: probe.Api, web: WebServer) -> None:
         probe.node_metrics(api)
 
 
-def test_reads_leases_and_identity(api: probe.Api, web: WebServer) -> None:
+def test_lease_holder_and_cluster_identity_are_read(api: probe.Api, web: WebServer) -> None:
     base = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     web.replies[f"{base}/held"] = (200, {"spec": {"holderIdentity": "controlplane1_3f"}})
     web.replies[f"{base}/free"] = (200, {"spec": {"holderIdentity": ""}})
@@ -392,7 +398,9 @@ SERVICE = probe.Service("ingress", "ingress-nginx", "LoadBalancer")
 GROUP = "/apis/metallb.io/v1beta1"
 
 
-def test_reads_address_pools(api: probe.Api, web: WebServer) -> None:
+def test_address_pools_are_read_with_their_ranges_and_auto_assign_flag(
+    api: probe.Api, web: WebServer
+) -> None:
     web.replies[f"{GROUP}/ipaddresspools?limit=500"] = collection(
         {"metadata": {"name": "services"}, "spec": {"addresses": ["10.0.3.4-10.0.3.20"]}},
         {"metadata": {"name": "ingress"}, "spec": {"addresses": ["10.0.3.2/32"], "autoAssign": False}},
@@ -409,7 +417,7 @@ def test_pool_ranges_are_parsed_from_cidr_and_range_notation() -> None:
     assert probe.AddressPool("a", ("10.0.3.2 - 10.0.3.3",)).ranges == ends
 
 
-def test_reads_advertisements(api: probe.Api, web: WebServer) -> None:
+def test_l2_advertisements_are_read_with_their_interfaces(api: probe.Api, web: WebServer) -> None:
     web.replies[f"{GROUP}/l2advertisements?limit=500"] = collection(
         {"metadata": {"name": "on-cards"}, "spec": {"interfaces": ["eth0"]}},
         {"metadata": {"name": "anywhere"}},
@@ -433,7 +441,7 @@ def assigned(node: str, at: str, name: str = "ingress") -> dict[str, Any]:
     }
 
 
-def test_reads_the_announcer_from_the_status_of_metallb(api: probe.Api, web: WebServer) -> None:
+def test_the_announcing_node_is_read_from_the_metallb_status(api: probe.Api, web: WebServer) -> None:
     web.replies[GROUP] = (200, {"kind": "APIResourceList", "resources": [{"name": "servicel2statuses"}]})
     path = f"{GROUP}/servicel2statuses?limit=500"
     moved = announced("worker0", "ingress", "2025-11-24T14:00:00Z")
@@ -459,7 +467,7 @@ def test_reads_the_announcer_from_the_status_of_metallb(api: probe.Api, web: Web
 
 
 @pytest.mark.parametrize("kind", ["ipaddresspools", "servicel2statuses"])
-def test_reads_the_announcer_from_events_where_there_is_no_status(
+def test_the_announcing_node_is_read_from_events_if_there_is_no_metallb_status(
     api: probe.Api, web: WebServer, kind: str
 ) -> None:
     web.replies[GROUP] = (200, {"kind": "APIResourceList", "resources": [{"name": kind}]})
@@ -520,7 +528,9 @@ def test_api_health_returns_errors_and_timeouts_as_values(
         probe.api_health(NamespaceVantage("the VPS", "cs-probes-no-such"), file)
 
 
-def test_an_address_has_the_apis_port_by_default(kubeconfig: Callable[..., Path], here: LocalVantage) -> None:
+def test_an_address_without_a_port_uses_the_port_from_the_kubeconfig(
+    kubeconfig: Callable[..., Path], here: LocalVantage
+) -> None:
     file = kubeconfig("https://10.0.3.1:6443")
     assert probe.Api(file, here).server == "https://10.0.3.1:6443"
     assert probe.Api(file, here, address="10.0.1.2").server == "https://10.0.1.2:6443"
@@ -568,7 +578,7 @@ def test_a_write_succeeds_only_if_the_response_has_the_written_value(
     assert probe.can_write(here, file, "127.0.0.1:1", namespace="n", name="l") == Refused()
 
 
-def test_every_request_has_a_connection_of_its_own(api: probe.Api, web: WebServer) -> None:
+def test_each_request_opens_a_new_connection_if_reuse_is_disabled(api: probe.Api, web: WebServer) -> None:
     dialled: list[int] = []
 
     class Counting(LocalVantage):

@@ -62,7 +62,7 @@ def found(cluster: Any) -> list[str]:
 @pytest.mark.parametrize(
     "text", [f"password = {PASSWORD}", f"url=x:{base64.b64encode(PASSWORD.encode()).decode()}@host"]
 )
-def test_finds_a_value_without_printing_it(text: str) -> None:
+def test_a_secret_value_in_a_configmap_is_reported_without_being_printed(text: str) -> None:
     cluster = Cluster(secrets=[secret(password=PASSWORD)], configmaps=[configuration(text)])
     (literal,) = found(cluster)
     assert literal == "configmaps app/settings: data.app.ini holds password of Secret app/kept"
@@ -70,18 +70,18 @@ def test_finds_a_value_without_printing_it(text: str) -> None:
 
 
 @pytest.mark.parametrize("before", range(11))
-def test_finds_a_short_value_at_any_offset_among_many_similar_values(before: int) -> None:
+def test_a_short_value_is_found_at_any_offset_among_many_similar_values(before: int) -> None:
     values = {f"key{number}": f"abcdefgh{number:04d}" for number in range(500)}
     cluster = Cluster(secrets=[secret(**values)], configmaps=[configuration("x" * before + values["key77"])])
     assert found(cluster) == ["configmaps app/settings: data.app.ini holds key77 of Secret app/kept"]
 
 
-def test_finds_a_reindented_private_key_by_one_of_its_lines() -> None:
+def test_a_reindented_private_key_is_found_by_one_of_its_lines() -> None:
     indented = KEY.replace("\n", "\n    ")
     assert len(found(Cluster(secrets=[secret(tls__key=KEY)], configmaps=[configuration(indented)]))) == 1
 
 
-def test_searches_the_metadata_of_secrets() -> None:
+def test_a_secret_value_in_the_annotations_of_a_secret_is_found() -> None:
     careless = secret(password=PASSWORD)
     careless["metadata"]["annotations"] = {"last-applied": f'{{"stringData":{{"password":"{PASSWORD}"}}}}'}
     assert found(Cluster(secrets=[careless])) == [
@@ -89,7 +89,7 @@ def test_searches_the_metadata_of_secrets() -> None:
     ]
 
 
-def test_skips_public_values() -> None:
+def test_public_values_in_a_secret_are_not_reported() -> None:
     known = secret(
         username="user-with-a-long-name",
         client_id="platform-gitea",
@@ -106,7 +106,7 @@ def test_the_search_is_unknown_if_no_secret_has_a_searchable_value() -> None:
         found(Cluster(secrets=[secret(pin="12345")]))
 
 
-def test_finds_literal_values_of_secret_variables() -> None:
+def test_a_secret_environment_variable_with_a_literal_value_is_reported() -> None:
     cluster: Any = Cluster(
         pods=[
             pod(
@@ -168,7 +168,7 @@ def literal_in(name: str, value: str) -> bool:
         ("SECRET_KEY_BASE", "deadbeef"),
     ],
 )
-def test_finds_a_literal_secret_by_name_or_form(name: str, value: str) -> None:
+def test_a_literal_secret_is_recognized_by_its_variable_name_or_its_format(name: str, value: str) -> None:
     assert literal_in(name, value)
 
 

@@ -29,7 +29,7 @@ capabilities = ["pull", "resolve"]
 """
 
 
-def test_endpoints_are_in_the_order_of_containerd() -> None:
+def test_mirror_endpoints_are_listed_in_the_order_that_containerd_tries_them() -> None:
     assert mirrors.parse(TALOS) == (
         Mirror("images.example", ("https://registry.example/docker-hub-proxy", "https://images.example")),
         Mirror("quay.io", ("https://registry.example/v2/quay-proxy", "https://quay.io", "https://quay.io")),
@@ -46,7 +46,7 @@ def test_invalid_toml_is_an_error() -> None:
         mirrors.parse("--hosts-of-a-registry-- /a/b/hosts.toml\nserver = \n")
 
 
-def test_reads_the_catalogue_of_a_distribution_registry(web: WebServer) -> None:
+def test_repositories_are_listed_from_the_catalogue_of_a_distribution_registry(web: WebServer) -> None:
     web.replies["/docker-hub-proxy/v2/_catalog?n=1000"] = (200, {"repositories": ["library/one", "two"]})
     assert registry.list_repositories(HERE, f"{web.url}/docker-hub-proxy") == frozenset(
         {"library/one", "two"}
@@ -54,7 +54,7 @@ def test_reads_the_catalogue_of_a_distribution_registry(web: WebServer) -> None:
 
 
 @pytest.mark.parametrize("endpoint", ["/v2/quay-proxy", "/quay-proxy"])
-def test_reads_all_repositories_of_a_harbor_project(web: WebServer, endpoint: str) -> None:
+def test_all_pages_of_repositories_in_a_harbor_project_are_listed(web: WebServer, endpoint: str) -> None:
     recorded = answers("harbor")
     web.replies = {path: (each.status, each.json) for path, each in recorded.items()}
     first = [{"name": f"quay-proxy/image-{number}"} for number in range(100)]
@@ -70,7 +70,7 @@ def test_a_malformed_catalogue_is_returned_as_malformed(web: WebServer, reply: o
     assert isinstance(registry.list_repositories(HERE, web.url), Malformed)
 
 
-def test_an_unavailable_registry_differs_from_an_empty_one(web: WebServer) -> None:
+def test_an_unavailable_registry_is_distinguished_from_an_empty_one(web: WebServer) -> None:
     web.replies["/v2/_catalog?n=1000"] = (503, "no available server")
     assert isinstance(registry.list_repositories(HERE, web.url), Malformed)
     web.replies["/v2/_catalog?n=1000"] = (200, {"repositories": []})

@@ -46,7 +46,7 @@ def shell(here: LocalVantage) -> Any:
     return node.shell_host(here)
 
 
-def test_reads_interfaces(recording: Callable[[str], str]) -> None:
+def test_interfaces_are_parsed_with_their_addresses_mtu_and_state(recording: Callable[[str], str]) -> None:
     host = node.shell_host(Recorded(recording("busybox_ip.txt")))
     eth0, eth1, lo = node.list_interfaces(host)
     assert eth0 == node.Interface(
@@ -87,7 +87,7 @@ def test_estimated_clock_offset_is_accurate_to_one_second(ahead: float) -> None:
     assert 0.5 <= offset.uncertainty < 1.0
 
 
-def test_reads_the_unsafe_sysctls_of_a_kubelet(api: Api, web: WebServer) -> None:
+def test_allowed_unsafe_sysctls_are_read_from_the_kubelet_configuration(api: Api, web: WebServer) -> None:
     path, allowed = "/api/v1/nodes/worker0/proxy/configz", ["net.ipv4.*", "net.core.somaxconn"]
     web.replies[path] = (200, {"kubeletconfig": {"allowedUnsafeSysctls": allowed}})
     assert node.unsafe_sysctls(api, "worker0") == {*allowed}
@@ -98,7 +98,7 @@ def test_reads_the_unsafe_sysctls_of_a_kubelet(api: Api, web: WebServer) -> None
         node.unsafe_sysctls(api, "worker0")
 
 
-def test_reads_the_services_of_s6(recording: Callable[[str], str]) -> None:
+def test_service_states_are_parsed_from_s6_output(recording: Callable[[str], str]) -> None:
     found = {one.name: one for one in s6.parse(recording("s6.txt"), NOW)}
     assert found["etcd"] == NodeService("etcd", ServiceState.RUNNING, restarts=0)
     assert found["etcd"].since == NOW - timedelta(seconds=3723)
@@ -125,7 +125,7 @@ def test_listing_s6_services_fails_on_empty_output_or_a_missing_tool(recording: 
         node.list_services(node.shell_host(Recorded("s6-svstat is not installed on the node", 1)), "s6")
 
 
-def test_reads_the_services_of_talos() -> None:
+def test_service_states_are_parsed_from_talosctl_output() -> None:
     found = {one.name: one for one in talos.parse(answers("talos")["services"].text, NOW)}
     assert len(found) == 9
     assert found["apid"] == NodeService("apid", ServiceState.RUNNING, detail="Health check successful")

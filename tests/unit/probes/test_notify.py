@@ -32,7 +32,7 @@ SEEN = """\
 """
 
 
-def test_distinguishes_a_notify_from_its_answer_and_from_a_query() -> None:
+def test_a_notify_is_distinguished_from_its_response_and_from_a_query() -> None:
     found = notify.parse(SEEN)
     assert found == Traffic((Notification("10.0.2.1", "10.99.0.2"),))
     assert found.others == 2
@@ -97,6 +97,6 @@ class NoTcpdump:
         raise NotImplementedError
 
 
-def test_without_tcpdump_it_cannot_be_observed() -> None:
+def test_a_capture_without_tcpdump_raises_cannot_observe() -> None:
     with pytest.raises(CannotObserve, match="DNS packets"):
         notify.start_capture(NoTcpdump(), 0.1).traffic()

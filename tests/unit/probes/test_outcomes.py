@@ -101,7 +101,7 @@ def test_timeout_duration_is_shown_but_ignored_in_comparisons() -> None:
         (Unresolvable("a.example", "NXDOMAIN"), "name 'a.example' does not resolve: NXDOMAIN"),
     ],
 )
-def test_outcomes_read_as_phrases(outcome: NetworkFailure, text: str) -> None:
+def test_each_network_outcome_is_formatted_as_readable_text(outcome: NetworkFailure, text: str) -> None:
     assert str(outcome) == text
 
 

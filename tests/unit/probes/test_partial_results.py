@@ -93,7 +93,7 @@ def test_the_step_passes_and_shows_warnings_about_the_expression():
     assert evaluation.description == f"1 of 1 series: 1; {NO_COUNTER}; {BAD_QUANTILE}"
 
 
-def test_victorialogs_is_told_to_refuse_a_partial_result():
+def test_victorialogs_queries_disallow_partial_responses():
     store = logs.VictoriaLogs(SERVER)
     with respond({}) as ask:
         store.lines(logs.Question({"app": "wiki"}, 0, 1))

@@ -11,7 +11,7 @@ def txt(name: str, data: str = TEXT) -> Record:
     return Record(name, "TXT", 300, data)
 
 
-def test_reads_ownership_records_and_no_other_txt_records() -> None:
+def test_only_external_dns_txt_records_are_parsed_as_ownership_records() -> None:
     records = [
         txt("a-www.example."),
         txt("www.example."),
@@ -33,7 +33,7 @@ def test_an_ownership_record_matches_its_host_with_or_without_the_type_prefix() 
     assert str(record) == "a-www.example. belongs to us, for ingress/shop/web"
 
 
-def test_a_host_recognises_its_ownership_record() -> None:
+def test_an_ownership_record_must_match_both_the_hostname_and_the_ingress() -> None:
     host = Host("www.example", "shop", "web")
     assert host.owned_by(OwnershipRecord("a-www.example.", "us", "ingress/shop/web"))
     assert not host.owned_by(OwnershipRecord("a-www.example.", "us", "ingress/shop/other"))

@@ -41,7 +41,7 @@ def _no_workloads(web: WebServer) -> None:
         ({"replicas": 0}, {}, (0, 0, False)),
     ],
 )
-def test_counts_the_pods_of_earlier_versions(
+def test_rollout_status_counts_the_pods_of_earlier_revisions(
     api: Api, web: WebServer, spec: dict[str, Any], status: dict[str, Any], expected: tuple[int, int, bool]
 ) -> None:
     has(web, f"{APPS}/deployments", named("web", spec=spec, status=status))
@@ -115,7 +115,7 @@ def test_a_pdb_blocks_eviction_if_it_requires_all_pods(
     assert rollouts.list_pdbs(api)[0].blocks is blocks
 
 
-def test_lists_the_aggregated_apis_only(api: Api, web: WebServer) -> None:
+def test_only_aggregated_api_services_are_listed(api: Api, web: WebServer) -> None:
     service = {"service": {"namespace": "gitea", "name": "absent"}}
     condition = {"type": "Available", "status": "False", "reason": "ServiceNotFound"}
     has(

@@ -53,7 +53,7 @@ def test_the_keys_of_secrets_are_read_without_their_values(api: Api, web: WebSer
     assert "as=PartialObjectMetadataList" in web.asked[0][2]["Accept"]
 
 
-def test_reads_a_secret_as_digests(api: Api, web: WebServer) -> None:
+def test_secret_values_are_returned_only_as_digests(api: Api, web: WebServer) -> None:
     metadata = {
         "namespace": "gitea",
         "name": "admin",
@@ -74,7 +74,7 @@ def test_reads_a_secret_as_digests(api: Api, web: WebServer) -> None:
     assert secrets.read(api, "gitea", "other") is None
 
 
-def test_lists_the_pods_that_use_a_secret(api: Api, web: WebServer) -> None:
+def test_secrets_used_by_running_pods_are_listed(api: Api, web: WebServer) -> None:
     container = {
         "env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "one", "key": "k"}}}, {"name": "B"}],
         "envFrom": [{"secretRef": {"name": "two"}}],
@@ -117,7 +117,7 @@ def workload(name: str, annotations: dict[str, str], on_pods: dict[str, str]) ->
         ({"secret.reloader.stakater.com/reload": "c, a"}, {}, {"b"}),
     ],
 )
-def test_reads_the_annotations_for_reloader(
+def test_reloader_annotations_determine_which_secrets_are_reloaded(
     api: Api,
     web: WebServer,
     annotations: dict[str, str],
@@ -151,7 +151,7 @@ def ready(status: str, reason: str = "", message: str = "") -> dict[str, Any]:
     return {"conditions": [{"type": "Ready", "status": status, "reason": reason, "message": message}]}
 
 
-def test_lists_secret_stores_and_cluster_secret_stores(api: Api, operator: WebServer) -> None:
+def test_secret_stores_and_cluster_secret_stores_are_both_listed(api: Api, operator: WebServer) -> None:
     vault_store = {
         "metadata": {"name": "vault-backend"},
         "spec": {
@@ -191,7 +191,9 @@ def external(name: str, spec: dict[str, Any], status: dict[str, Any]) -> dict[st
     return {"metadata": {"namespace": "n", "name": name}, "spec": spec, "status": status}
 
 
-def test_lists_external_secrets(api: Api, operator: WebServer) -> None:
+def test_external_secrets_are_listed_with_their_sources_and_sync_status(
+    api: Api, operator: WebServer
+) -> None:
     taken = {
         "refreshInterval": "1h30m",
         "secretStoreRef": {"kind": "ClusterSecretStore", "name": "vault-backend"},
@@ -239,7 +241,7 @@ def test_lists_external_secrets(api: Api, operator: WebServer) -> None:
         ({"refreshInterval": "1h", "refreshPolicy": "Periodic"}, timedelta(hours=1)),
     ],
 )
-def test_reads_the_refresh_interval(
+def test_refresh_interval_is_parsed_and_defaults_to_one_hour(
     api: Api, operator: WebServer, spec: dict[str, Any], refresh: timedelta | None
 ) -> None:
     operator.replies[f"/apis/{V1BETA1}/namespaces/n/externalsecrets?limit=500"] = listed(
@@ -248,7 +250,7 @@ def test_reads_the_refresh_interval(
     assert external_secrets.list_external_secrets(api, "n")[0].refresh == refresh
 
 
-def test_a_late_refresh_is_overdue() -> None:
+def test_a_refresh_is_overdue_after_its_interval_plus_the_tolerance() -> None:
     def overdue(refresh: timedelta | None, synced: datetime | None) -> bool:
         one = ExternalSecret("n", "e", "e", ready=True, refresh=refresh, synced=synced)
         return one.overdue(NOW, timedelta(minutes=1))
@@ -305,7 +307,7 @@ def test_a_sealed_value_decrypts_only_under_its_namespace_and_name(key: rsa.RSAP
 @pytest.mark.parametrize(
     ("scope", "label"), [({}, "n/s"), ({"namespace-wide": "true"}, "n"), ({"cluster-wide": "true"}, "")]
 )
-def test_a_sealed_value_is_decrypted_in_its_scope(
+def test_a_sealed_value_is_decrypted_according_to_its_scope_annotation(
     api: Api, web: WebServer, key: rsa.RSAPrivateKey, scope: dict[str, str], label: str
 ) -> None:
     notes = {f"sealedsecrets.bitnami.com/{name}": value for name, value in scope.items()}
@@ -333,7 +335,9 @@ def test_decryption_with_a_non_rsa_key_raises_cannot_observe(api: Api, pem: byte
         sealed_secrets.decrypt_to_digests(api, pem)
 
 
-def test_reads_whether_a_private_key_matches_a_certificate(key: rsa.RSAPrivateKey, tmp_path: Path) -> None:
+def test_a_key_pair_is_valid_only_if_the_private_key_matches_the_certificate(
+    key: rsa.RSAPrivateKey, tmp_path: Path
+) -> None:
     other = rsa.generate_private_key(public_exponent=65537, key_size=2048)
     files = {"crt": certified(key), "key": private(key), "other": private(other)}
     for name, content in files.items():
@@ -342,7 +346,7 @@ def test_reads_whether_a_private_key_matches_a_certificate(key: rsa.RSAPrivateKe
     assert not certificates.read_key_pair(tmp_path / "crt", tmp_path / "other").whole
 
 
-def test_sealing_needs_an_rsa_key() -> None:
+def test_sealing_with_a_non_rsa_certificate_raises_cannot_observe() -> None:
     with pytest.raises(CannotObserve, match="its key is"):
         sealed_secrets.seal(certified(ec.generate_private_key(ec.SECP256R1())), "n", "s", b"x")
     with pytest.raises(CannotObserve):
@@ -371,7 +375,7 @@ def test_sealing_needs_an_rsa_key() -> None:
         ({}, False, "no Synced condition"),
     ],
 )
-def test_reads_whether_a_sealed_secret_is_decrypted(
+def test_decryption_state_of_a_sealed_secret_is_read_from_its_status(
     api: Api, web: WebServer, *, status: dict[str, Any], is_open: bool, reason: str
 ) -> None:
     item = {
@@ -397,14 +401,16 @@ def test_reads_whether_a_sealed_secret_is_decrypted(
         ((503, {"kind": "Status", "message": "error trying to reach service"}), VaultRefused(503)),
     ],
 )
-def test_reads_the_seal_status_of_a_server(
+def test_seal_status_is_read_through_the_pod_proxy(
     api: Api, web: WebServer, answer: tuple[int, dict[str, Any]], expected: object
 ) -> None:
     web.replies["/api/v1/namespaces/vault/pods/https:instance-0:8200/proxy/v1/sys/seal-status"] = answer
     assert seal.read_status(api, "vault", "instance-0") == expected
 
 
-def test_lists_the_keys_and_the_served_certificate(api: Api, web: WebServer, key: rsa.RSAPrivateKey) -> None:
+def test_sealing_keys_and_the_certificate_served_by_the_controller_are_read(
+    api: Api, web: WebServer, key: rsa.RSAPrivateKey
+) -> None:
     pair = encoded(**{"tls.crt": certified(key), "tls.key": private(key)})
     selector = "labelSelector=sealedsecrets.bitnami.com%2Fsealed-secrets-key%3Dactive"
     web.replies[f"/api/v1/namespaces/kube-system/secrets?limit=500&{selector}"] = listed(

@@ -24,12 +24,12 @@ def standing(primary: int, secondary: int, age: float, latest: int | None = None
     )
 
 
-def test_a_secondary_with_the_same_serial_is_in_step_at_any_time() -> None:
+def test_a_secondary_with_the_same_serial_is_in_sync_regardless_of_elapsed_time() -> None:
     assert standing(7, 7, 1000.0) == InStep(7)
     assert standing(0, 0, 0.0) == InStep(0)
 
 
-def test_a_secondary_that_is_behind_is_lagging_then_late_then_broken() -> None:
+def test_a_secondary_that_stays_behind_is_classified_as_lagging_then_late_then_broken() -> None:
     assert standing(7, 6, 0.0) == Lag(7, 6)
     assert standing(7, 6, 9.9) == Lag(7, 6)
     assert standing(7, 6, 10.0) == Late(7, 6)

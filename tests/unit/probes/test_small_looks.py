@@ -79,7 +79,9 @@ def test_an_access_check_is_unknown_if_impersonation_is_forbidden_or_the_api_fai
 # --- address requests
 
 
-def test_reads_the_requested_addresses_of_services(api: Api, web: WebServer) -> None:
+def test_requested_load_balancer_addresses_are_read_from_annotations_and_the_spec(
+    api: Api, web: WebServer
+) -> None:
     def service(name: str, annotations: dict[str, str], **spec: Any) -> dict[str, Any]:
         given = {"loadBalancer": {"ingress": [{"ip": "10.0.3.2"}]}}
         metadata = {"name": name, "namespace": "ns", "annotations": annotations or None}
@@ -96,7 +98,7 @@ def test_reads_the_requested_addresses_of_services(api: Api, web: WebServer) -> 
     assert found == {"a": (), "b": ("ingress-pool",), "c": ("10.0.3.2",), "d": ("10.0.3.2",)}
 
 
-def test_finds_services_in_terminating_namespaces(api: Api, web: WebServer) -> None:
+def test_load_balancer_services_in_terminating_namespaces_are_listed(api: Api, web: WebServer) -> None:
     balancer = {"type": "LoadBalancer"}
     web.replies["/api/v1/services?limit=500"] = listed(
         {"metadata": {"name": "stays", "namespace": "shop"}, "spec": balancer},
@@ -161,7 +163,7 @@ def test_only_a_200_response_with_greeting_json_is_a_greeting(web: WebServer, he
 # --- leadership
 
 
-def test_reads_the_leader_from_its_lease(api: Api, web: WebServer) -> None:
+def test_the_leader_and_its_renewal_time_are_read_from_the_lease(api: Api, web: WebServer) -> None:
     path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"
     assert leadership.get_leadership(api, "kube-scheduler") is None
     spec = {"holderIdentity": "controlplane1_2f", "renewTime": "2025-12-10T08:00:00.000000Z"}
@@ -203,7 +205,7 @@ def serve(web: WebServer, *items: dict[str, Any]) -> None:
     }
 
 
-def test_a_kind_that_the_preferred_version_lacks_is_found(api: Api, web: WebServer) -> None:
+def test_a_kind_served_only_by_a_non_preferred_api_version_is_listed(api: Api, web: WebServer) -> None:
     serve(web)
     served = {"v1beta2": ["bgppeers"], "v1beta1": ["bgppeers", "ipaddresspools"]}
     versions = [{"groupVersion": f"metallb.io/{each}"} for each in served]
@@ -285,7 +287,7 @@ class Kernel:
 TAILNET = '[{"dst":"10.0.3.1","gateway":"100.64.0.1","dev":"tailscale0","prefsrc":"100.64.0.3","flags":[]}]'
 
 
-def test_reads_a_route_and_its_mtu() -> None:
+def test_a_route_has_its_own_mtu_or_else_the_mtu_of_its_interface() -> None:
     vps = Kernel({"10.0.3.1": (0, TAILNET, ""), "tailscale0": (0, '[{"mtu":1280}]', "")})
     assert routes.get_route(vps, "10.0.3.1") == NetworkPath("tailscale0", "100.64.0.3", "100.64.0.1", 1280)
     own = TAILNET.replace('"flags"', '"metrics":[{"mtu":1200}],"flags"')
@@ -312,7 +314,7 @@ def test_an_unreachable_network_is_no_route_and_a_missing_ip_command_is_unknown(
         ("RTNETLINK answers: No route to host", NoRoute("No route to host")),
     ],
 )
-def test_reads_the_first_hops(output: str, hop: Hop | NoRoute) -> None:
+def test_first_hops_are_parsed_from_busybox_and_iproute2_output(output: str, hop: Hop | NoRoute) -> None:
     folded = " ".join(output.split())
     kernel = Kernel({"10.244.4.1": (0, f"10.244.4.1 {folded}\n", "")})
     assert routes.get_first_hops(kernel, ["10.244.4.1"]) == {"10.244.4.1": hop}
@@ -334,7 +336,7 @@ def test_pod_usage_is_the_sum_of_its_containers(api: Api, web: WebServer) -> Non
     assert (found.cpu_cores, found.memory_bytes) == (0.0025, 2**20 + 24 * 2**10)
 
 
-def test_reads_the_image_of_a_workload(api: Api, web: WebServer) -> None:
+def test_the_image_of_a_workload_is_read_from_its_pod_template(api: Api, web: WebServer) -> None:
     path = "/apis/apps/v1/namespaces/ns/daemonsets/probe"
     web.replies[path] = 200, {"spec": {"template": {"spec": {"containers": [{"image": "busybox:1"}]}}}}
     assert workload_images.image_of(api, "ns", "probe") == "busybox:1"

@@ -116,7 +116,7 @@ def test_a_control_server_that_is_down_is_a_finding(survey, web, here):
         closed.control.approve("1", [])
 
 
-def test_an_approval_replaces_the_routes(survey, web):
+def test_route_approval_posts_the_complete_list_of_routes(survey, web):
     web.replies[f"{NODES}/2/approve_routes"] = (200, {})
     survey.control.approve("2", [ROUTE])
     assert [(method, json.loads(body)) for method, _, _, body in web.asked] == [("POST", {"routes": [ROUTE]})]
@@ -159,7 +159,7 @@ def test_a_failed_connection_is_traced_to_the_router_or_the_vps(survey, machine,
     assert reasons(survey.forwarding(places)) == [("Tailnet node vps", "RoutesNotAccepted")]
 
 
-def test_failover_needs_a_new_router_and_one_working_connection(survey, web):
+def test_failover_passes_only_with_a_new_router_and_a_working_connection(survey, web):
     places = (("127.0.0.1", web.port), ("127.0.0.1", free_port()))
     found = tuple(survey.failover("controlplane0", places))
     assert reasons(found) == [("Tailnet control server", "LossUnnoticed")]

@@ -38,7 +38,7 @@ def test_a_certificate_without_key_identifiers_is_trusted_as_by_a_browser(
     assert tls.handshake(here, "127.0.0.1", port, "git.example", authority.file).verified
 
 
-def test_describes_the_certificate(
+def test_a_handshake_returns_the_names_fingerprints_and_validity_of_the_certificate(
     here: LocalVantage, talking: Callable[[Talk], int], authority: Authority
 ) -> None:
     port = talking(over(authority.server("git.example", "www.example", "127.0.0.1")))
@@ -64,7 +64,7 @@ def test_describes_the_certificate(
     ],
     ids=["unknown issuer", "expired", "other name"],
 )
-def test_describes_an_untrusted_certificate_too(
+def test_a_handshake_returns_an_untrusted_certificate_with_the_verification_error(
     here: LocalVantage,
     talking: Callable[[Talk], int],
     authority: Authority,

@@ -68,7 +68,7 @@ def client(here: LocalVantage, web: WebServer, tmp_path: Path) -> VaultClient:
         (501, {**SEALED, "initialized": False}, State.UNINITIALIZED),
     ],
 )
-def test_reads_the_state_of_a_server(
+def test_server_state_is_derived_from_the_health_response(
     client: VaultClient, web: WebServer, status: int, health: dict[str, object], state: State
 ) -> None:
     web.replies["/v1/sys/health"] = (status, health)
@@ -79,7 +79,7 @@ def test_reads_the_state_of_a_server(
     assert str(found) == f"instance-0 is {state.value} (2.7.2)"
 
 
-def test_reads_since_when_a_server_is_active(client: VaultClient, web: WebServer) -> None:
+def test_an_active_server_includes_the_time_of_its_election(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/health"] = (200, HEALTH)
     web.replies["/v1/sys/leader"] = (200, LEADER)
     found = vault.read_server_state(client, "instance-0")
@@ -98,7 +98,7 @@ def test_a_non_vault_health_response_is_malformed(client: VaultClient, web: WebS
     assert isinstance(vault.read_server_state(client, "x"), Malformed)
 
 
-def test_lists_the_voters_with_a_token(client: VaultClient, web: WebServer) -> None:
+def test_raft_peers_are_listed_with_their_voter_and_leader_flags(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/sys/storage/raft/configuration"] = (200, RAFT)
     found = vault.list_peers(client)
     assert isinstance(found, tuple)
@@ -110,7 +110,9 @@ def test_lists_the_voters_with_a_token(client: VaultClient, web: WebServer) -> N
     assert web.asked[0][2]["X-Vault-Token"] == "s.rootroot"
 
 
-def test_lists_engines_and_auth_methods(client: VaultClient, web: WebServer) -> None:
+def test_secrets_engines_and_auth_methods_are_listed_by_mount_path(
+    client: VaultClient, web: WebServer
+) -> None:
     web.replies["/v1/sys/mounts"] = (200, {**MOUNTS, "data": MOUNTS})
     web.replies["/v1/sys/auth"] = (200, {"data": {"oidc/": {"type": "oidc", "options": None}}})
     assert vault.list_engines(client) == {"kv/": "kv version 2", "sys/": "system"}
@@ -133,7 +135,7 @@ def test_lists_engines_and_auth_methods(client: VaultClient, web: WebServer) -> 
         (503, "Vault is sealed", VaultRefused(503)),
     ],
 )
-def test_reads_whether_a_role_exists(
+def test_existence_of_a_role_is_inferred_from_the_login_response(
     client: VaultClient,
     web: WebServer,
     kind: str,
@@ -147,7 +149,7 @@ def test_reads_whether_a_role_exists(
     assert vault.accepts_role(client, kind, f"{kind}/", "reader") == known
 
 
-def test_reads_a_secret_as_digests(client: VaultClient, web: WebServer) -> None:
+def test_secret_values_are_returned_only_as_digests(client: VaultClient, web: WebServer) -> None:
     web.replies["/v1/kv/data/sso/gitea"] = (200, SECRET)
     web.replies["/v1/kv/data/sso/gitea?version=3"] = (200, SECRET)
     found = vault.read_secret(client, "kv/", "sso/gitea")
@@ -157,7 +159,9 @@ def test_reads_a_secret_as_digests(client: VaultClient, web: WebServer) -> None:
     assert "8443" not in repr(found)
 
 
-def test_a_missing_secret_is_none_and_a_forbidden_one_a_failure(client: VaultClient, web: WebServer) -> None:
+def test_a_missing_secret_returns_none_and_a_forbidden_one_returns_vault_refused(
+    client: VaultClient, web: WebServer
+) -> None:
     web.replies["/v1/kv/data/gone"] = (404, {"errors": []})
     web.replies["/v1/kv/data/mine"] = (403, {"errors": ["permission denied"]})
     web.replies["/v1/kv/data/sealed"] = (503, {"errors": ["Vault is sealed"]})
@@ -178,7 +182,9 @@ def test_an_anonymous_client_ignores_the_token_of_the_environment(
     assert "X-Vault-Token" not in web.asked[0][2]
 
 
-def test_network_failures_are_values(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_network_failures_are_returned_instead_of_raised(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     def said(talk: Talk) -> Member | NetworkFailure:
         return vault.read_server_state(
             VaultClient(here, f"http://127.0.0.1:{talking(talk)}", timeout=0.2), "x"
@@ -205,7 +211,9 @@ def test_a_vault_certificate_from_another_ca_is_untrusted(
     assert isinstance(found, Untrusted)
 
 
-def test_a_redirect_of_a_standby_is_a_failure(here: LocalVantage, talking: Callable[[Talk], int]) -> None:
+def test_a_redirect_from_a_standby_server_is_returned_as_a_refusal(
+    here: LocalVantage, talking: Callable[[Talk], int]
+) -> None:
     def sent_away(connection: socket.socket) -> None:
         connection.recv(1000)
         connection.sendall(

@@ -83,7 +83,7 @@ def test_eventually_polls_until_the_condition_is_true(clock: FakeClock) -> None:
     assert clock.time == 1001.5
 
 
-def test_a_failure_reports_what_changed(clock: FakeClock) -> None:
+def test_a_failed_wait_reports_the_history_of_its_observations(clock: FakeClock) -> None:
     observe = timeline(clock, lambda t: DOWN if t < 2 else ("3 of 5" if t < 20 else "4 of 5"))
 
     def looking() -> object:
@@ -112,7 +112,7 @@ def test_a_failure_reports_what_changed(clock: FakeClock) -> None:
     assert caught.value.expected == "5 of 5 nodes Ready"
 
 
-def test_a_long_history_is_shortened_in_the_text_only(clock: FakeClock) -> None:
+def test_a_long_history_is_shortened_in_the_message_but_kept_in_the_exception(clock: FakeClock) -> None:
     counter = itertools.count()
     with pytest.raises(NeverHappened) as caught:
         eventually(lambda: next(counter), lambda _: False, expected="x", timeouts=Timeouts(30), clock=clock)
@@ -140,7 +140,7 @@ def test_a_flapping_condition_gets_at_most_the_hold_time_past_the_deadline(clock
     assert caught.value.held == 1.5
 
 
-def test_the_hold_may_run_past_the_deadline(clock: FakeClock) -> None:
+def test_a_hold_that_starts_before_the_deadline_may_finish_after_it(clock: FakeClock) -> None:
     late = timeline(clock, lambda t: "up" if t >= 9.5 else "down")
     assert eventually(late, is_up, expected="up", timeouts=Timeouts(10, hold=3), clock=clock) == "up"
     assert clock.time == 1012.5
@@ -249,7 +249,7 @@ def recorder() -> tuple[Progress, list[tuple[object, float]]]:
     return progress, calls
 
 
-def test_progress_is_silent_for_two_seconds(clock: FakeClock) -> None:
+def test_no_progress_is_reported_in_the_first_two_seconds(clock: FakeClock) -> None:
     progress, calls = recorder()
     observe = timeline(clock, lambda t: "up" if t >= 1.5 else "down")
     eventually(observe, is_up, expected="up", timeouts=Timeouts(30), clock=clock, progress=progress)
@@ -271,7 +271,7 @@ def test_progress_is_reported_on_change_and_every_five_seconds(clock: FakeClock)
     assert calls == [("down", 2.0), ("down", 7.0), ("half", 9.0), ("half", 14.0), ("up", 15.0)]
 
 
-def test_progress_is_reported_in_a_long_pause_too(clock: FakeClock) -> None:
+def test_progress_is_also_reported_during_a_long_polling_interval(clock: FakeClock) -> None:
     progress, calls = recorder()
     observe = timeline(clock, lambda t: "up" if t >= 20 else "down")
     timeouts = Timeouts(30, every=20)
@@ -352,7 +352,7 @@ def test_the_system_clock_advances_during_sleep() -> None:
     assert SYSTEM_CLOCK.now() - before >= 0.01
 
 
-def test_a_wait_of_hours_slows_down_and_ends_on_time(clock: FakeClock) -> None:
+def test_a_wait_of_hours_polls_less_often_and_ends_on_time(clock: FakeClock) -> None:
     with pytest.raises(NeverHappened) as failed:
         eventually(bool, bool, expected="a name", timeouts=Timeouts(3 * 3600), clock=clock)
     assert failed.value.story.elapsed == pytest.approx(3 * 3600, abs=0.01)
@@ -362,7 +362,7 @@ def test_a_wait_of_hours_slows_down_and_ends_on_time(clock: FakeClock) -> None:
 @pytest.mark.parametrize(
     ("within", "elapsed", "pause"), [(600, 599, 0.5), (10800, 10, 0.5), (10800, 500, 10), (10800, 9000, 60)]
 )
-def test_only_a_long_wait_slows_down(within: float, elapsed: float, pause: float) -> None:
+def test_the_polling_interval_grows_only_in_a_long_wait(within: float, elapsed: float, pause: float) -> None:
     assert Timeouts(within).pause_after(elapsed) == pause
 
 

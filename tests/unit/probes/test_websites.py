@@ -69,7 +69,7 @@ def serving(authority: Authority, *names: str) -> Talk:
     return talk
 
 
-def test_a_handshake_has_the_chain_byte_for_byte(
+def test_a_handshake_returns_the_exact_der_certificate_chain(
     here: LocalVantage, talking: Callable[[Talk], int], tmp_path: Path
 ) -> None:
     authority = Authority.made(tmp_path, "ours")
@@ -150,7 +150,7 @@ class Printing:
         raise NotImplementedError
 
 
-def test_reads_testssl_findings(recording: Callable[[str], str]) -> None:
+def test_testssl_findings_are_parsed_with_their_severity(recording: Callable[[str], str]) -> None:
     found = testssl.scan(Printing(recording("testssl.json")), "git.example", "192.0.2.1")
     assert found.of("cert_subjectAltName") == "git.example"
     assert found.of("no such check") == ""
@@ -175,7 +175,7 @@ def test_a_testssl_scan_without_a_result_raises_cannot_observe(vantage: Printing
 # --- ingresses
 
 
-def test_reads_ingresses_and_their_classes(api: Api, web: WebServer) -> None:
+def test_ingresses_and_ingress_classes_are_read(api: Api, web: WebServer) -> None:
     site = named("site", annotations={"cert-manager.io/cluster-issuer": "prod"}) | {
         "spec": {
             "ingressClassName": "nginx",
@@ -236,7 +236,7 @@ def ready(status: str, reason: str = "") -> dict[str, Any]:
     return {"conditions": [{"type": "Ready", "status": status, "reason": reason}]}
 
 
-def test_reads_issuers(api: Api, web: WebServer) -> None:
+def test_issuers_are_read_with_their_readiness_and_solvers(api: Api, web: WebServer) -> None:
     solvers = [
         {"dns01": {"rfc2136": {}}, "selector": {"dnsZones": ["example"]}},
         {"http01": {"ingress": {}}},
@@ -288,7 +288,7 @@ def test_an_issuer_reference_matches_a_cluster_issuer_or_an_issuer_in_the_same_n
     assert one.names_one_of(known) is exists
 
 
-def test_reads_certificates(api: Api, web: WebServer) -> None:
+def test_certificates_are_read_with_their_issuer_readiness_and_renewal_time(api: Api, web: WebServer) -> None:
     spec = {
         "secretName": "a-tls",
         "dnsNames": ["a.example"],
@@ -313,7 +313,9 @@ def test_reads_certificates(api: Api, web: WebServer) -> None:
     assert str(second) == "shop/b by Issuer/: not Ready (no Ready condition), revision 0"
 
 
-def test_reads_requests_orders_and_challenges(api: Api, web: WebServer) -> None:
+def test_certificate_requests_orders_and_challenges_are_listed_as_issuance_steps(
+    api: Api, web: WebServer
+) -> None:
     of = {"cert-manager.io/certificate-name": "a"}
     web.replies[f"{MANAGER}/certificaterequests?limit=500"] = listed(
         named("a-1", annotations=of) | {"status": ready("False", "Pending")}
@@ -331,7 +333,7 @@ def test_reads_requests_orders_and_challenges(api: Api, web: WebServer) -> None:
     )
 
 
-def test_reads_the_types_of_recent_challenges_from_events(api: Api, web: WebServer) -> None:
+def test_types_of_recent_acme_challenges_are_read_from_events(api: Api, web: WebServer) -> None:
     said = [
         {"message": f"Presented challenge using {kind} challenge mechanism"} for kind in ("DNS-01", "HTTP-01")
     ]
@@ -339,7 +341,9 @@ def test_reads_the_types_of_recent_challenges_from_events(api: Api, web: WebServ
     assert cert_manager.list_presented_challenges(api) == {"DNS-01", "HTTP-01"}
 
 
-def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer, tmp_path: Path) -> None:
+def test_certificates_are_read_from_tls_secrets_and_trust_bundles(
+    api: Api, web: WebServer, tmp_path: Path
+) -> None:
     authority = Authority.made(tmp_path, "ours")
     pem = authority.file.read_text()
     secret = "/api/v1/namespaces/shop/secrets/a-tls"
@@ -359,7 +363,7 @@ def test_reads_stored_certificates_and_the_trust_bundle(api: Api, web: WebServer
 # --- storage
 
 
-def test_reads_storage_classes_pvs_and_pvcs(api: Api, web: WebServer) -> None:
+def test_storage_classes_pvs_and_pvcs_are_read(api: Api, web: WebServer) -> None:
     default = {"storageclass.kubernetes.io/is-default-class": "true"}
     web.replies["/apis/storage.k8s.io/v1/storageclasses?limit=500"] = listed(
         named("kept", annotations=default) | {"provisioner": "p", "reclaimPolicy": "Retain"},
@@ -406,7 +410,7 @@ def test_a_pvc_that_waits_for_its_first_consumer_is_not_listed_as_unbound(api: A
     assert [one.name for one in storage.find_unbound_pvcs(api)] == ["lost", "stuck", "wanted"]
 
 
-def test_reads_deployments_with_their_pvcs(api: Api, web: WebServer) -> None:
+def test_deployments_and_pods_are_listed_with_their_pvcs(api: Api, web: WebServer) -> None:
     mounted = [{"name": "d", "persistentVolumeClaim": {"claimName": "data"}}, {"name": "e", "emptyDir": {}}]
     spec = {"replicas": 1, "template": {"spec": {"volumes": mounted}}}
     web.replies["/apis/apps/v1/deployments?limit=500"] = listed(named("app") | {"spec": spec})

@@ -19,7 +19,7 @@ def a(name: str, address: str, ttl: int = 300) -> Record:
     return Record(name, "A", ttl, address)
 
 
-def test_parses_the_zone_listing_of_pdnsutil() -> None:
+def test_a_pdnsutil_zone_listing_is_parsed_into_records() -> None:
     assert zone.parse(ZONE) == {
         Record(
             "home.example.", "SOA", 300, "ns1.home.example. hostmaster.home.example. 41 10800 3600 604800 60"
@@ -65,7 +65,7 @@ def test_a_long_difference_is_truncated() -> None:
     assert len(lines) == 22
 
 
-def test_finds_values_by_name_and_type() -> None:
+def test_record_values_are_looked_up_by_type_and_case_insensitive_name() -> None:
     records = zone.parse(ZONE)
     assert zone.get_record_values(records, "www.home.example", "A") == ("192.0.2.1",)
     assert zone.get_record_values(records, "WWW.home.example.", "A") == ("192.0.2.1",)
@@ -90,7 +90,7 @@ def test_finds_values_by_name_and_type() -> None:
         ("::1", True),
     ],
 )
-def test_recognises_private_addresses(address: str, private: bool) -> None:  # noqa: FBT001
+def test_only_private_addresses_are_flagged(address: str, private: bool) -> None:  # noqa: FBT001
     assert zone.is_private(address) is private
     rdtype = "AAAA" if ":" in address else "A"
     record = Record("x.", rdtype, 60, address)

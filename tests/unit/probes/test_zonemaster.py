@@ -42,7 +42,7 @@ class Printing:
 
 
 @pytest.mark.parametrize("text", [json.dumps(ENTRIES), json.dumps({"results": ENTRIES})])
-def test_returns_serious_findings(text: str) -> None:
+def test_only_serious_zonemaster_messages_are_returned(text: str) -> None:
     found = zonemaster.check_delegation(Printing(text), "home.example")
     assert found == Report((Message("DEL_NS_SAME_IP", "ERROR"), Message("NO_RESPONSE_PTR_QUERY", "WARNING")))
     assert str(found).splitlines() == [

@@ -24,11 +24,11 @@ def test_changes_to_build_tests_or_the_code_they_use_select_the_build_tests(path
     assert affects_builds(Change(path, "limit = 1", "limit = 2")) is expected
 
 
-def test_a_comment_does_not_select_the_builds():
+def test_a_comment_change_does_not_select_the_build_tests():
     assert not affects_builds(Change("provisioning/graph.py", "limit = 1", "limit = 1  # why"))
 
 
-def test_a_change_that_selects_everything_selects_the_builds():
+def test_a_change_that_selects_all_tests_also_selects_the_build_tests():
     assert changed.Selection({"setup.sh": [Selected("all", "", "why")]}, []).runs_builds
 
 

@@ -19,7 +19,7 @@ ZONE, CLIENT = "soa-timers", "code-needs-client-secret[Gitea]"
         ([[ZONE], [CLIENT], ["nodes-ready"]], [False, False]),
     ],
 )
-def test_a_fault_in_a_batch_passes_only_with_one_entry_of_its_own(entries, expected):
+def test_a_fault_in_a_batch_passes_only_with_exactly_one_unshared_report_entry(entries, expected):
     results = {"roots": [{"shown": scenarios, "consequences": []} for scenarios in entries]}
     count = attribute_entries(results, BATCH, matrix.NAMES)
     assert [count.has_one_entry(fault.slug) for fault in BATCH] == expected

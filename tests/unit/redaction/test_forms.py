@@ -26,7 +26,7 @@ def redact(secret: str, text: str) -> str:
 
 
 @pytest.mark.parametrize("number", range(4))
-def test_generated_secrets_leave_no_letter_in_any_generated_form(number: int) -> None:
+def test_generated_secrets_are_fully_redacted_in_every_generated_form(number: int) -> None:
     random = Random(number)
     password, seed = generated.make_password(random), generated.make_seed(random)
     redactor = Redactor([("s", password), ("s", random.choice(generated.list_seed_files(seed)))])
@@ -154,7 +154,7 @@ ORDINARY = [
 
 
 @pytest.mark.parametrize(("secret", "text"), ORDINARY)
-def test_text_that_only_resembles_a_secret_stays(secret: str, text: str) -> None:
+def test_text_that_only_resembles_a_secret_is_unchanged(secret: str, text: str) -> None:
     redactor = Redactor([("s", secret)])
     assert redactor.text(text) == text
     assert redactor.leaks(text.encode()) == ()
@@ -261,7 +261,7 @@ def test_a_recorded_text_is_redacted_again_when_its_secret_becomes_known(
     assert not redactor.needs_rescan(stored, since)
 
 
-def test_the_shortest_remainder_of_a_new_secret_causes_a_rescan() -> None:
+def test_a_short_fragment_of_a_newly_registered_secret_causes_a_rescan() -> None:
     redactor = Redactor([("other", TOKEN)])
     redactor.know("s", "x&hunter22")
     assert redactor.needs_rescan(b"x&[redacted]", 1)
@@ -288,7 +288,7 @@ def test_fragments_are_found_in_a_long_text_among_many_secrets(offset: int) -> N
     assert redactor.text(f"{start} a-b-c-d-e-f-, kl-m-n-o-p-q, z") == f"{start} {MARK}, {MARK}, z"
 
 
-def test_a_name_that_spells_its_secret_is_not_used_in_the_marker() -> None:
+def test_a_credential_name_that_reveals_its_secret_is_omitted_from_the_marker() -> None:
     redactor = Redactor([("keycloak_admin_password", "KeycloakAdminPassword"), ("pin", "pin")])
     assert redactor.text("KeycloakAdminPassword pin") == "[redacted: a credential] [redacted: pin]"
     assert Redactor([("changeme", "changeme")]).text("changeme") == "[redacted: a credential]"
@@ -313,7 +313,7 @@ def test_only_base32_in_regular_groups_counts_as_a_seed(secret: str, *, is_seed:
     assert redactor.leaks(content, seeds_only=True) == (("first", "s") if is_seed else ("first",))
 
 
-def test_a_scenario_hides_its_secrets_inside_words_and_changes_nothing_else() -> None:
+def test_hide_secrets_redacts_inside_words_and_changes_nothing_else() -> None:
     text = f"\x1b xabcx {generated.group(SEED)} password: x"
     assert _index.hide_secrets(text, [("a", "abc"), ("s", URI)]) == f"\x1b x[redacted: a]x {MARK} password: x"
     assert _index.hide_secrets(text, []) == text
@@ -330,7 +330,7 @@ def test_excerpt_ends_before_a_secret_that_truncation_would_split(limit: int, ex
     assert _excerpts.redact_and_truncate("ab correct horse", limit) == "ab correct horse"[:limit]
 
 
-def test_a_long_observation_loses_its_secrets_before_it_is_truncated() -> None:
+def test_a_long_observation_is_redacted_before_it_is_truncated() -> None:
     with _excerpts.use_replacer(Redactor([("s", PASSWORD)]).text):
         assert describe(f"ab {PASSWORD} and much more", 14) == "'ab  ..."
 
@@ -402,7 +402,7 @@ def test_the_value_of_a_secret_key_in_a_credential_file_is_a_secret(
         ("qwhzkxvbnmtrplsdfg", "qwhzkxvbnmt", "qwhzkxvbnmtr"),
     ],
 )
-def test_the_words_at_the_end_of_a_secret_do_not_hide_object_names(
+def test_object_names_that_share_a_word_with_a_secret_are_not_redacted(
     secret: str, name: str, fragment: str
 ) -> None:
     assert redact(secret, f"Pod {name} got {fragment}, {secret}") == f"Pod {name} got {MARK}, {MARK}"

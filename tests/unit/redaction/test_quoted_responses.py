@@ -41,7 +41,7 @@ def quote_server(text):
         (format_value, 8000),
     ],
 )
-def test_an_excerpt_has_no_beginning_of_a_secret(quote, limit):
+def test_a_truncated_excerpt_contains_no_prefix_of_a_secret(quote, limit):
     text = "wrong".ljust(limit - 9) + f"{TOKEN} given"
     assert TOKEN[:9] in quote(text)
     with _excerpts.use_replacer(Redactor([("s", TOKEN)]).text):

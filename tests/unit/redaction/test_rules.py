@@ -64,7 +64,7 @@ def test_a_certificate_with_its_private_key_is_a_secret(bundle: str | bytes) -> 
     assert redactor.leaks(BODY.encode()) == ("s",)
 
 
-def test_only_the_long_lines_of_a_key_are_secrets() -> None:
+def test_only_the_long_lines_of_a_private_key_are_redacted_on_their_own() -> None:
     text = "0123456789abcdef, short-last-line, -----END PRIVATE KEY-----"
     assert Redactor([("s", KEY)]).text(text) == f"{MARK}, short-last-line, -----END PRIVATE KEY-----"
     assert Redactor([("s", f"{BODY}\nuser: alice")]).leaks(BODY.encode()) == ("s",)
@@ -95,7 +95,7 @@ def test_a_secret_with_a_lone_surrogate_is_replaced() -> None:
     assert redactor._replace_known("\udce5 pass\udce4word") == f"\udce5 {MARK}"
 
 
-def test_secrets_are_shared_once_and_in_order() -> None:
+def test_known_secrets_are_listed_without_duplicates_in_registration_order() -> None:
     redactor = Redactor([("a", "one"), ("b", "12345678"), ("c", "one"), ("d", " two    ")])
     assert redactor.known_since(1) == (("b", "12345678"), ("d", " two    "))
     assert (redactor.generation, redactor.weak) == (3, ("a", "d"))
@@ -209,7 +209,7 @@ def test_secrets_embedded_in_a_cookie_are_extracted(cookie: str, expected: list[
         (f"a {encode(KEY)[:61]} b", "a [redacted: private key] b"),
     ],
 )
-def test_a_pattern_replaces_only_the_value(text: str, expected: str) -> None:
+def test_a_pattern_redacts_only_the_value_and_keeps_its_label(text: str, expected: str) -> None:
     assert make_redactor().text(text) == expected
 
 
@@ -354,7 +354,7 @@ REMOVED = "[removed]"
         ({"html": "<INPUT value='a'>"}, {"html": f'<INPUT value="{REMOVED}">'}),
     ],
 )
-def test_a_trace_record_loses_its_secrets(record: dict[str, Any], expected: dict[str, Any]) -> None:
+def test_secrets_are_redacted_from_trace_records(record: dict[str, Any], expected: dict[str, Any]) -> None:
     lines = b'\xff\n{"type": "log"}\n' + json.dumps(record).encode() + b"\n{}"
     redacted = traces.redact_trace(make_zip({"0.TRACE": lines}), make_redactor())
     assert read_zip(redacted) == {"0.TRACE": json.dumps(expected, ensure_ascii=False).encode() + b"\n{}"}

@@ -33,7 +33,7 @@ def serve(world, responses):
         (NO_ROUTE, [f"{REDIRECT} (warning)"]),
     ],
 )
-def test_an_http_redirect_must_still_lead_to_the_website(world, response, findings):
+def test_an_http_redirect_that_no_longer_leads_to_the_website_is_reported(world, response, findings):
     run = Runs(world, redirects.observe_redirects)
     world.proxy(wiki)
     world.proxy(always(301, Location=f"https://{WIKI}/"), port=80)
@@ -88,7 +88,7 @@ def test_api_that_responds_differently_after_an_upgrade_is_reported_as_lost(worl
         ("https://keys.example.net/", [f"{LOST} (warning)"]),
     ],
 )
-def test_the_urls_of_a_discovery_document_are_followed(world, url, findings):
+def test_a_discovery_document_url_that_stops_working_is_reported(world, url, findings):
     run, document = Runs(world, apis.observe_apis), {"jwks_uri": f"https://{WIKI}/api"}
     serve(world, {OIDC: lambda _: (200, {}, json.dumps(document).encode())})
     assert run(*site("dex")) == []

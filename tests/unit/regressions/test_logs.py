@@ -71,7 +71,7 @@ def test_error_in_only_one_of_the_new_replicas_is_a_warning(world, failing_pods,
     assert run(*objects, *pods, logs=logs, at=SETTLED) == [finding]
 
 
-def test_a_reported_error_is_followed_until_it_stops_and_is_new_again_afterwards(world):
+def test_a_reported_error_becomes_a_warning_until_it_stops_and_is_new_if_it_returns(world):
     run = Runs(world, errors.observe_errors)
     steps = [
         ("", "", []),
@@ -104,7 +104,7 @@ def test_an_error_of_a_controller_is_attributed_to_the_changed_object_that_it_na
         ([], [], []),
     ],
 )
-def test_logs_must_arrive_after_a_change_to_the_collector(world, stored, written, findings):
+def test_logs_that_stop_arriving_after_a_collector_change_are_reported(world, stored, written, findings):
     namespaces = ["shop", "blog"]
 
     def count_lines(_request):
