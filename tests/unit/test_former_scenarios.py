@@ -16,7 +16,7 @@ def _made(monkeypatch):
 
 
 @pytest.mark.usefixtures("_made")
-def test_pins_are_renamed_with_their_scenarios():
+def test_pins_of_former_scenario_ids_are_mapped_to_the_current_ids():
     pins = {
         "old[a]": 1,
         "gone": 2,

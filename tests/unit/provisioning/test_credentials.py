@@ -41,7 +41,7 @@ def test_no_way_of_printing_a_secret_shows_it(show: object) -> None:
     assert "harbor" in text
 
 
-def test_a_secret_is_recognised_by_its_fingerprint() -> None:
+def test_secrets_with_equal_values_are_equal_and_have_the_same_fingerprint() -> None:
     one, same, other = Secret("a", VALUE), Secret("a", VALUE), Secret("a", VALUE + "!")
     assert one == same
     assert hash(one) == hash(same)
@@ -52,13 +52,13 @@ def test_a_secret_is_recognised_by_its_fingerprint() -> None:
 
 
 @pytest.mark.parametrize("serialize", [pickle.dumps, copy.deepcopy], ids=["pickle", "deepcopy"])
-def test_a_secret_is_not_serialized(serialize: object) -> None:
+def test_pickling_or_copying_a_secret_raises_without_showing_its_value(serialize: object) -> None:
     with pytest.raises(TypeError, match="cannot be pickled") as refused:
         serialize(Secret("a", VALUE))  # type: ignore[operator]
     assert VALUE not in str(refused.value)
 
 
-def test_text_is_redacted_longest_first() -> None:
+def test_a_longer_secret_is_redacted_before_a_secret_that_it_contains() -> None:
     short, long = Secret("short", "abc"), Secret("long", "abcdef")
     assert redact_secrets("x abcdef abc y", [short, long, Secret("empty", "")]) == f"x {long!r} {short!r} y"
 

@@ -99,7 +99,7 @@ def problem(cluster_inventory: Inventory) -> UserError:
 
 
 @pytest.mark.usefixtures("cluster")
-def test_the_inventory_chooses_the_provider() -> None:
+def test_an_inventory_for_an_existing_cluster_selects_the_existing_provider() -> None:
     provider = provider_for(inventory(), ProviderOptions())
     assert isinstance(provider, ExistingProvider)
     provider.check()

@@ -85,7 +85,9 @@ def answering(lab: Lab, monkeypatch: pytest.MonkeyPatch, **status: Any) -> None:
     monkeypatch.setattr(Lab, "api", lambda _: api)
 
 
-def test_the_reason_of_a_failed_kustomization_is_named(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_failed_kustomization_is_reported_with_its_reason_and_is_fatal(
+    lab: Lab, monkeypatch: pytest.MonkeyPatch
+) -> None:
     failed = {**READY, "status": "False", "reason": "BuildFailed", "message": "variable not set: domain"}
     answering(lab, monkeypatch, conditions=[failed])
     lacks = kustomization.readiness_problems(lab, "storage")

@@ -23,7 +23,7 @@ def test_minimal_lab_needs_no_go_toolchain(monkeypatch):
     assert {"coredns", "etcd", "gitea", "kubelet", "traefik"} <= programs
 
 
-def test_the_full_lab_reuses_all_its_debian_packages_except_lego():
+def test_debian_packages_of_the_minimal_lab_are_also_in_the_full_lab_except_lego():
     minimal, full = (set(system.packages(pins.load(variants=chosen))) for chosen in (MINIMAL, []))
     assert minimal - full == {"fontconfig", "lego"}  # the full lab gets fontconfig as a dependency
     assert {"chromium", "systemd", "zonemaster-cli"} <= full - minimal

@@ -32,7 +32,7 @@ def test_published_image_has_a_tag_and_all_its_blobs(tmp_path: Path) -> None:
     assert b"bin/busybox" in plain[0]
 
 
-def test_images_differ_and_share_the_layer_of_busybox(tmp_path: Path) -> None:
+def test_published_images_are_distinct_but_share_the_busybox_layer(tmp_path: Path) -> None:
     for name in ("one", "two"):
         published.publish_image(tmp_path, name, "1", b"busybox")
     assert not published.publish_image(tmp_path, "one", "1", b"busybox")

@@ -326,7 +326,7 @@ def test_the_plan_lists_a_resolver_in_the_cluster(assess, tmp_path):
         ({"backups": ["a: backed up; the last copy"]}, "failing", True),
     ],
 )
-def test_only_a_worse_backup_is_a_regression(planned, state, is_worse):
+def test_a_backup_state_is_a_regression_only_if_it_is_worse_than_in_the_plan(planned, state, is_worse):
     assert any(recoverability.find_regressions(planned, {"backup_states": {"a": state}})) == is_worse
 
 

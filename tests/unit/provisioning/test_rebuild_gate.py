@@ -138,12 +138,12 @@ def test_malformed_plan_is_refused(plan: object) -> None:
         validate_destroy_plan(plan, RULES)
 
 
-def test_only_the_star_of_a_glob_is_special() -> None:
+def test_only_the_asterisk_is_a_wildcard_in_a_glob() -> None:
     assert matches_any_glob('a.b["x.y"]', ['a.b["*"]'])
     assert not matches_any_glob("a.bx", ["a.b?", "a.b[x]", "a.b."])
 
 
-def test_a_machine_that_no_plan_deletes_is_named() -> None:
+def test_a_machine_that_no_plan_deletes_is_reported_as_missing() -> None:
     assert RULES.machines
     assert missing_machines([RECORDED], RULES.machines) == []
     assert missing_machines([{"resource_changes": CHANGES[:2]}], RULES.machines) == ["2000"]

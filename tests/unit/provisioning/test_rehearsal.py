@@ -20,7 +20,7 @@ from clusterspec.runner import options
 AGREE = f"--confirm-plan={'0' * 64}"
 
 
-def test_the_dry_run_is_shown_before_the_consent_and_the_kill_is_announced(
+def test_rehearsal_shows_the_dry_run_before_confirming_and_announces_the_kill(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     seen: list[str] = []

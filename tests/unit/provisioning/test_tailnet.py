@@ -45,7 +45,7 @@ def test_headscale_config_contains_only_lab_addresses(lab):
     assert {one for one in addresses if not one.is_loopback} == {lab.inventory.lab.vps_public}
 
 
-def test_the_client_is_compiled_without_its_default_addresses():
+def test_tailscale_is_built_without_its_default_server_addresses():
     loaded = pins.load(variants=["tailnet"])
     client = loaded.module("tailscale")
     (tags,) = (flag.removeprefix("-tags=") for flag in client.settings.flags if flag.startswith("-tags="))

@@ -115,7 +115,7 @@ def test_forming_the_raft_cluster_is_idempotent(server: Server) -> None:
     assert server.sent == []
 
 
-def test_a_sealed_replica_is_named(server: Server) -> None:
+def test_a_sealed_replica_is_reported_by_name(server: Server) -> None:
     server.members = ["instance-0", "instance-1", "instance-2"]
     assert vault.form_raft_cluster(LAB, replicas("open", "sealed", "open")) == ("instance-1 is sealed",)
 

@@ -69,7 +69,7 @@ def test_invalid_utf8_is_escaped_and_noted(evidence: AttachmentWriter) -> None:
     assert "not valid UTF-8" in kept.note
 
 
-def test_a_picture_is_kept_whole(evidence: AttachmentWriter, tmp_path: Path) -> None:
+def test_an_image_attachment_is_stored_unchanged(evidence: AttachmentWriter, tmp_path: Path) -> None:
     kept = evidence.attach("s", "screen", picture(), "image/png")
     assert kept.path.endswith(".png")
     assert read_content(tmp_path, kept) == picture()

@@ -36,7 +36,7 @@ def page(tmp_path_factory):
     return out / "index.html"
 
 
-def test_each_application_has_its_state():
+def test_each_application_is_recorded_as_ok_down_or_idle():
     assert {(each.kind, each.name, each.namespace, each.state) for each in record().applications} == {
         ("Website", "photos.example.org", "photos", "down"),
         ("Website", "wiki.example.org", "wiki", "ok"),

@@ -52,7 +52,7 @@ def test_the_newest_run_is_compared_with_the_last_green_one(said: Callable[..., 
     ]
 
 
-def test_objects_of_the_cluster_are_compared(out: Path, said: Callable[..., str]) -> None:
+def test_compare_lists_changed_removed_and_new_cluster_objects(out: Path, said: Callable[..., str]) -> None:
     edit = "helm, 2025-12-01T03:00:00Z"
     for day, objects in enumerate(
         (

@@ -55,7 +55,7 @@ def test_results_conform_to_the_schema(made: Run) -> None:
     VALID.validate(json.loads(rendered(results, made)))
 
 
-def test_results_of_the_demonstration_are_valid(tmp_path: Path) -> None:
+def test_results_of_the_demo_run_conform_to_the_schema(tmp_path: Path) -> None:
     VALID.validate(json.loads(rendered(results, demonstration(tmp_path, Redactor()), tmp_path)))
 
 
@@ -73,7 +73,7 @@ def test_the_schema_rejects_inconsistent_or_malformed_results() -> None:
         assert not VALID.is_valid({**green, **lie}), lie
 
 
-def test_results_have_run_phases_and_scenarios() -> None:
+def test_results_include_the_run_metadata_phases_scenarios_and_counts() -> None:
     said = json.loads(rendered(results, EVERYTHING))
     assert (said["run_id"], said["target"], said["start"], said["duration"]) == (
         EVERYTHING.id,
@@ -105,7 +105,7 @@ def test_results_have_run_phases_and_scenarios() -> None:
     assert said["unsupported"] == {"power": ["needs power"]}
 
 
-def test_junit_has_an_outcome_for_each_verdict() -> None:
+def test_each_verdict_maps_to_its_junit_outcome() -> None:
     tree = ET.fromstring(rendered(junit, EVERYTHING))
     recorded = {
         case.get("name"): {child.tag: child.get("message") for child in case}

@@ -47,7 +47,7 @@ def list_rows(source: str) -> list[str]:
     return re.findall(r'<li class="failure .*?</li>', source, re.DOTALL)
 
 
-def test_a_row_has_the_feature_step_values_and_screenshot_before_the_cause(tmp_path: Path) -> None:
+def test_a_failure_row_shows_feature_step_values_and_screenshot_before_the_cause(tmp_path: Path) -> None:
     source = rendered(
         run(make_journey(tmp_path, warnings=(WARNING,), clean_up="the draft u1 is left")), tmp_path
     )
@@ -115,7 +115,7 @@ def test_backticks_stay_in_steps_evidence_titles_and_scripts(tmp_path: Path) -> 
         assert unchanged in source
 
 
-def test_the_headline_counts_only_the_selection() -> None:
+def test_the_headline_counts_only_the_selected_scenarios() -> None:
     named = run(scenario("a"), selection="-m conformance --scenario=a", left_out=566)
     source = rendered(named)
     assert Page(source).headings[0] == ("h1", "Green:The selected scenario passes.")
@@ -132,6 +132,6 @@ def test_the_headline_counts_only_the_selection() -> None:
     ]
 
 
-def test_a_run_without_a_cluster_mentions_none() -> None:
+def test_the_page_of_a_run_without_a_cluster_does_not_mention_a_cluster() -> None:
     words = Page(rendered(run(scenario("a"), provider="none"))).text
     assert [each for each in (", none", "cluster's", "was recorded for", "pinned") if each in words] == []

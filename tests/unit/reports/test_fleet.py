@@ -66,7 +66,7 @@ def test_a_cluster_links_to_its_report(tmp_path: Path) -> None:
     assert f'<a href="runs/{saved.name}/index.html">berlin</a>' in (tmp_path / "fleet.html").read_text()
 
 
-def test_without_a_finished_run_the_page_says_so(tmp_path: Path) -> None:
+def test_the_fleet_page_shows_a_notice_if_no_run_has_finished(tmp_path: Path) -> None:
     save(tmp_path, night("berlin", 3, finished=""))
     assert "No run has finished yet" in shown(tmp_path)
 

@@ -143,7 +143,7 @@ def test_texts_that_runs_have_in_common_are_stored_once(tmp_path: Path) -> None:
     index.close()
 
 
-def test_hostile_text_is_indexed(tmp_path: Path) -> None:
+def test_text_with_control_characters_and_sql_is_indexed_safely(tmp_path: Path) -> None:
     text = "\udc80 \x00 \u202e'; drop table runs; --"
     published(tmp_path, run(scenario(text), cluster=text, phases=(Phase(text, text),), versions={text: text}))
     assert len(query_index(tmp_path, lambda index: index.places())) == 1

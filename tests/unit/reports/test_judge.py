@@ -194,7 +194,7 @@ def test_a_green_run_has_no_reasons_and_exits_with_zero(made: Run) -> None:
 
 
 @pytest.mark.parametrize("made", [made for made, *_ in RED_RUNS.values()], ids=RED_RUNS.keys())
-def test_every_reason_is_a_sentence(made: Run) -> None:
+def test_every_reason_is_formatted_as_a_sentence(made: Run) -> None:
     result = evaluate_run(made)
     sentences = [result.sentence, *result.why_red, *result.attention]
     sentences += [each.reason for each in result.results if each.verdict is not PASS]
@@ -216,7 +216,7 @@ def test_the_summary_says_red_if_the_run_is_red_although_all_scenarios_pass() ->
     assert result.sentence == "All 2 scenarios pass, but the run is red."
 
 
-def test_counts_have_every_verdict() -> None:
+def test_scenarios_are_counted_by_verdict() -> None:
     counts = evaluate_run(run(*every_verdict())).counts
     assert counts == {UNKNOWN: 1, PASS: 1, FAIL: 1, NOT_RUN: 1, PLANNED: 2, UNSUPPORTED: 1}
 
@@ -230,7 +230,7 @@ def test_a_planned_scenario_that_passes_is_the_first_note() -> None:
     assert result.counts[PASS] == 1
 
 
-def test_a_planned_scenario_whose_record_is_doubtful_does_not_pass() -> None:
+def test_a_planned_scenario_without_recorded_steps_is_not_listed_as_passing() -> None:
     assert evaluate_run(run(HOLDS, scenario("x", PASS, tags=("planned",), steps=()))).planned_passing == ()
 
 
@@ -424,7 +424,7 @@ def test_a_failure_states_how_long_the_scenario_has_been_red() -> None:
     assert evaluate_run(fresh, [earlier(GREEN_PAST)]).failures[0].since == "Not seen before."
 
 
-def test_injected_faults_are_named() -> None:
+def test_a_run_with_injected_faults_has_a_note_that_lists_them() -> None:
     assert (
         "Injected for this run: api_down. The run is excluded from the history."
         in evaluate_run(run(HOLDS, faults=("api_down",))).attention

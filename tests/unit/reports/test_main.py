@@ -24,7 +24,9 @@ def out(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_the_output_folder_selects_its_newest_run(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_main_reports_the_newest_run_in_the_output_folder(
+    out: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     assert main([str(out)]) == 1
     said = capsys.readouterr().out
     assert f"test-cluster, {NEWER.id}: 1 of 2 scenarios passes; 1 fails." in said

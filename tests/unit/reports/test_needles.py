@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from clusterspec.redaction.needles import MultiStringMatcher
 
 
-def test_a_needle_of_any_length_is_found_at_any_offset() -> None:
+def test_a_string_of_any_length_is_found_at_any_offset() -> None:
     needles, every = MultiStringMatcher(), [bytes(range(length, 2 * length)) for length in range(1, 40)]
     for needle in every:
         needles.add(needle, "a name")
@@ -18,7 +18,7 @@ def test_a_needle_of_any_length_is_found_at_any_offset() -> None:
 
 
 @given(st.lists(st.text("ab", min_size=12, max_size=30), min_size=12, unique=True), st.integers(0, 12))
-def test_overlapping_needles_are_found_from_the_given_index_on(texts: list[str], first: int) -> None:
+def test_overlapping_strings_are_found_starting_from_the_given_index(texts: list[str], first: int) -> None:
     needles, content = MultiStringMatcher(), "".join(texts[::3])
     for text in texts:
         needles.add(text.encode(), text)

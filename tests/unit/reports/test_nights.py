@@ -80,13 +80,13 @@ def test_a_duration_that_became_slower_is_marked(page: str) -> None:
     assert slower[: slower.index("</li>")].count("images") == 1
 
 
-def test_without_history_there_is_no_strip_and_no_chart(runs: list[Run]) -> None:
+def test_a_page_without_history_has_no_history_strip_or_duration_chart(runs: list[Run]) -> None:
     alone = Page(rendered(runs[-1], []))
     assert "durations" not in alone.ids
     assert alone.tags["path"] < 20
 
 
-def test_a_history_strip_has_a_text_with_the_number_of_red_runs() -> None:
+def test_a_history_strip_is_labelled_with_the_number_of_red_runs() -> None:
     once = [earlier(run(scenario("a", FAIL), id="20251209T210411Z-0001"))]
     assert "red in 1 of 2 runs" in Page(rendered(run(scenario("a")), once)).text
 
@@ -99,7 +99,7 @@ def test_a_history_strip_has_a_text_with_the_number_of_red_runs() -> None:
         ([None, PLANNED], (("planned", "M29 9h1"),)),
     ],
 )
-def test_a_strip_has_a_bar_for_each_run_and_ends_on_the_right(
+def test_a_history_strip_has_a_bar_for_each_run_and_is_right_aligned(
     verdicts: list[Verdict | None], bars: tuple[tuple[str, str], ...]
 ) -> None:
     assert strip(verdicts).bars == bars

@@ -36,7 +36,7 @@ def summarize(*scenarios, settings=SETTINGS, by_fault=True):
     return build_digest(run, evaluate_run(run), by_fault=by_fault)
 
 
-def test_four_findings_about_one_broken_login_are_one_problem():
+def test_four_findings_about_one_broken_login_are_merged_into_one_problem():
     scenarios = [fail(*each) for each in enumerate((NOT_COMPLETED, AT_PROVIDER, REFUSED, REJECTED))]
     (entry,) = summarize(*scenarios).problems
     assert (entry.cause.object, len(entry.scenarios)) == ("Client forge", 4)
@@ -73,7 +73,7 @@ def test_custom_login_scenarios_are_merged_only_if_they_get_the_same_error(error
     assert len(summarize(*scenarios).problems) == count
 
 
-def test_a_host_that_two_applications_share_identifies_neither():
+def test_login_failures_are_not_merged_by_a_host_that_two_applications_share():
     settings = {**SETTINGS, "relying_parties.vault.redirect_uri": "https://git.example.org/vault"}
     assert len(summarize(fail(1, REFUSED), fail(2, NOT_COMPLETED), settings=settings).problems) == 2
 

@@ -98,7 +98,7 @@ def test_the_page_loads_no_external_resources(demo: tuple[str, Page]) -> None:
     assert re.findall(r"https?://(?!www\.w3\.org/2000/svg)", source) == []
 
 
-def test_only_our_own_script_may_run(demo: tuple[str, Page]) -> None:
+def test_the_content_security_policy_allows_only_the_built_in_script(demo: tuple[str, Page]) -> None:
     source, page = demo
     assert page.tags["script"] == 1
     assert page.handlers == []
@@ -206,7 +206,7 @@ def test_history_and_changes_are_shown() -> None:
     assert "Removed scenarios" in said
 
 
-def test_the_page_shows_evidence(tmp_path: Path) -> None:
+def test_attachments_are_embedded_or_explained_on_the_page(tmp_path: Path) -> None:
     evidence = AttachmentWriter(tmp_path, Redactor())
     kept = (
         evidence.attach("s", "screen.png", picture(4, 4), "image/png"),

@@ -120,7 +120,7 @@ def test_a_scenario_recorded_twice_makes_the_run_red(recorder: Recorder) -> None
     )
 
 
-def test_every_text_is_redacted(recorder: Recorder) -> None:
+def test_secrets_are_redacted_from_every_recorded_text_field(recorder: Recorder) -> None:
     said = f"the password is {SECRET}"
     shown = Observation(said, said, said, said)
     seen = step(
@@ -285,7 +285,7 @@ def test_the_cost_of_an_event_does_not_grow_with_the_run(tmp_path: Path) -> None
     assert long < 5 * short
 
 
-def test_use_before_the_start_and_an_invalid_run_id_raise(tmp_path: Path) -> None:
+def test_using_the_recorder_before_the_run_starts_or_with_an_invalid_run_id_raises(tmp_path: Path) -> None:
     with pytest.raises(RuntimeError, match="run_started"):
         _ = Recorder(tmp_path).folder
     with pytest.raises(ValueError, match="is no run id"):
@@ -298,7 +298,9 @@ def test_run_ids_sort_by_time() -> None:
     assert ids == sorted(set(ids))
 
 
-def test_a_fact_is_redacted_in_keys_and_values_and_capped(recorder: Recorder, tmp_path: Path) -> None:
+def test_a_fact_is_redacted_in_keys_and_values_and_omitted_if_oversized(
+    recorder: Recorder, tmp_path: Path
+) -> None:
     small = {
         "type": "probes.x.Y",
         "fields": {"deep": [{"at": [f"x {SECRET}", 1, None, 1.5, True]}], SECRET: "y"},

@@ -132,7 +132,7 @@ def test_ordinary_text_is_unchanged(said: str) -> None:
     assert Redactor([("s", "correct-horse")]).text(said) == said
 
 
-def test_redaction_fails_closed(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_text_is_withheld_if_redaction_raises_an_exception(monkeypatch: pytest.MonkeyPatch) -> None:
     redactor = Redactor([("s", "correct-horse")])
 
     def broken(_: object) -> None:

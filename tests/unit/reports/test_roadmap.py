@@ -190,7 +190,7 @@ def holding(named, verdict_of, *, conventions):
     return {each.written.text for each in lines_of(made, evaluate_run(made)) if each.state is State.HOLDS}
 
 
-def test_lines_hold_on_another_platform_if_their_requirements_pass(named, tmp_path):
+def test_roadmap_lines_are_met_on_another_platform_if_their_required_scenarios_pass(named, tmp_path):
     """It has what the variant `gateway` has, and all passes that its inventory supports."""
     (tmp_path / "other.toml").write_text(OTHER_PLATFORM)
     other = load(tmp_path / "other.toml")
@@ -216,14 +216,14 @@ def test_lines_hold_on_another_platform_if_their_requirements_pass(named, tmp_pa
 
 
 @pytest.mark.parametrize("failing", ["planned-service", "planned-service-login"])
-def test_an_application_needs_both_its_health_and_its_login(named, failing):
+def test_an_application_line_is_not_met_if_its_health_or_login_scenario_fails(named, failing):
     found = holding(
         named, lambda name, _: Verdict.FAIL if name.id == failing else Verdict.PASS, conventions=True
     )
     assert not {text.split()[0] for text in found if " responds " in text} & ARR
 
 
-def test_a_login_without_its_application_makes_no_line_hold(named):
+def test_a_passing_login_scenario_alone_meets_no_roadmap_line(named):
     def verdict_of(name, _):
         return Verdict.PASS if name.id == "planned-service-login" else Verdict.FAIL
 
@@ -251,7 +251,7 @@ def test_the_builtin_roadmap_references_only_existing_scenarios_and_all_planned_
     assert {str(name) for name, tags in named.items() if is_planned(tags)} - used == set()
 
 
-def test_every_scenario_belongs_to_a_line_or_goes_beyond_the_roadmap(named):
+def test_every_scenario_is_assigned_to_a_roadmap_line_or_to_the_beyond_list(named):
     shipped = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named)
     assigned = {*shipped.beyond, *(name for line in shipped.lines for name in line.scenarios)}
     assert assigned == set(map(str, named)), "add it to a line or to `beyond` in features/roadmap.toml"
@@ -282,7 +282,7 @@ def test_a_line_fails_if_one_of_its_scenarios_fails(named, failing, line):
     }
 
 
-def test_items_that_the_lab_cannot_build_keep_their_lines():
+def test_the_builtin_roadmap_includes_items_that_the_lab_cannot_build():
     subjects = "\n".join(
         subject
         for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines

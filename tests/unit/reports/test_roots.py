@@ -26,7 +26,7 @@ def seven(tmp_path_factory: pytest.TempPathFactory) -> Found:
     return made, judged, group_by_root_cause(made, judged), folder
 
 
-def test_seven_faults_are_seven_causes_and_the_widest_is_first(seven: Found) -> None:
+def test_seven_faults_give_seven_root_causes_with_the_most_widespread_first(seven: Found) -> None:
     _, judged, found, _ = seven
     slugs = [each.incident.slug if each.incident else each.title for each in found]
     assert slugs[0] == seven_faults.CAUSES[0]
@@ -87,7 +87,7 @@ def test_a_consequence_is_grouped_under_its_cause() -> None:
     assert ([len(found.shown), len(found.consequences)]) == [1, 1]
 
 
-def test_the_page_has_the_whole_observation_and_no_source_text(tmp_path: Path) -> None:
+def test_the_page_shows_the_whole_observation_and_no_assertion_source_code(tmp_path: Path) -> None:
     said = "test.example.org: certificate of CN=a default; " * 20
     seen = (Observation("the certificates", said),)
     red = step("Then each website names itself", Verdict.FAIL, error=said, observed=said, observations=seen)

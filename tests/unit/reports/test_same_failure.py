@@ -36,7 +36,7 @@ def problems(*scenarios, **more):
     return build_digest(run, evaluate_run(run)).problems
 
 
-def test_a_missing_intermediate_certificate_is_one_problem():
+def test_failures_from_a_missing_intermediate_certificate_are_merged_into_one_problem():
     (problem,) = problems(
         red("pages", ERROR, blamed=replace(BLAMED, reason="PageFails")),
         red("room", seen=NOT_TRUSTED),
@@ -86,7 +86,7 @@ def test_the_cause_of_an_invalid_certificate_takes_precedence_over_the_symptom()
 @pytest.mark.parametrize(
     ("reasons", "count"), [(["Full"] * 3, 1), (["Full"] * 2, 2), (["Full", "Full", "Slow"], 3)]
 )
-def test_only_the_same_failure_on_all_nodes_is_one_problem(known, reasons, count):
+def test_failures_on_all_nodes_are_merged_only_if_they_are_the_same(known, reasons, count):
     rows = [
         red(name, Cause(f"Node {name}", why, "no room")) for name, why in zip("abc", reasons, strict=False)
     ]

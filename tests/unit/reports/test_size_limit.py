@@ -27,7 +27,7 @@ def test_equal_findings_become_one_entry():
 
 
 @pytest.mark.parametrize("padding", ["", "💥" * 5000], ids=["short", "long"])
-def test_every_finding_is_shown_or_counted_and_a_rare_reason_stays(padding):
+def test_every_finding_is_shown_or_counted_and_a_rare_reason_is_always_shown(padding):
     frequent = (entry(number, "ImagePullBackOff", f"no image{number} {padding}") for number in range(200))
     document = print_short(*frequent, entry(0, "OOMKilled", "out of memory"))
     shown_count = sum(problem.get("count", 1) for problem in document["problems"])
@@ -35,12 +35,12 @@ def test_every_finding_is_shown_or_counted_and_a_rare_reason_stays(padding):
     assert document["problems"][-1]["reason"] == "OOMKilled"
 
 
-def test_many_distinct_reasons_are_bounded():
+def test_reasons_beyond_the_size_limit_are_counted_as_omitted():
     document = print_short(*(entry(number, f"Reason{number}", "failed") for number in range(2000)))
     assert len(document["reasons"]) + document["omitted"]["reasons"] == 2000
 
 
-def test_nested_lists_are_counted_and_commands_are_never_truncated():
+def test_omitted_nested_items_are_counted_and_an_oversized_command_is_dropped_whole():
     document = limit_size(
         {"scenarios": [{"problems": ["x" * 100] * 900, "revert": "git revert " + "a " * 9000}]}
     )

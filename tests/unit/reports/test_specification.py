@@ -141,7 +141,7 @@ def test_an_inserted_value_is_not_expanded_again() -> None:
     )
 
 
-def test_a_skipped_offline_node_is_not_named() -> None:
+def test_step_text_names_the_next_worker_if_the_first_was_skipped_as_offline() -> None:
     settings, written = {**LAB, "cluster.optional_nodes": '["worker0"]'}, "a pod on the first worker"
     away = (NotJudged(1, "1 node", phrases.SKIPPED_NODE_REASON, ("worker0",)),)
     assert said("dns/powerdns", written) == "a pod on worker0"

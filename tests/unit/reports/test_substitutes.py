@@ -47,7 +47,7 @@ def evaluate_line(recorded):
         ("vault/my-vault", None, ("holds", "an unidentified product")),
     ],
 )
-def test_a_product_counts_only_if_observed(image, kind, expected):
+def test_a_line_counts_as_tested_against_a_product_only_if_the_product_was_observed(image, kind, expected):
     substitutes = [] if kind is None else [StandIn("substitute", "Vault", kind=kind)]
     assert evaluate_line(make_run(images=[image], substitutes=substitutes, products=(VAULT,))) == expected
 
@@ -80,11 +80,11 @@ def test_the_least_realistic_product_decides_what_a_line_was_tested_against():
         ("nodes-ready", Verdict.PASS, None, "holds"),
     ],
 )
-def test_a_canned_response_voids_only_the_lines_that_rely_on_it(name, verdict, parts, state):
+def test_only_lines_that_rely_on_a_canned_response_become_not_covered(name, verdict, parts, state):
     assert evaluate_line(make_run(name, verdict, substitutes=[JELLYFIN_STUB], parts=parts))[0] == state
 
 
-def test_a_run_saved_without_kinds_opens_and_its_canned_responses_do_not_count():
+def test_canned_responses_are_recognized_in_a_run_saved_without_substitute_kinds():
     saved = codec.to_json(make_run(JELLYFIN_SCENARIO, substitutes=[JELLYFIN_STUB]))
     del saved["stand_ins"][0]["kind"], saved["roadmap"]["beyond"], saved["roadmap"]["lines"][0]["products"]
     assert evaluate_line(codec.from_json(Run, saved)) == ("not covered", "a canned response")

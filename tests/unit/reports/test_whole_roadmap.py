@@ -61,7 +61,7 @@ def runs(tmp_path, capsys):
 BOTH = {"reach": PASS, "survive": PASS}
 
 
-def test_a_line_shows_the_variant_commit_and_substitutes_with_which_it_held(runs):
+def test_a_line_shows_the_variant_commit_and_substitutes_with_which_it_was_met(runs):
     runs.save(BOTH)
     runs.save(BOTH, images=["image quay.io/cilium/cilium"], **CILIUM)
     assert runs.pods() == (
@@ -85,7 +85,7 @@ def test_a_variant_that_omits_a_substitute_does_not_count_as_the_named_product(r
     assert line["places"][1]["tested_against"] == "an unidentified product"
 
 
-def test_an_attached_run_on_canned_responses_makes_no_line_hold(runs):
+def test_a_line_is_not_covered_by_an_attached_run_on_canned_responses(runs):
     name = "planned-service[Jellyfin, media streaming]"
     roadmap = Roadmap("Plans", (RoadmapLine("Now", "Jellyfin", (name,)),))
     images = ["image clusterspec.lab/coredns", "image clusterspec.lab/jellyfin"]
@@ -118,7 +118,7 @@ def test_the_newest_result_of_each_scenario_is_used(runs):
     assert runs.pods()[0] == "not covered"
 
 
-def test_partial_results_from_two_variants_do_not_make_a_line_hold(runs):
+def test_a_line_is_not_covered_by_partial_results_from_two_variants(runs):
     runs.save({"reach": PASS})
     runs.save({"survive": PASS}, **CILIUM)
     assert runs.pods()[0] == "not covered"

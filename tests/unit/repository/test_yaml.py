@@ -24,7 +24,7 @@ on: yes
 """
 
 
-def test_every_value_has_its_line() -> None:
+def test_parsed_values_keep_their_line_numbers() -> None:
     (first, second), unread = yamls.parse_documents("file.yaml", TEXT)
     assert not unread
     assert (first.line, second.line) == (2, 9)
@@ -49,12 +49,12 @@ def test_documents_before_an_error_are_read() -> None:
     assert "it is not YAML" in unread.why
 
 
-def test_a_template_is_reported_as_such() -> None:
+def test_a_template_is_reported_as_a_template_and_not_as_invalid_yaml() -> None:
     _, (unread,) = yamls.parse_documents("file.yaml", "kind: A\nname: {{ .Values.name }}\n")
     assert "a template rather than YAML" in unread.why
 
 
-def test_accepts_repeated_anchors() -> None:
+def test_a_repeated_anchor_is_accepted_and_resolves_to_its_latest_value() -> None:
     documents, unread = yamls.parse_documents(
         "f.yaml", "first: 1\n---\na: &x 1\nb: &x 2\nc: *x\n---\nlast: 1\n"
     )

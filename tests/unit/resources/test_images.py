@@ -59,7 +59,7 @@ def images():
     )
 
 
-def test_an_image_has_a_public_project_that_is_removed(harbor, images):
+def test_a_test_image_is_pushed_to_a_public_project_that_cleanup_removes(harbor, images):
     reference = images.make(1, "amd64")
     project = json.loads(harbor.asked[0][2])
     name, (*blobs, manifest) = project["project_name"], (one for one in harbor.asked if one[0] == "PUT")
@@ -73,7 +73,7 @@ def test_an_image_has_a_public_project_that_is_removed(harbor, images):
     assert harbor.deleted == [f"{name}/repositories/pushed", name]
 
 
-def test_a_refused_layer_names_the_limit_and_leaves_no_project(harbor, images):
+def test_a_rejected_layer_upload_points_to_the_body_size_limit_and_is_cleaned_up(harbor, images):
     harbor.largest = 1000
     with pytest.raises(Found) as raised:
         images.make(1, "amd64")

@@ -12,7 +12,7 @@ from clusterspec.provisioning.secret import Secret
 from clusterspec.resources.repositories import Repository
 
 
-def test_whole_push_fits_into_the_post_buffer(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_git_post_buffer_is_set_larger_than_the_push(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     run = Mock(return_value=Completed((), 0, "", ""))
     monkeypatch.setattr(LocalVantage, "run", run)
     token = Secret("gitea-token", "token-of-the-large-push")

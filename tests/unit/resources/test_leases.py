@@ -23,7 +23,7 @@ def lease(run: str, seconds: float) -> dict[str, Any]:
     return {"metadata": metadata, "spec": {"renewTime": renewed.strftime("%Y-%m-%dT%H:%M:%S.%fZ")}}
 
 
-def test_lease_is_renewed_from_begin_and_deleted_at_end(
+def test_lease_is_renewed_during_the_run_and_deleted_at_its_end(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(leases, "RENEWAL_SECONDS", 0.01)

@@ -26,13 +26,15 @@ def check_control(monkeypatch):
 
 
 @pytest.mark.parametrize("stall", [CutAfterOpening("silent"), Stalled("silent")])
-def test_a_stall_counts_only_if_the_workstation_gets_the_zone(check_control, stall):
+def test_a_stalled_transfer_counts_only_if_the_control_transfer_to_the_workstation_succeeds(
+    check_control, stall
+):
     check_control(stall, COMPLETE)
     with pytest.raises(AssertionError, match="AXFR to the workstation failed"):
         check_control(stall, stall)
 
 
 @pytest.mark.parametrize("to_vps", [COMPLETE, RefusedTransfer("REFUSED"), Refused()])
-def test_the_result_is_unknown_without_a_stall(check_control, to_vps):
+def test_the_result_is_unknown_if_the_transfer_to_the_vps_does_not_stall(check_control, to_vps):
     with pytest.raises(CannotObserve, match="expected to stall"):
         check_control(to_vps, COMPLETE)

@@ -27,14 +27,14 @@ def run_step(file: Path, seconds: float) -> list[Finding]:
     return findings
 
 
-def test_slow_lab_only_warns() -> None:
+def test_slow_lab_bootstrap_is_only_a_warning() -> None:
     assert run_step(paths.LAB_INVENTORY, 300) == []
     (finding,) = run_step(paths.LAB_INVENTORY, 482.7)
     assert (finding.level, finding.message) == ("warning", "Bootstrap took 483 s; the benchmark is 420 s.")
 
 
 @pytest.mark.parametrize("limit", [300, 420])
-def test_limit_in_the_inventory_is_enforced(tmp_path: Path, limit: int) -> None:
+def test_bootstrap_fails_if_it_exceeds_the_limit_in_the_inventory(tmp_path: Path, limit: int) -> None:
     file = tmp_path / "lab.toml"
     file.write_text(
         paths.LAB_INVENTORY.read_text().replace("[timeouts]\n", f'[timeouts]\nbootstrap = "{limit}s"\n')

@@ -100,7 +100,7 @@ def test_host_must_be_a_hostname_or_an_ip_address(host):
         ([0.1], "is at most 0.1", True),
     ],
 )
-def test_every_series_must_meet_the_bound(values, comparison, is_met):
+def test_a_metric_comparison_passes_only_if_every_series_meets_it(values, comparison, is_met):
     samples = [Sample({}, value) for value in values]
     assert metrics.evaluate_samples(samples, parse_comparison(comparison, str)).is_met is is_met
 

@@ -79,7 +79,7 @@ def test_secret_is_allowed_only_for_urls_of_its_listed_hosts(host, allowed, refu
 
 
 @pytest.mark.parametrize(("method", "is_refused"), [("GET", False), ("POST", True)])
-def test_a_scenario_that_writes_cannot_start_twice(monkeypatch, tmp_path, method, is_refused):
+def test_only_a_scenario_that_writes_is_blocked_from_being_retried(monkeypatch, tmp_path, method, is_refused):
     scenario = SimpleNamespace(steps=parse_steps(tmp_path, f'When she sends {method} to "/"'))
     item = SimpleNamespace(stash=pytest.Stash())
     with monkeypatch.context() as patch:
@@ -112,7 +112,7 @@ def test_every_step_has_a_description_and_valid_examples(tmp_path):
                 assert list(library_lint.check_arguments([call])) == []
 
 
-def test_the_reference_is_current():
+def test_the_generated_step_reference_is_up_to_date():
     assert step_reference.PAGE.read_text(encoding="utf-8") == step_reference.render_page(), (
         "run `make reference`"
     )

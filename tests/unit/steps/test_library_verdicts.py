@@ -50,7 +50,7 @@ def journey():
         ("typo[].age", "does not exist", "is empty"),
     ],
 )
-def test_a_filter_is_compared_by_its_elements(field, passing, failing):
+def test_a_filter_result_is_compared_element_by_element(field, passing, failing):
     value = search_field(f"status.{field}", {"status": STATUS})
     assert [parse_comparison(written, str).holds(value) for written in (passing, failing)] == [True, False]
 
@@ -104,7 +104,7 @@ def test_a_secret_in_an_object_is_not_shown(monkeypatch, journey, variable, fiel
     assert [VALUE in str(*results), VALUE in journey.hide_secrets(VALUE)] == [is_shown] * 2
 
 
-def test_only_another_user_proves_that_a_page_exists(journey):
+def test_a_page_counts_as_existing_only_if_another_user_has_opened_it(journey):
     sessions, session = BrowserSessions(journey, None, MagicMock(), {}, may_sign_out=False), MagicMock()
     session.window.status, session.window.page.url = 200, "https://git.test/notes"
     journey.act_as("alice")

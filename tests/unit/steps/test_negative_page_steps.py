@@ -192,7 +192,7 @@ def test_csrf_error_page_is_not_a_denial(status):
         ({"is_awaiting_content": True}, LOGIN, "the page is still loading"),
     ],
 )
-def test_a_signed_out_user_is_offered_a_login(window, screen, problem):
+def test_signed_out_check_passes_only_if_the_application_offers_a_login(window, screen, problem):
     sessions, session = make_sessions(make_window(**window))
     browser_access.check_signed_out(sessions, "bob", "3 seconds")
     sessions.get_session.assert_called_once_with("bob")

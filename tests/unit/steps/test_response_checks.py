@@ -265,7 +265,7 @@ def test_check_that_needs_the_truncated_part_is_unknown(step):
         check(truncate(b"start"), step)
 
 
-def test_the_last_word_of_a_truncated_body_may_continue():
+def test_a_match_at_the_very_end_of_a_truncated_body_is_unknown():
     assert body_has_words(truncate(b"status ok"), "status")
     with pytest.raises(CannotObserve, match=LIMIT):
         body_has_words(truncate(b"status ok"), "ok")
@@ -274,7 +274,7 @@ def test_the_last_word_of_a_truncated_body_may_continue():
 @pytest.mark.parametrize(
     "step", ['body -> does not contain "secret"', "text matching:secret -> does not exist"]
 )
-def test_an_absence_in_a_compressed_file_is_unknown(step):
+def test_a_negative_text_check_on_a_compressed_body_is_unknown(step):
     with pytest.raises(CannotObserve, match="its body is a gzip file, whose compressed text is not searched"):
         check(respond(gzip.compress(b"secret " * 9, mtime=0)), step)
 
@@ -283,7 +283,7 @@ def test_an_absence_in_a_compressed_file_is_unknown(step):
     "step",
     ["status -> is 403", "status -> is not 200", "status -> is at least 400", 'body -> contains "invalid"'],
 )
-def test_a_csrf_rejection_proves_no_lack_of_permission(step):
+def test_a_csrf_rejection_makes_a_permission_check_unknown(step):
     with pytest.raises(CannotObserve) as raised:
         check(respond(CSRF, status=403), step, title="A guest with a CSRF token cannot delete")
     reason = f"{CSRF_EXPLANATION} (HTTP 403); {CSRF_ADVICE}"
@@ -319,7 +319,7 @@ def test_a_scenario_about_csrf_passes_on_the_rejection(status, title, steps):
         ["the response status is 403", 'the response body contains "CSRF"', "the response status is 403"],
     ],
 )
-def test_a_permission_test_may_mention_csrf(steps):
+def test_mentioning_a_csrf_token_does_not_make_a_permission_test_a_csrf_scenario(steps):
     assert not is_csrf_scenario("A guest cannot delete", steps)
 
 
@@ -339,7 +339,7 @@ def serve(monkeypatch, response):
         (200, "<title>Sign in</title>", f"whether the application serves {URL} from the VPS.*login page"),
     ],
 )
-def test_an_ambiguous_response_proves_neither_a_status_nor_a_login(monkeypatch, status, body, message):
+def test_an_ambiguous_response_makes_status_and_login_checks_unknown(monkeypatch, status, body, message):
     serve(monkeypatch, respond(body, status=status))
     with pytest.raises(CannotObserve, match=message):
         any_website._fetch_status(VPS, URL, "ca.pem", status)
@@ -356,6 +356,8 @@ def test_an_ambiguous_response_proves_neither_a_status_nor_a_login(monkeypatch, 
         (200, "<title>Sign in</title><button>Sign in</button>", 200, Page),
     ],
 )
-def test_only_a_login_page_replaces_the_expected_status(monkeypatch, status, body, expected, result_type):
+def test_a_response_with_the_expected_status_is_accepted_unless_it_is_a_login_page(
+    monkeypatch, status, body, expected, result_type
+):
     serve(monkeypatch, respond(body, status=status))
     assert type(any_website._fetch_status(VPS, URL, "ca.pem", expected)) is result_type

@@ -87,12 +87,12 @@ def test_the_former_credential_takes_precedence_over_a_user_of_the_same_name(loa
     ],
     ids=["username", "table name", "former credential"],
 )
-def test_a_forged_header_has_the_login_name_of_the_account(load_text, text, username):
+def test_forged_header_check_uses_the_username_of_the_test_account(load_text, text, username):
     assert import_steps("any_provider")._guess_username(load_text(text), "wiki.example.org") == username
 
 
 @pytest.mark.parametrize("host", ["id.example.org", "https://ID.example.org/"])
-def test_the_provider_may_be_written_in_any_form_of_a_host(load_text, host):
+def test_the_provider_can_be_given_as_a_hostname_or_a_url(load_text, host):
     assert load_text(INVENTORY.replace("id.example.org:8443", host)).users["tester"].hosts
 
 

@@ -58,7 +58,7 @@ ESCAPES = (
     st.sampled_from((str, *ESCAPES[:3])),
     st.sampled_from(("utf-8", "utf-16", "utf-16-be", "gb18030")),
 )
-def test_a_negative_step_finds_every_generated_spelling(text, styles, inner, outer, charset):
+def test_a_negative_step_detects_the_text_in_every_generated_encoding(text, styles, inner, outer, charset):
     displayed = text
     for style in sorted(styles, key=TYPOGRAPHY.index):
         displayed = style(displayed)
@@ -130,7 +130,7 @@ def test_a_negative_step_finds_every_generated_spelling(text, styles, inner, out
     ],
     ids=lambda value: ascii(value[:30]),
 )
-def test_a_negative_comparison_fails_on_another_spelling(text, spelling):
+def test_a_negative_comparison_fails_if_the_text_appears_in_another_encoding(text, spelling):
     def holds(written, actual):
         return parse_comparison(written, lambda _: text).holds(actual)
 
@@ -191,7 +191,7 @@ def test_comparison_considers_decoded_forms_of_the_text(verb, operand, actual, h
     assert Comparison(verb, operand, is_quoted=True).holds(actual) is holds
 
 
-def test_a_value_in_a_pattern_is_literal():
+def test_a_placeholder_value_in_a_regular_expression_is_matched_literally():
     assert not parse_comparison('does not match "{text}"', lambda _: "1+1").holds("1+1")
 
 
@@ -268,7 +268,7 @@ def test_an_unsuitable_operand_is_refused(written, message):
         ("users[?name==alias]", "does not exist", False),
     ],
 )
-def test_a_filter_that_must_select_nothing_tries_other_spellings(expression, written, is_found):
+def test_a_filter_expected_to_select_nothing_also_tries_other_encodings(expression, written, is_found):
     users = [{"name": "Ju\u0308rgen", "alias": "Jürgen"}, {"name": "'"}]
     document = {"users": users, "tags": ["R&amp;amp;D"], "labels": {"team": "R%26D"}}
     actual, comparison = search_field(expression, document), parse_comparison(written, str)

@@ -186,7 +186,7 @@ def test_broken_pipe_does_not_stop_the_details_log(tmp_path):
     assert (tmp_path / "details").read_text().endswith("mended\n")
 
 
-def test_a_unit_has_one_line_however_often_it_runs_and_waits():
+def test_a_unit_is_logged_once_even_if_it_runs_and_waits_repeatedly():
     stream, stage = io.StringIO(), UnitsStage("building", 0.0, {}, 2)
     watch = units.BuildProgressListener(started(stream)[0], stage)
     for _ in range(3):
@@ -200,7 +200,7 @@ def test_a_unit_has_one_line_however_often_it_runs_and_waits():
     assert stage.count == "1 of 2 units ready"
 
 
-def test_the_forecast_stays_with_the_artifacts_while_the_first_units_run(tmp_path):
+def test_the_forecast_tracks_artifact_builds_until_they_finish_even_if_units_are_running(tmp_path):
     display, building = started(io.StringIO())[0], UnitsStage("building", 100.0, {}, 2)
     display.stage(building)
     artifacts = build_display.Watch(display, lambda: build_display.Artifacts({}), tmp_path)

@@ -67,7 +67,7 @@ def test_time_estimate_is_within_30_percent_after_the_first_minute(factor):
 
 
 @pytest.mark.parametrize("factor", [0.6, 1.0, 1.6])
-def test_the_time_left_while_compiling_includes_the_run(factor):
+def test_the_time_estimate_during_compilation_includes_the_run_that_follows(factor):
     clock = Clock()
     known = Artifact(200.0, tuple(range(0, 1001, 50)))
     stage, run = Artifacts(dict.fromkeys("abc", known), clock), TimedStage("run", 500.0)

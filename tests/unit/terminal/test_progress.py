@@ -15,7 +15,7 @@ from clusterspec.runner import progress
         ({"vault-0": False}, "vault-0: false"),
     ],
 )
-def test_an_observation_has_no_brackets_and_no_quotation_marks(observed, said):
+def test_an_observation_is_formatted_without_brackets_or_quotation_marks(observed, said):
     assert progress.format_wait("A scenario", "all is ready", observed, 7, 60).endswith(f"; now: {said}")
 
 

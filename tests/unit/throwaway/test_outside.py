@@ -168,7 +168,7 @@ SLACK = base64.b64encode(b"https://hooks.slack.com/services/real").decode()
         ),
     ],
 )
-def test_a_setting_that_reaches_the_outside_is_removed_once(text, what, expected):
+def test_a_setting_that_points_outside_the_cluster_is_removed_idempotently(text, what, expected):
     (body,) = yaml_files.parse(text)
     assert TRIMMER.trim(body) == [what]
     assert body == yaml.safe_load(expected)
@@ -198,7 +198,7 @@ def test_a_similar_setting_that_stays_inside_is_kept(text):
     assert [body] == yaml_files.parse(text)
 
 
-def test_a_text_file_loses_its_outside_addresses_except_accepted_ones():
+def test_external_addresses_in_a_text_file_are_replaced_unless_accepted():
     text = "S3_ENDPOINT=http://192.0.2.1\nA=https://hc-ping.com/1\nB=https://hc-ping.com/2\nC=https://a.example\n"
     assert TRIMMER.trim_file("a.env", text, keep="https://hc-ping.com/2").splitlines() == [
         "S3_ENDPOINT=http://left-out.invalid",
@@ -208,7 +208,7 @@ def test_a_text_file_loses_its_outside_addresses_except_accepted_ones():
     ]
 
 
-def test_a_template_that_is_not_yaml_loses_its_alert_receivers():
+def test_alert_receivers_are_removed_from_a_template_that_is_not_valid_yaml():
     receiver = "  pushover_configs:\n  - token: {{ .token }}\n    title: a\n"
     body = {"alertmanager.yaml": f"receivers:\n- name: a\n{receiver}- name: b\n"}
     assert TRIMMER.trim(body) == ["alert receiver"]

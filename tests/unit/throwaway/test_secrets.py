@@ -64,7 +64,7 @@ def test_a_generated_age_key_has_a_valid_checksum():
         *((key, "a[0-9a-f]{31}") for key in ("password", "DOMAIN_TOKEN", "STORAGE_KEY", "storageKey", "zip")),
     ],
 )
-def test_a_value_has_the_form_that_its_key_suggests(placeholders, key, pattern):
+def test_a_generated_value_has_the_format_that_its_key_suggests(placeholders, key, pattern):
     assert re.fullmatch(pattern, placeholders.generate(key), re.DOTALL)
 
 
@@ -89,7 +89,9 @@ def replace(tmp_path, placeholders):
 @pytest.mark.parametrize(
     ("encoding", "newline"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")]
 )
-def test_an_encrypted_secret_keeps_its_keys(replace, placeholders, encoding, newline):
+def test_an_encrypted_secret_keeps_its_keys_and_gets_placeholder_values(
+    replace, placeholders, encoding, newline
+):
     secret = manifest("Secret", "given", data={"a": encrypted()}, sops=SOPS)
     secret["stringData"] = {"token": encrypted(), "plain": "kept"}
     result = yaml.safe_load(replace("a.yaml", to_yaml(secret).replace("\n", newline), encoding))
@@ -121,7 +123,7 @@ def test_an_encrypted_ini_file_keeps_its_sections(replace, placeholders):
     assert replace("a.ini", text) == f"[db]\npassword = {placeholders.password}\n"
 
 
-def test_an_encrypted_binary_file_becomes_one_value(replace, placeholders):
+def test_an_encrypted_binary_file_is_replaced_by_a_placeholder_password(replace, placeholders):
     text = json.dumps({"data": encrypted(), "sops": SOPS}, indent="\t")
     assert replace("token.bin", text) == placeholders.password
 
@@ -133,7 +135,7 @@ def test_a_file_that_only_mentions_sops_is_unchanged(replace):
 
 @pytest.mark.parametrize("value", [AGE_KEY, KUBECONFIG, "-----BEGIN PGP PRIVATE KEY BLOCK-----\nabc"])
 @pytest.mark.parametrize("field", ["data", "stringData"])
-def test_a_key_in_a_plain_secret_is_replaced(replace, field, value):
+def test_a_private_key_or_kubeconfig_in_a_plain_secret_is_replaced(replace, field, value):
     stored = base64.b64encode(value.encode()).decode() if field == "data" else value
     result = yaml.safe_load(replace("a.yaml", to_yaml(manifest("Secret", "a", **{field: {"k": stored}}))))
     assert result[field]["k"] != stored
@@ -190,7 +192,7 @@ def test_a_sealed_secret_becomes_a_secret_with_its_template(placeholders):
     assert decode(secret) == {"token": "test-token", "password": placeholders.password}
 
 
-def test_an_item_without_keys_gets_the_keys_that_pods_read(placeholders):
+def test_a_one_password_item_becomes_a_secret_with_the_keys_that_pods_read(placeholders):
     pod = workload("web", env=[{"valueFrom": {"secretKeyRef": {"name": "item", "key": "token"}}}])
     assert list(convert(placeholders, manifest("OnePasswordItem", "item"), pod)["data"]) == ["token"]
 

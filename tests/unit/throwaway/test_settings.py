@@ -39,6 +39,6 @@ def test_invalid_throwaway_setting_is_reported_by_its_key(load_table, text, key)
         load_table(text)
 
 
-def test_a_correct_table_loads(load_table):
+def test_a_valid_throwaway_table_loads(load_table):
     table = load_table(f'{COMMANDS}skip = ["Job a/*"]\naccept = ["Job b/c"]\n{PATCH}merge.spec.replicas = 1')
     assert table.patches[0].merge == {"spec": {"replicas": 1}}

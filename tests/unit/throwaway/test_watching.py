@@ -106,7 +106,7 @@ def test_object_of_a_waiting_kustomization_gets_advice_to_change_depends_on():
     assert blockers.explain_late_object(missing, pending, {}).remediation == "Create it."
 
 
-def test_a_dependency_cycle_is_blocked_within_a_minute():
+def test_a_dependency_cycle_ends_the_wait_within_a_minute():
     waiting = [
         kustomization(name, "False", "DependencyNotReady", f"dependency '{other}' is not ready", [other])
         for name, other in (("a", "b"), ("b", "a"))

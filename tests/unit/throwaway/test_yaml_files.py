@@ -15,7 +15,7 @@ def rewrite(text):
 @pytest.mark.parametrize(
     "scalar", ["on", "no", "0o755", "0755", "1e3", "1.10", "12:30", "2020-01-01", "${PORT}"]
 )
-def test_a_scalar_keeps_its_text_and_its_quotes(scalar):
+def test_rewriting_keeps_the_text_of_a_scalar_and_whether_it_is_quoted(scalar):
     assert rewrite(f"plain: {scalar}\nquoted: '{scalar}'\n") == f'plain: {scalar}\nquoted: "{scalar}"\n'
 
 
@@ -31,7 +31,7 @@ def test_a_scalar_keeps_its_text_and_its_quotes(scalar):
         "- op: add\n---\n---\nkind: A\n",
     ],
 )
-def test_a_document_keeps_its_values(text):
+def test_rewriting_a_document_keeps_its_values(text):
     assert list(yaml.safe_load_all(rewrite(text))) == list(filter(None, yaml.safe_load_all(text)))
 
 
@@ -48,16 +48,16 @@ def test_a_change_to_an_alias_leaves_the_anchor_alone():
 
 
 @pytest.mark.parametrize("text", ["a: [", "a: *missing", "a: {{ template }}", "[" * 5000])
-def test_invalid_text_has_no_documents(text):
+def test_invalid_yaml_is_parsed_as_no_documents(text):
     assert yaml_files.parse_if_valid(text) == []
 
 
-def test_a_json_file_stays_json():
+def test_a_json_file_is_rewritten_as_json():
     text = '{\n\t"port": 80, "text": "80", "on": true, "none": null}'
     assert json.loads(yaml_files.format_file("a.json", yaml_files.parse(text))) == json.loads(text)
 
 
-def test_the_items_of_a_list_are_manifests():
+def test_a_list_object_is_expanded_into_its_items():
     documents = yaml_files.parse("kind: List\nitems: [{kind: A}]\n---\nkind: AllowList\n---\n- text\n")
     assert [manifest["kind"] for manifest in yaml_files.iter_manifests(documents)] == ["A", "AllowList"]
 
@@ -71,7 +71,7 @@ def test_a_merge_joins_lists_of_tables_by_name_and_replaces_other_lists():
 @pytest.mark.parametrize(
     ("pointer", "left"), [("/a~1b/0", [2]), ("/a~1b/2", None), ("/a~1b/0/x", None), ("/a/b", None)]
 )
-def test_a_pointer_removes_only_a_field_that_exists(pointer, left):
+def test_a_json_pointer_removes_a_field_only_if_it_exists(pointer, left):
     manifest = {"a/b": [1, 2]}
     assert editing.remove_field(manifest, pointer) == bool(left)
     assert manifest == {"a/b": left or [1, 2]}

@@ -106,7 +106,7 @@ def test_unresolved_hostname_is_traced_to_the_name_server_that_lacks_it(
     assert ends(hops.trace(f"http://{HOST}/", way(port))) == end
 
 
-def test_only_a_host_of_the_domain_must_resolve_to_the_vps(monkeypatch, port):
+def test_only_hosts_in_the_cluster_domain_are_required_to_resolve_to_the_vps(monkeypatch, port):
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VIP,))
     assert ends(hops.trace(f"http://{HOST}/", way(port))) == (f"Name {HOST}", "WrongAddress")
     foreign = replace(way(port), domain="example.net")
@@ -135,7 +135,7 @@ TOO_LARGE = Response(200, truncation=Truncation("its body is too large", b"<html
         (TOO_LARGE, TOO_LARGE, ""),
     ],
 )
-def test_a_stalled_body_fails_its_hop(monkeypatch, port, at_vps, at_home, end):
+def test_a_stalled_response_body_marks_its_hop_as_failed(monkeypatch, port, at_vps, at_home, end):
     responses = {"the internet": at_vps, "home": at_home}
     monkeypatch.setattr(hops.lookup, "addresses", lambda *_: (VPS,))
     monkeypatch.setattr(hops, "Pinned", lambda client, _: client)

@@ -209,7 +209,7 @@ def test_tracing_starts_from_an_object_named_in_the_step(name, cause):
     assert short(causes(failed)) == [(*cause, False)]
 
 
-def test_a_workload_that_the_scenario_needs_counts_only_without_a_ready_pod():
+def test_a_required_workload_is_a_cause_only_if_it_has_no_ready_pod():
     found = causes(failure(fact="x"), needed=["Deployment shop/*", "Deployment blog/*"])
     assert short(found) == [("Deployment shop/shop", "ScaledToZero", False)]
 
@@ -225,7 +225,7 @@ def test_a_refused_login_quotes_the_page():
     assert causes(failure(text="she is refused", fact=refused, chapter="identity")) == ()
 
 
-def test_the_reason_of_a_refused_login_is_not_hidden_below_the_heading_of_the_page():
+def test_a_refused_login_quotes_the_reason_below_the_page_heading():
     refused = outcomes.Refused("Vault", 'Error\n\nlogin failed. "groups" claim not found in token')
     (found,) = causes(failure(text="she is signed in", fact=refused, chapter="identity"))
     assert found.message == 'Error login failed. "groups" claim not found in token'

@@ -37,7 +37,7 @@ def test_warning_neither_ends_a_wait_nor_counts_as_an_unrelated_problem(level, *
     assert bool(walk.list_unrelated_problems(snapshot, ())) is counts
 
 
-def test_a_warning_that_a_step_only_recorded_is_no_cause():
+def test_a_warning_that_a_step_only_recorded_is_not_a_cause():
     recorded = facts.encode(
         [Finding(str(WORKLOAD), "ErrorLogged", warning=True), Finding("Node a", "NotReady")]
     )

@@ -74,7 +74,7 @@ def test_a_pinned_scenario_is_required_unless_the_run_was_narrowed(selection, is
     assert reasons == ["1 pinned scenario was not recorded: x."] * is_required
 
 
-def test_at_most_twenty_names_are_listed():
+def test_at_most_twenty_missing_scenarios_are_listed_by_name():
     [reason], _ = compare(pins={f"{number:02}": REQUIRED for number in range(21)})
     assert reason.startswith("21 pinned scenarios were not recorded: 00, 01")
     assert reason.endswith("17, 18 and 2 more.")
@@ -96,7 +96,9 @@ HEALTH, WEBSITES = {"tags": ("health",)}, {"feature_file": "features/networking/
         ("", REQUIRED, UNSUPPORTED, HEALTH, False),
     ],
 )
-def test_only_the_checks_of_a_smoke_run_may_be_unsupported(selection, pin, verdict, fields, is_excused):
+def test_unsupported_health_scenarios_are_tolerated_only_in_a_smoke_run(
+    selection, pin, verdict, fields, is_excused
+):
     made = run(scenario("x", verdict, id="x", **fields), selection=selection, pins={"x": pin} if pin else {})
     results = evaluate_run(made).results
     assert pins.is_excused(made, results[0]) is is_excused
@@ -141,7 +143,7 @@ def test_a_run_without_pins_gets_advice_unless_it_is_empty():
     ("count", "selection", "is_red"),
     [(1, "", False), (2, "", True), (2, "-m conformance", True), (2, "-k x", False)],
 )
-def test_a_run_of_an_earlier_release_needs_its_number_of_scenarios(count, selection, is_red):
+def test_a_run_of_an_earlier_release_is_red_if_it_has_fewer_scenarios_than_expected(count, selection, is_red):
     scenarios = (scenario("x"), *(scenario(name, tags=("conformance", "planned")) for name in "yz"))
     reasons = ["Only 1 of the 2 pinned conformance scenarios were recorded."] * is_red
     assert compare(*scenarios, expected={"conformance": count, "planned": 1}, selection=selection) == (

@@ -99,7 +99,7 @@ def test_a_scenario_keeps_its_verdict_only_if_the_record_supports_it(
 @pytest.mark.parametrize(
     ("tags", "expected"), [(["@planned"], True), (["planned", "@built"], False), (["conformance"], False)]
 )
-def test_a_built_scenario_is_not_planned(tags, expected):
+def test_the_built_tag_overrides_the_planned_tag(tags, expected):
     assert is_planned(tags) is expected
 
 
@@ -266,7 +266,7 @@ def test_run_notes_include_passing_planned_scenarios_and_accepted_findings(scena
     assert list(evaluate_run(run(*scenarios, **{"kind": "check", **fields})).attention) == notes
 
 
-def test_a_run_is_compared_with_the_previous_one():
+def test_newly_failing_scenarios_and_new_findings_are_listed_against_the_previous_run():
     then = earlier(run(scenario("x", id="x"), id="20251209T210411Z-0001"))
     changes = evaluate_run(run(scenario("x", FAIL, id="x", diagnosis=(CRASH,))), [then]).changes
     assert changes.broke == ("x",)

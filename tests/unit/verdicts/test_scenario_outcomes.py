@@ -46,7 +46,7 @@ SKIP, XFAIL = pytest.skip.Exception("later"), pytest.xfail.Exception("later")
         ({"call": FAILED, "teardown": STUCK}, Outcome(FAIL, "0 pods", "stuck")),
     ],
 )
-def test_the_outcome_follows_from_the_errors_of_the_phases(phases, expected):
+def test_the_outcome_is_derived_from_the_errors_in_setup_call_and_teardown(phases, expected):
     outcome = Outcome()
     for when, error in phases.items():
         outcome.add(when, error)
@@ -112,7 +112,7 @@ NO_REGISTRY = ("steps/x.py", 0, "unsupported: no registry")
         (True, "teardown", STUCK, {}, expect("failed", "unknown", planned=True)),
     ],
 )
-def test_pytests_report_matches_the_verdict(planned, when, error, fields, expected):
+def test_the_pytest_report_matches_the_verdict(planned, when, error, fields, expected):
     assert vars(record(make_item(planned=planned), when, error, **fields)) == {"when": when, **expected}
 
 
@@ -146,7 +146,7 @@ UNKNOWN_STATUS = ("error", "U", ("UNKNOWN", {"red": True}))
     ],
     ids=str,
 )
-def test_the_terminal_shows_the_verdict(fields, status):
+def test_the_pytest_terminal_status_reflects_the_verdict(fields, status):
     assert verdicts.pytest_report_teststatus(SimpleNamespace(**{"when": "call", **fields})) == status
 
 

@@ -108,7 +108,7 @@ def test_coverage_level_of_a_new_image_depends_on_the_scenario_and_the_rollout(s
     assert measure_levels(site, scenario) == {"Deployment": "not-run"}
 
 
-def test_configuration_has_not_run_until_its_pods_restart():
+def test_a_changed_configmap_counts_as_exercised_only_after_its_pods_restart():
     site = make_site()
     write(site.item("ConfigMap"))["metadata"]["labels"] = {"team": "shop"}
     assert measure_levels(site, JOURNEY) == {"ConfigMap": "exercised"}
@@ -122,7 +122,7 @@ def test_configuration_has_not_run_until_its_pods_restart():
     ("created", "state", "level"),
     [(EARLIER, "Complete", "not-run"), (LATER, "Suspended", "not-run"), (LATER, "Complete", "exercised")],
 )
-def test_a_cron_job_needs_a_job_from_after_the_change(created, state, level):
+def test_a_changed_cron_job_counts_as_exercised_only_after_a_new_job_has_run(created, state, level):
     site = make_site()
     container(write(site.item("CronJob"))["spec"]["jobTemplate"])["image"] = "example.org/app:2"
     # Charts often give a CronJob's pods the labels that the application's Service selects.
@@ -132,7 +132,7 @@ def test_a_cron_job_needs_a_job_from_after_the_change(created, state, level):
     assert measure_levels(site, JOURNEY) == {"CronJob": level}
 
 
-def test_a_helm_release_has_the_weakest_evidence_of_its_changed_objects():
+def test_a_helm_release_gets_the_lowest_coverage_level_of_its_changed_objects():
     sites = make_site(), make_site()
     labels = {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"}
     for number, site in enumerate(sites):

@@ -103,7 +103,7 @@ def test_a_problem_that_spreads_to_a_relabelled_object_is_not_new():
     assert comparison.age(CHECK, BREAKS_DB) == "still there"
 
 
-def test_a_change_at_an_unknown_time_may_have_caused_an_old_problem():
+def test_an_old_problem_counts_as_new_if_the_time_of_the_change_is_unknown():
     assert compare_with(now=fingerprint([ELSEWHERE], written=None)).age(CHECK, OLD_CRASH) == "new"
 
 
@@ -121,14 +121,16 @@ def test_without_changed_objects_a_problem_is_older_only_if_it_predates_the_comm
 
 
 @pytest.mark.parametrize("earlier", [None, BaselineRun(run(result(CHECK, PULL)), None)])
-def test_without_a_baseline_or_its_fingerprint_anything_may_have_changed(earlier):
+def test_without_a_baseline_fingerprint_every_problem_is_new_and_every_object_is_affected(earlier):
     comparison = Comparison(earlier, fingerprint())
     assert (comparison.age(CHECK, OLD_CRASH), comparison.is_unresolved(CHECK, CRASH)) == ("new", False)
     assert (comparison.differences, comparison.touches(Ref.read(WEB))) == ((), True)
 
 
 @pytest.mark.parametrize(("scenario", "age"), [(JOURNEY, "still there"), (CHECK, "new")])
-def test_only_a_scenario_is_looked_up_in_the_runs_before_the_baseline(scenario, age, tmp_path):
+def test_runs_before_the_baseline_are_consulted_for_journeys_but_not_for_health_checks(
+    scenario, age, tmp_path
+):
     older = save(tmp_path, run(result(scenario, CRASH), id="20251209T210411Z-0001"))
     assert Comparison(BaselineRun(run(), fingerprint(), (older,)), fingerprint()).age(scenario, CRASH) == age
 
@@ -171,7 +173,7 @@ def test_only_new_findings_are_listed():
 @pytest.mark.parametrize(
     ("changed", "expected"), [([], False), ([ELSEWHERE], False), ([SETTINGS], True), ([NODE], True)]
 )
-def test_a_change_touches_an_object_through_a_dependency_or_a_node(changed, expected):
+def test_an_object_is_affected_by_a_change_to_its_dependency_or_to_a_node(changed, expected):
     assert compare_with(now=fingerprint(changed)).touches(Ref.read(WEB)) is expected
 
 
@@ -179,7 +181,7 @@ def test_removed_pvcs_are_listed_first():
     assert compare_with(now=fingerprint([WEB], removed=[DB, PVC])).removed == (PVC, DB)
 
 
-def test_the_scenarios_of_open_problems_are_repeated_unless_a_check_finds_them():
+def test_scenarios_of_open_problems_are_rerun_unless_a_health_check_detects_the_problem():
     comparison = compare_with()
     problems = (OpenProblem(CRASH, ("b", "a")), OpenProblem(PULL, (CHECK, "c")))
     comparison.state = VerificationState(problems=problems)
@@ -190,7 +192,7 @@ def test_the_scenarios_of_open_problems_are_repeated_unless_a_check_finds_them()
     ("scenario", "expected"),
     [("passed", True), ("explained", True), ("unexplained", False), ("absent", False)],
 )
-def test_a_repeated_run_would_have_shown_a_finding_unless_a_failure_hid_it(scenario, expected):
+def test_a_finding_counts_as_absent_earlier_only_if_its_scenario_passed_or_was_explained(scenario, expected):
     baseline = run(result("passed"), result("explained", PULL), result("unexplained", verdict=Verdict.FAIL))
     comparison = Comparison.of_repetition(baseline)
     assert comparison.earlier.run is baseline

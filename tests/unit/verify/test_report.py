@@ -21,7 +21,7 @@ OLD = Cause("Deployment shop/legacy", "OOMKilled", revert=WITHHELD)
 
 
 @pytest.mark.parametrize("kind", [{}, {"kind": CHECK, "selection": HEALTH}], ids=["scenarios", "check"])
-def test_the_report_has_the_merged_problem_and_no_file_has_a_withheld_revert(tmp_path, kind):
+def test_the_report_shows_the_merged_problem_and_no_file_contains_a_withheld_revert_command(tmp_path, kind):
     scenarios = (
         made.scenario(cause.reason, Verdict.FAIL, diagnosis=(cause,), causes=(cause.reason,))
         for cause in (CRASH, EFFECT, OLD)

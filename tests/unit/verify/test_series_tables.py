@@ -74,12 +74,12 @@ def open_record(name=SETTINGS, **options):
         (replace(fingerprint(removed=[SETTINGS]), complete={}), {}, True),
     ],
 )
-def test_a_record_stays_open_until_it_is_exercised_reverted_or_accepted(now, options, is_open):
+def test_a_change_record_stays_open_until_the_change_is_exercised_reverted_or_accepted(now, options, is_open):
     records = update(open_record(), "2", fingerprint([SETTINGS]), now, **options)
     assert [record.object for record in records] == [SETTINGS] * is_open
 
 
-def test_edit_that_an_unverified_change_undid_is_no_candidate_when_it_is_made_again():
+def test_an_edit_that_was_undone_and_made_again_is_recorded_only_as_the_new_edit():
     again = fingerprint([SETTINGS])
     assert Series(open_record(), "2", fingerprint(), again).records == {}
     (record,) = update(open_record(), "2", fingerprint(), again)
@@ -185,11 +185,11 @@ SUSPECT = replace(OOM, suspect=True)
         (blame(CRASH), blame(Cause(DB, "VolumeDeleted")), 2),
     ],
 )
-def test_problems_are_one_entry_only_if_they_share_their_change(first, second, count):
+def test_problems_are_merged_only_if_they_are_attributed_to_the_same_change(first, second, count):
     assert len(_faults.merge_by_fault([first, second], [])[0]) == count
 
 
-def test_one_refused_login_is_one_entry_with_its_effects():
+def test_findings_about_one_refused_login_are_merged_into_one_entry_with_effects():
     login = Cause("Host git", "LoginRefused", affects=("git",))
     problems = [
         blame(SUSPECT, scenario="admin"),
@@ -224,7 +224,7 @@ def test_a_further_symptom_of_an_open_problem_is_not_new_and_new_problems_come_f
         ("A user signs in", 12, DB),
     ],
 )
-def test_an_error_from_our_own_negative_test_is_no_suspect(name, began, subject):
+def test_an_error_provoked_by_a_negative_test_is_not_a_suspect(name, began, subject):
     test = replace(result("forgery"), name=name, started=at(10), seconds=5)
     assert (
         _faults.dismiss_provoked_suspect(blame(replace(SUSPECT, since=at(began))), [test]).cause.object
@@ -322,7 +322,7 @@ def test_progress_counts_the_syncs_instead_of_naming_one(kind, pending, line):
 
 
 @pytest.mark.parametrize(("baseline", "stops"), [("older", False), (compare_with().earlier.run.id, True)])
-def test_only_a_problem_of_an_earlier_change_lets_the_scenarios_run(baseline, stops):
+def test_a_problem_stops_the_scenarios_unless_it_is_open_from_an_earlier_change(baseline, stops):
     comparison = compare_with()
     comparison.state = VerificationState(problems=(OpenProblem(CRASH, (CHECK,), baseline),))
     assert (

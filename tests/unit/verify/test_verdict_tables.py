@@ -222,7 +222,7 @@ def test_only_new_warnings_are_reported_and_they_stay_green():
         (compare_with(result(JOURNEY, verdict=UNKNOWN)), JOURNEY, False),
     ],
 )
-def test_an_unknown_result_is_only_a_gap_if_it_was_always_unknown(comparison, scenario, is_doubtful):
+def test_an_unknown_result_is_a_coverage_gap_only_if_it_was_always_unknown(comparison, scenario, is_doubtful):
     unknown = entry(UNEXPLAINED, scenario)
     found = compare(comparison, unobserved=(unknown,))
     gap = NotJudged(1, "1 scenario", "0 pods", (scenario,))
@@ -247,7 +247,9 @@ IN_JOURNEY, IN_OTHER = entry(CRASH, JOURNEY), entry(OOM, "other")
         ([PASSED], {"flaws": ("a new bug.",)}, "unknown", ()),
     ],
 )
-def test_a_repeated_scenario_that_passed_must_pass_again(now, fields, colour, unobserved):
+def test_a_repeated_run_is_green_only_if_previously_passing_scenarios_pass_again(
+    now, fields, colour, unobserved
+):
     baseline = run(PASSED, result(CHECK, CRASH), problems=("an old bug",))
     found = compare(Comparison.of_repetition(baseline), now, **fields)
     assert (found.colour, found.unobserved) == (colour, unobserved)
@@ -302,7 +304,7 @@ def test_coverage_requirement_leaves_red_or_sufficiently_covered_verdicts_unchan
     assert verification.require_coverage(level) is verification
 
 
-def test_too_little_coverage_makes_green_unknown():
+def test_insufficient_coverage_turns_a_green_verdict_into_unknown():
     found = make_verification(coverage=ONLY_READY).require_coverage("exercised")
     assert (found.colour, found.headline) == ("unknown", "no new problem")
     assert found.flaws == (f"--require-coverage=exercised is not met: {UNTESTED}",)
@@ -346,7 +348,7 @@ def test_long_lists_are_shortened_in_the_remarks(has_settled, label):
     ]
 
 
-def test_the_json_extends_the_short_report():
+def test_the_json_output_adds_verification_fields_to_the_short_report():
     change = {"change": "x" * 2000, "commit": "abc", "revert": "git revert abc"}
     problems = (entry(replace(CRASH, **change)), entry(OOM))
     verification = make_verification(problems=problems, revision="abc", observed="all", **LISTS)

@@ -161,7 +161,7 @@ def test_error_after_a_redirect_is_compared_at_its_own_path(world):
     assert "s3cr3t" not in repr(outcome)
 
 
-def test_single_failure_is_a_warning(world):
+def test_a_single_failed_request_is_only_a_warning(world):
     answers = itertools.chain([always(503)], itertools.repeat(wiki))
     world.proxy(lambda request: next(answers)(request))  # noqa: PLW0108 - each request takes the next
     assert said(world.outcome(ANSWER, *SITE)) == [f"Host {WIKI}: FailsSometimes (warning)"]
@@ -180,14 +180,14 @@ def test_failure_is_traced_to_the_workload(world):
     assert checks.check_requirement(checks.WebsiteSurvey(idle, world.visitor()), ANSWER).findings == ()
 
 
-def test_closed_target_port_is_named(world):
+def test_closed_target_port_is_reported_on_the_service(world):
     world.proxy(always(502))
     world.pod(wiki, "other")
     assert said(world.outcome(ANSWER, *SITE)) == ["Service shop/wiki: TargetPortClosed"]
 
 
 @pytest.mark.parametrize(("pod", "cause"), [(None, "Service shop/web"), (wiki, "HTTPRoute shop/wiki")])
-def test_a_pod_that_answers_clears_the_absent_service_that_a_setting_names(world, pod, cause):
+def test_a_missing_service_named_in_a_setting_is_not_blamed_if_the_pod_responds(world, pod, cause):
     world.proxy(always(502))
     if pod:
         world.pod(pod)
@@ -218,7 +218,7 @@ def test_auth_server_without_pods_is_reported_as_the_cause(world):
         (listener(allowedRoutes={}), {}, "only accepts routes from namespace network"),
     ],
 )
-def test_route_that_no_listener_accepts_is_named(world, edge, reference, why):
+def test_route_that_no_listener_accepts_is_reported_with_the_reason(world, edge, reference, why):
     world.proxy(NO_ROUTE)
     outcome = world.outcome(ANSWER, gateway("edge", edge), route(**reference), *backend())
     assert said(outcome) == ["HTTPRoute shop/wiki: NoListener"]
@@ -312,14 +312,14 @@ def test_unknown_ca_is_a_problem_unless_a_private_host_uses_a_private_issuer(
     assert said(world.outcome(CERTIFICATES, *objects)) == [f"Host {WIKI}: ServedCertificateInvalid"]
 
 
-def test_host_is_not_blamed_for_another_to_which_it_redirects(world):
+def test_host_is_not_blamed_for_the_failure_of_its_redirect_target(world):
     world.proxy(always(302, Location="https://shop.example.org/"))
     world.workstation.names["shop.example.org"] = ["192.0.2.7"]
     outcome = world.outcome(ANSWER, *SITE, route("shop", hosts=["shop.example.org"]))
     assert [cause.affects for cause in outcome.findings] == [("shop.example.org",)]
 
 
-def test_absent_middleware_is_named(world):
+def test_missing_middleware_is_reported_as_the_cause(world):
     world.proxy(NO_ROUTE)
     objects = (
         gateway(),

@@ -44,6 +44,6 @@ def test_advice_for_a_missing_dns_record_names_external_dns(world):
     assert "filters and log of Deployment shop/external-dns" in finding.remediation
 
 
-def test_a_host_whose_login_fails_is_not_called_down():
+def test_a_login_failure_is_described_as_a_sign_in_outage_and_not_as_a_down_host():
     cause = Cause("Client wiki", sign_in.LOGIN_REJECTED.reason, affects=(WIKI,))
     assert DigestEntry(cause, ()).outage == f"nobody can sign in to {WIKI}"

@@ -216,7 +216,7 @@ def test_privately_resolved_host_on_a_public_gateway_is_reported_as_exposed(worl
     ("ranges", "is_internal"),
     [(["10.0.0.0/8", "fd00::/8"], True), (["10.0.0.0/8", "198.51.100.0/24"], False), (["10.0.0.0/7"], False)],
 )
-def test_only_a_list_of_private_addresses_makes_a_host_internal(ranges, is_internal):
+def test_an_ip_allowlist_makes_a_host_internal_only_if_all_its_ranges_are_private(ranges, is_internal):
     listed = middleware("listed", ipAllowList={"sourceRange": ranges})
     objects = snapshot(gateway(), route("wiki", rule(filters=through("listed"))), listed)
     assert is_internal_only(published_hosts(objects)[WIKI]) == is_internal

@@ -83,7 +83,7 @@ def test_hosts_are_found_in_an_object_list_without_a_snapshot():
         ("", (), {}),
     ],
 )
-def test_host_names_of_route_and_listener_intersect(own, named, expected):
+def test_published_hosts_are_the_intersection_of_route_and_listener_hostnames(own, named, expected):
     found = hosts(gateway("edge", listener(hostname=own)), route(hosts=named))
     assert {name: len(host.listeners) for name, host in found.items()} == expected
 

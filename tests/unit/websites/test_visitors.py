@@ -158,7 +158,7 @@ def test_host_outage_is_reported_once_and_keeps_the_baseline(ask):
     assert said(ask(answering("/api", 404), down)) == [f"{ROUTE}: NoLongerServed"]
 
 
-def test_the_login_of_synapse_is_followed_although_no_page_links_to_it(ask):
+def test_the_synapse_login_is_checked_although_no_page_links_to_it(ask):
     objects = snapshot(gateway(), route("wiki", rule("/_matrix", "synapse")), *backend("synapse"))
     (start,) = (starts := login_starts.map_login_paths(objects))[WIKI]
     login = f"https://{AUTH}/authorize?client_id=wiki&response_type=code&redirect_uri=https://{WIKI}/callback"
