@@ -1,1 +1,1 @@
-"""Steps that check Flux: reconciliation, object ownership and error reporting."""
+"""Flux: what it applies, what it owns, and what it reports."""

@@ -1,1 +1,1 @@
-"""Steps that check the platform's own services, their backups and their recovery."""
+"""The services that the platform itself is built from."""

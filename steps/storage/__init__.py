@@ -1,1 +1,1 @@
-"""Steps that check PersistentVolumes and the data in them."""
+"""PersistentVolumes and the data in them."""
