@@ -166,11 +166,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
         for container in get_list(pod, "spec", "containers")
     }
     for container in get_list(stats, "containers"):
-        name, limit, advice = (
-            container["name"],
-            limits.get(container["name"], {}),
-            MEMORY_NEAR_LIMIT.remediation,
-        )
+        name, limit = container["name"], limits.get(container["name"], {})
         if "memory" in limit:
             # Use RSS, which excludes the page cache, because the kernel can reclaim that cache.
             used, limit_bytes = (
@@ -183,7 +179,7 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
                 used,
                 limit_bytes,
                 MEMORY_NEAR_LIMIT,
-                advice,
+                MEMORY_NEAR_LIMIT.remediation,
                 BYTES_UNIT,
                 _NEARLY_FULL_FRACTION,
             )
@@ -192,9 +188,8 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
                 "usedBytes", 0
             )
             limit_bytes = parse_quantity(limit["ephemeral-storage"])
-            yield Level(
-                owner, f"files and logs of {name}", used, limit_bytes, VOLUME_NEARLY_FULL, advice, BYTES_UNIT
-            )
+            resource = f"files and logs of {name}"
+            yield Level(owner, resource, used, limit_bytes, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES_UNIT)
 
 
 def find_host_path_volumes(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:

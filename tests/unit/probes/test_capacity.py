@@ -136,6 +136,20 @@ def test_high_disk_inode_and_memory_usage_in_the_kubelet_summary_is_reported(use
     assert today(space.read_kubelet_levels(api, cluster, "a")) == expected
 
 
+def test_full_ephemeral_storage_gets_advice_about_storage():
+    limits = {"resources": {"limits": {"ephemeral-storage": "100"}}}
+    pod = {
+        "podRef": {"namespace": "shop", "name": "wiki-0"},
+        "containers": [{"name": "web", "rootfs": {"usedBytes": 95}}],
+    }
+    api = api_of()
+    api.get = lambda _what, path: {"node": {}, "pods": [pod]} if "summary" in path else {}
+    measured = space.read_kubelet_levels(api, objects_of(*workload(container=limits), kinds=space.KINDS), "a")
+    assert [(level.what, level.remediation) for level in measured] == [
+        ("files and logs of web", "Expand the storage, or delete unneeded data.")
+    ]
+
+
 def jwt(**claims):
     return f"eyJhbGciOiJub25lIn0.{urlsafe_b64encode(json.dumps(claims).encode()).decode().rstrip('=')}.c2ln"
 
