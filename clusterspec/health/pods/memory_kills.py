@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import PodIndex, get_containers
+from clusterspec.health.pods.restarts import describe_memory_limit
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube._pods import list_container_statuses
@@ -61,9 +62,5 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding] = ()) -> Itera
 
 
 def _describe_memory_limit(pod: JsonObject, name: str) -> str:
-    for container in get_containers(pod):
-        if container.get("name") == name and (
-            limit := get_mapping(container, "resources", "limits").get("memory")
-        ):
-            return f"its limit of {limit}"
-    return "its node's memory capacity"
+    container = next((spec for spec in get_containers(pod) if spec.get("name") == name), JsonObject())
+    return describe_memory_limit(pod, container) or "its node's memory capacity"

@@ -9,8 +9,10 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from clusterspec import health
+from clusterspec.health.pods import memory_kills
 from tests.apiserver.objects import READY, container
 from tests.apiserver.site import Site, ago, said
+from tests.unit.health.examples.pods.memory_kills import killed_today
 from tests.unit.health.rawlogs import log, with_log
 
 
@@ -335,3 +337,18 @@ def test_a_metallb_annotation_on_a_service_that_is_not_a_load_balancer_is_report
     if not alone:
         site.service("lan", app="web")["spec"].update(type="LoadBalancer", externalIPs=["192.0.2.1"])
     assert found(site) == [("Service shop/web", "NotALoadBalancer", "services")] * alone
+
+
+@pytest.mark.parametrize(
+    ("limits", "expected"),
+    [({"memory": "64Mi"}, "its pod's limit of 64Mi"), ({}, "its node's memory capacity")],
+)
+def test_an_oom_kill_without_a_container_limit_names_the_limit_that_applies(limits, expected):
+    site = Site("shop")
+    killed_today(site)
+    for pod in (item for item in site.items if item["kind"] == "Pod"):
+        pod["spec"]["resources"] = {"limits": limits}
+    (finding,) = memory_kills.analyze_further(
+        health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
+    )
+    assert f"ran out of memory at {expected}," in finding.message
