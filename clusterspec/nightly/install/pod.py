@@ -61,7 +61,7 @@ class MountedFiles:
 def _resolve_command(name: str, credential: Credential) -> Credential:
     """Replace a credential command with its output, because a pod has neither the program nor its keyring."""
     return (
-        Credential(file=printed.capture_to_file(name, credential.command))
+        Credential(file=printed.capture_to_file(name, credential.command), hosts=credential.hosts)
         if credential.command
         else credential
     )

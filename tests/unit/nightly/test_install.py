@@ -11,6 +11,7 @@ import yaml
 from clusterspec import cli, paths
 from clusterspec.inventory import load
 from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
+from clusterspec.probes.secret_stores import printed
 from clusterspec.provisioning.existing import ExistingProvider
 from tests.unit.nightly.test_features import write_suite
 
@@ -125,6 +126,19 @@ def test_frequent_readonly_cronjob_gets_read_permissions_and_no_pins_file(write,
         "home",
         False,
     )
+
+
+def test_a_credential_from_a_command_keeps_its_hosts_in_the_cronjob(write, tmp_path, monkeypatch):
+    monkeypatch.setattr(printed, "capture_to_file", lambda *_: tmp_path / "phone")
+    file = only_a_channel(tmp_path)
+    document = tomllib.loads(file.read_text())
+    document["credentials"]["wiki"] = {"command": ["pass", "show", "wiki"], "hosts": ["wiki.example"]}
+    file.write_text(tomli_w.dumps(document))
+    status, output = write(file, *IN_CLUSTER, "--profile=readonly")
+    assert status == 0, output
+    manifests = yaml.safe_load_all((tmp_path / "out/clusterspec-nightly.yaml").read_text())
+    (files,) = (item["data"] for item in manifests if item["metadata"]["name"] == "clusterspec-inventory")
+    assert tomllib.loads(files["cluster.toml"])["credentials"]["wiki"]["hosts"] == ["wiki.example"]
 
 
 def with_journeys(folder, provider):
