@@ -99,22 +99,17 @@ def _find_insecure_setting(path: tuple[str | int, ...], value: Any) -> str:
     if (SKIP_VERIFY_KEYS.match(key) and is_true) or (VERIFY_KEYS.match(key) and is_false):
         return f"{key}: {str(value).lower()}"
     if isinstance(value, dict) and VARIABLE.fullmatch(str(value.get("name", ""))):
-        env_value = str(value.get("value", "")).lower()
-        insecure_value = "0" if value["name"] == "NODE_TLS_REJECT_UNAUTHORIZED" else "true"
-        return (
-            f"{value['name']}={env_value}"
-            if env_value in {insecure_value, "1" if insecure_value != "0" else "0"}
-            else ""
-        )
-    if (
-        VARIABLE.fullmatch(key)
-        and isinstance(value, str | bool | int)
-        and str(value).lower() in {"true", "1"}
-    ):
-        return f"{key}: {value}" if key != "NODE_TLS_REJECT_UNAUTHORIZED" else ""
+        name, env_value = value["name"], str(value.get("value", "")).lower()
+        return f"{name}={env_value}" if _disables_verification(name, env_value) else ""
+    if VARIABLE.fullmatch(key) and isinstance(value, str | int) and _disables_verification(key, str(value)):
+        return f"{key}: {value}"
     if isinstance(value, str):
         return _extract_flag(CURL.search(_strip_comments(value)) or FLAGS.search(_strip_comments(value)))
     return ""
+
+
+def _disables_verification(variable: str, value: str) -> bool:
+    return value.lower() in ({"0"} if variable == "NODE_TLS_REJECT_UNAUTHORIZED" else {"true", "1"})
 
 
 def _strip_comments(text: str) -> str:

@@ -91,6 +91,21 @@ def test_a_finding_does_not_repeat_a_password(tmp_path):
     assert [each.found for each in listing.list_findings(audit)] == ["curl -k"]
 
 
+@pytest.mark.parametrize(
+    ("setting", "is_reported"),
+    [
+        ("NODE_TLS_REJECT_UNAUTHORIZED: 0", True),
+        ("NODE_TLS_REJECT_UNAUTHORIZED: 1", False),
+        ("GIT_SSL_NO_VERIFY: 1", True),
+        ("GIT_SSL_NO_VERIFY: 0", False),
+    ],
+)
+def test_a_variable_in_a_mapping_is_reported_if_it_disables_tls_verification(tmp_path, setting, is_reported):
+    enabled = {SETTINGS: 'enable = ["tls-is-verified"]\n'}
+    audit = checked(tmp_path, ONE | enabled | {"apps/values.yaml": f"env:\n  {setting}\n"})
+    assert [each.found for each in listing.list_findings(audit)] == ([setting] if is_reported else [])
+
+
 WAIVER = '[[waiver]]\nrule = "no-rejected-storage"\nobject = "StorageClass a"\nreason = "a"\nexpires = 2999-01-01\n'
 
 
