@@ -123,7 +123,7 @@ def website_with_short_certificate(
         host=site.host,
         issuer=acme.issuer,
         duration=f"{LIFETIME_HOURS}h",
-        renew_before=f"{LIFETIME_HOURS - 1}h59m{60 - seconds}s",
+        renew_before=f"{LIFETIME_HOURS * 3600 - seconds}s",
     )
     return site
 

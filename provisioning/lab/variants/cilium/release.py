@@ -57,7 +57,7 @@ def isolate_host_mounts(daemonset: str) -> str:
         if daemonset.count(volume) != 1:
             raise UserError(
                 f"Cilium's chart mounts {path} {daemonset.count(volume)} times; expected once",
-                "correct SHARED",
+                "correct SHARED_HOST_PATHS",
             )
         daemonset = daemonset.replace(volume, f" path: {PRIVATE_MOUNTS_DIR}/{Path(path).name}\n")
     return daemonset
