@@ -90,14 +90,14 @@ class ChangeLog:
             self.record(name, f"{_LEFT_OUT}{why}", is_outside=is_outside)
 
     def record_lost_objects(self, deployment: Deployment) -> None:
-        """Record the objects that were dropped together with another object, such as one in the same manifest."""
+        """Record the objects missing from a new render. An object whose parent is missing too gets no entry."""
         present = _index_bodies(deployment)
         lost = [obj for obj in self._original.objects if _drop_hashes(str(obj)) not in present]
-        parents = {str(obj) for obj in lost}
-        parents |= {f"{obj.namespace}/{obj.name}" for obj in lost if flux.is_kustomization(obj)}
+        lost_parents = {str(obj) for obj in lost}
+        lost_parents |= {f"{obj.namespace}/{obj.name}" for obj in lost if flux.is_kustomization(obj)}
         replaced = {change.subject for change in self._replaced}
         trimmed = {change.subject for change in self.changes if change.is_outside}
-        for obj in (obj for obj in lost if obj.renderer not in parents and str(obj) not in replaced):
+        for obj in (obj for obj in lost if obj.renderer not in lost_parents and str(obj) not in replaced):
             if str(obj) in trimmed:
                 self.record_left_out(str(obj), "a patch makes it reach the outside", is_outside=True)
             self.record_left_out(
@@ -106,7 +106,8 @@ class ChangeLog:
         self.gone.update(map(str, lost))
 
     def complete(self, deployment: Deployment, url: str) -> None:
-        """Compare both renders, so that no change stays unlisted. Raises UserError if an accepted object changed."""
+        """Record the unlisted differences between both renders. Raises UserError if an accepted object changed."""
+        # For a left-out object, keep only the reason or its replacement.
         self.changes = {
             change
             for change in self.changes
@@ -152,7 +153,7 @@ class ChangeLog:
 
 
 def _index_bodies(deployment: Deployment) -> dict[str, list[Any]]:
-    """Return the manifests by name, and the values of the charts that have no manifest."""
+    """Return the manifests, and the values of charts without one, by name. Several renders may share a name."""
     bodies = defaultdict[str, list[Any]](list)
     for obj in deployment.objects:
         bodies[_drop_hashes(str(obj))].append(obj.body)

@@ -25,15 +25,17 @@ class Dangling(NamedTuple):
 
 def list_dangling(deployment: Deployment, gone: Collection[str]) -> Iterator[Dangling]:
     """Yield the references to the objects in `gone`, and to the workloads that their charts would create."""
-    releases = {name.rpartition("/")[2] for name in gone if name.startswith("HelmRelease ")}
+    gone_releases = {name.rpartition("/")[2] for name in gone if name.startswith("HelmRelease ")}
     present = {*map(str, deployment.objects)} - {*gone}
     for obj in deployment.objects:
         for key in REFERENCE_KEYS if obj.group.endswith("toolkit.fluxcd.io") and str(obj) in present else ():
             for index, entry in enumerate(iter_mappings(obj.get("spec", key))):
                 kind, name = entry.get("kind", obj.kind), str(entry.get("name"))
                 names = {f"{kind} {entry.get('namespace', obj.namespace)}/{name}", f"{kind} {name}"}
-                is_of_chart = key == "healthChecks" and name in releases and present.isdisjoint(names)
-                if is_of_chart or any(name in gone for name in names):
+                is_chart_workload = (
+                    key == "healthChecks" and name in gone_releases and present.isdisjoint(names)
+                )
+                if is_chart_workload or any(name in gone for name in names):
                     yield Dangling(obj, key, index, entry)
 
 
@@ -43,7 +45,7 @@ def remove_from_manifests(dangling: list[Dangling], editor: Editor) -> list[Dang
     for reference in dangling:
         owner, key, index, entry = reference
         written = get(owner.source.body if owner.source else owner.body, "spec", key, default=[])
-        # The manifest may name the object by a variable.
+        # If the manifest uses variables, its entry differs from the rendered one, so match by position.
         candidates = (
             [entry] if entry in written else written[index : index + 1] if "${" in str(written) else []
         )

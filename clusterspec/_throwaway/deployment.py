@@ -91,7 +91,7 @@ class Deployment:
 
 
 def name_release(release: HelmRelease) -> str:
-    """Return the name by which the settings refer to a release. One chart is often installed from many folders."""
+    """Return a release's name in the settings. A chart without a manifest needs its folder to be unique."""
     obj = release.object
     return (
         str(obj)
@@ -107,7 +107,7 @@ def _is_host_field(path: tuple[str | int, ...]) -> bool:
 
 
 def read_deployment(copy: Copy, root: str | None) -> Deployment:
-    """Read and render the copy. Raises UserError unless `root` selects exactly one root."""
+    """Render the copy, and select a Flux root or else Argo CD's. Raises UserError unless exactly one root matches."""
     repository = read.read(
         copy.root, copy.root.parent, ("yaml", "rendered", "hcl"), (*copy.names, *copy.links)
     )
@@ -134,6 +134,7 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
             repository, "Flux", cluster.root.path or ".", cluster, (), *_drop_left_out(objects, releases)
         )
     has_applications = any(map(argo.is_application, (*repository.objects, *repository.charted)))
+    # The Applications may be values of the chart argocd-apps. Write them as manifests, and read again.
     if not (clusters or has_applications) and argocd_apps.write_manifests(copy, repository.releases):
         return read_deployment(copy, root)
     folder, applications = _find_root_applications(repository, selected_root, clusters)
@@ -162,7 +163,7 @@ def _is_left_out(obj: RenderedObject) -> bool:
 def _find_root_applications(
     repository: Repository, selected_root: str | None, flux_roots: Iterable[str]
 ) -> tuple[str, tuple[RenderedObject, ...]]:
-    """Return the Applications that no other Application creates, and their folder."""
+    """Return the folder of the Applications that no other one creates, and those Applications. Raises UserError."""
     applications = {
         _make_object_key(obj): obj
         for obj in (*repository.objects, *repository.charted)

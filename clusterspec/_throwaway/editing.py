@@ -22,7 +22,7 @@ _CHART_SIDE_FILES = ("Chart.lock", "requirements.lock")
 
 
 def identify_document(file: str, body: Any) -> tuple[str, ...]:
-    """Return a key for a document that does not depend on its line."""
+    """Return (file, kind, namespace, name), which identifies a document even after its line has moved."""
     fields = (get(body, "kind"), get(body, "metadata", "namespace"), get(body, "metadata", "name"))
     return (file, *(str(field or "") for field in fields))
 
@@ -34,7 +34,7 @@ class Editor:
         self._copy, self._deployment = copy, deployment
         self._document_edits = defaultdict[tuple[str, ...], list[Edit]](list)
         self._template_edits = defaultdict[str, defaultdict[str, list[Edit]]](lambda: defaultdict(list))
-        self._removed_fields: set[kustomize_patches.Field] = set()
+        self._removed_fields: set[kustomize_patches.Field] = set()  # patches must stop referring to them
 
     def edit_document(self, document: Document, edit: Edit) -> None:
         """Change a document, and so every object that is rendered from it."""
@@ -54,7 +54,7 @@ class Editor:
         return self.edit(obj, dict.clear if obj.template else mark_left_out)
 
     def leave_out_release(self, release: HelmRelease) -> None:
-        """Keep a chart from being installed."""
+        """Omit a release's object or, for a chart without one, its entry in `dependencies` or `helmCharts`."""
         obj = release.object
         if obj.api_version or obj.source is None:
             self.leave_out(obj)
@@ -109,7 +109,7 @@ class Editor:
             self._copy.save(file, documents)
 
     def _save_template(self, file: str, edits: Mapping[str, list[Edit]]) -> None:
-        """Replace a Helm template by its edited output, or else leave out the releases that use it."""
+        """Replace a Helm template by its edited output if that is the same in all releases; else omit them."""
         releases = [
             release
             for release in self._deployment.releases

@@ -59,7 +59,11 @@ def _list_subjects(deployment: Deployment) -> Iterator[tuple[str, RenderedObject
 def isolate(
     deployment: Deployment, editor: Editor, log: ChangeLog, trimmer: Trimmer, *, may_trim: bool
 ) -> list[str]:
-    """Trim each object with outside access if `may_trim` allows that, or else omit it. Return the affected names."""
+    """Trim or omit each object with outside access, unless it is accepted. Return the affected names.
+
+    The first pass (`may_trim`) removes only the offending settings where possible, and leaves secret stores to
+    `secret_stores`. Later passes omit every object that still has outside access.
+    """
     affected_names: list[str] = []
     for name, subject, body, omit_reason in _list_subjects(deployment):
         needs_replacement = secret_stores.describe_replacement(body)
@@ -105,17 +109,17 @@ def isolate_files(
     trimmer: Trimmer,
     replacer: secret_stores.Replacer,
 ) -> None:
-    """Edit values files, patches, and manifests that the cluster may render although they were not read."""
+    """Edit values files, patches and unread manifests that the cluster may render. Accepted objects keep theirs."""
     objects = [obj for obj in deployment.objects if log.is_accepted(str(obj))]
     releases = [release for release in deployment.releases if log.is_accepted(name_release(release))]
-    kept_names = {(obj.kind, get(obj.source.body, "metadata", "name")) for obj in objects if obj.source}
-    kept_files = {layer.at().file for release in releases for layer in release.layers}
+    accepted_names = {(obj.kind, get(obj.source.body, "metadata", "name")) for obj in objects if obj.source}
+    values_files = {layer.at().file for release in releases for layer in release.layers}
     accepted_text = json.dumps([*(obj.body for obj in objects), *(release.values for release in releases)])
     rendered = {obj.source for obj in deployment.objects}
     for document in (document for document in deployment.repository.documents if document not in rendered):
         body, kind = document.body, get(document.body, "kind")
-        is_values = document.file in kept_files and (not kind or get(body, "helmCharts"))
-        if is_values or (str(kind), get(body, "metadata", "name", default="")) in [*kept_names]:
+        is_values = document.file in values_files and (not kind or get(body, "helmCharts"))
+        if is_values or (str(kind), get(body, "metadata", "name", default="")) in [*accepted_names]:
             continue
         chart = get(body, "spec", "chart", "spec", "chart", default="")
         if kind and (outside.explain_writer(body) or outside.classify_name("outside", str(chart))):
@@ -126,6 +130,7 @@ def isolate_files(
             affected_bodies = [obj.body for obj in objects if _may_come_from(obj, document)]
             if not _are_trimmed_values_accepted(json.dumps(affected_bodies), body, trimmed):
                 editor.edit_document(document, trimmer.trim)
+    # Files that could not be parsed as YAML are trimmed as text.
     parsed = {document.file for document in deployment.repository.documents}
     parsed -= {unread.place.file for unread in deployment.repository.unread if unread.kind == "yaml"}
     for name, text in copy.iter_texts():
@@ -142,7 +147,7 @@ def _may_come_from(obj: RenderedObject, document: Document) -> bool:
 
 
 def _are_trimmed_values_accepted(accepted_text: str, body: Any, trimmed: Any) -> bool:
-    """Return whether every value that trimming removes also occurs in an accepted object, as it does for its patch."""
+    """Return whether an accepted object has every removed value, so that the document is probably its patch."""
     removed = [
         value
         for _, old, _ in yaml_files.iter_differences(body, trimmed)

@@ -17,6 +17,7 @@ from clusterspec._throwaway.yaml_files import iter_nested_mappings
 from clusterspec.repository.values import get, iter_mappings
 
 Table = Literal["outside", "unavailable"]
+"""A table of `products.toml`: the products that a throwaway cluster must not run, or cannot run."""
 _INTERNAL_HOST = re.compile(r"[\w-]+|.+\.(svc|cluster\.local|invalid)\.?|127\.0\.0\.1|0\.0\.0\.0")
 _WRITING_JOBS = {"CronJob": "backup|snapshot|dump|ddns", "Job": "backup|ddns"}
 _OWN_API_SERVER = re.compile(
@@ -69,7 +70,7 @@ def explain_writer(body: Any) -> str:  # noqa: PLR0911 - one return for each sig
     kind, name = get(body, "kind"), str(get(body, "metadata", "name", default=""))
     if kind == "CustomResourceDefinition":
         return ""
-    if re.search(_WRITING_JOBS.get(str(kind), "(?!)"), name):
+    if re.search(_WRITING_JOBS.get(str(kind), "(?!)"), name):  # (?!) never matches
         return classify_name("outside", "ddns" if "ddns" in name else "backup")
     if kind == "StorageClass" and REMOTE_DRIVER.search(str(get(body, "provisioner"))):
         return "provisions storage outside the cluster"

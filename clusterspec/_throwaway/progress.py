@@ -48,7 +48,7 @@ class ProgressTracker:
         return self._first_seen[event]
 
     def update(self, observation: Observation, now: float) -> None:
-        """Note the milestones of an observation."""
+        """Note the milestones of an observation. One is new if `_record_event` returns `now`."""
         for state in observation.states:
             self._record_event(state.ref, now)
             if not state.message and self._record_event((state.ref, "ready"), now) == now:
@@ -65,7 +65,11 @@ class ProgressTracker:
             self._record_event(attempt, now, is_progress=False)
 
     def explain_patience(self, observation: Observation, now: float) -> str:
-        """Return a reason to keep waiting, such as a retry that is due since an object last became ready, or ""."""
+        """Return a reason to keep waiting, or "".
+
+        The reasons are a retry that has not run since `last_ready`, a Kustomization that waits for a free Flux worker,
+        and a container that is still within the startup time of its probes.
+        """
         for attempt in _list_attempts(observation):
             kind, subject, _ = attempt
             attempted = self._first_seen.get(attempt, now)
@@ -104,6 +108,7 @@ class ProgressTracker:
         warned = {get_mapping(event, "involvedObject").get("uid") for event in observation.warnings}
         creating = [pod for pod in filter(_is_deployed, observation.pods) if _is_being_created(pod)]
         pulling = _list_pulling_pods(api) if creating else set[str]()
+        # A pod that is being created progresses while it pulls an image, or has no Warning event.
         if any(pod["metadata"]["uid"] in pulling or pod["metadata"]["uid"] not in warned for pod in creating):
             self.last_progress = now
 

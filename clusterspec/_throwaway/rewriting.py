@@ -56,14 +56,14 @@ class Rewriter:
             self.log.record(f"File {name}", f"not copied: {why}")
 
     def rewrite(self) -> Deployment:
-        """Rewrite the files, and return what they now deploy. Raises UserError."""
+        """Edit and render the copy until a pass changes nothing, and return what it deploys. Raises UserError."""
         self._edit_original()
         for remaining_passes in reversed(range(_MAX_PASSES)):
             deployment = read_deployment(self._copy, self.original.root)
             editor = Editor(self._copy, deployment)
             self.log.record_lost_objects(deployment)
             writers = isolating.isolate(deployment, editor, self.log, self._trimmer, may_trim=False)
-            if not (remaining_passes and self._save(deployment, editor)):
+            if not (remaining_passes and self._save(deployment, editor)):  # the last pass only checks
                 self._check_isolation(deployment, writers)
                 # After a render error, objects are missing for that reason alone.
                 if not any(self.list_defects(deployment)):

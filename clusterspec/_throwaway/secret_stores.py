@@ -110,7 +110,7 @@ class Replacer:
         ]
 
     def _list_remote_values(self, obj: RenderedObject) -> Iterator[tuple[dict[str, Any], str, str | None]]:
-        """Yield each remote reference with a property ("" for the whole value) and its test value, if any."""
+        """Yield (remote reference, property or "" for the whole value, value or None to generate one)."""
         if obj.kind not in {"ExternalSecret", "ClusterExternalSecret"}:
             return
         spec = obj.get("spec", "externalSecretSpec", default={}) or obj.get("spec", default={})
@@ -128,6 +128,7 @@ class Replacer:
                     field,
                     test_values.get(key) if field or key in test_values else self._placeholders.generate(key),
                 )
+        # `dataFrom.extract` names no keys, so infer them from the templates, or else from the Secret's readers.
         template = get(spec, "target", "template", default={})
         config_maps = [get(entry, "configMap", "name") for entry in get(template, "templateFrom", default=[])]
         config_map_bodies = [
@@ -138,7 +139,7 @@ class Replacer:
             for holder in (template, *config_map_bodies)
             for text in get(holder, "data", default={}).values()
         )
-        fields = {
+        template_keys = {
             "".join(field)
             for action in _TEMPLATE_ACTION.findall(templates)
             for field in _TEMPLATE_FIELD.findall(action)
@@ -148,7 +149,7 @@ class Replacer:
                 prefix = _find_added_prefix(entry)
                 expected_keys = {
                     key
-                    for key in (*test_values, *(fields or self._expected_keys[name]))
+                    for key in (*test_values, *(template_keys or self._expected_keys[name]))
                     if key.startswith(prefix)
                 }
                 for key in sorted(expected_keys or {f"{prefix}password"}):
