@@ -52,7 +52,7 @@ class Replica:
         self._page, self._writer = page, writer
         self._source: Frame | None = None
         self._is_loaded = False
-        self._proposal: dict[str, Any] = {}
+        self._proposal: dict[str, Any] = {}  # replica.js's candidates for the chosen element
         page.evaluate(wrap_script(read_script("replica.js")))
 
     def load(self, document: str, source: Frame | None = None) -> None:
@@ -136,6 +136,7 @@ class Replica:
         )
 
     def _rank(self, texts: Sequence[str]) -> list[str]:
+        """Trim icon glyphs, and return the usable texts: this recording's own data first, changing texts last."""
         cleaned = (re.sub(r"^[\s\ue000-\uf8ff]+|[\s:*\ue000-\uf8ff]+$", "", text) for text in texts)
         usable = [text for text in dict.fromkeys(cleaned) if 0 < len(text) <= _MAX_NAME_LENGTH]
         usable.sort(key=lambda text: (not self._writer.is_unique(text), bool(_CHANGING_TEXT.search(text))))

@@ -21,6 +21,7 @@ class Event:
     """A browser event that `listen.js` reports.
 
     Attributes:
+        kind: A case of `Transcript.add`. "fill" has a field's whole value; "type" has text typed outside a field.
         id: Identifies the control. A label has the id of its field.
         checked: "true" or "false": the state of a checkbox after an input event, or before a click.
         is_revealed: Whether the target is only displayed while the pointer is on an ancestor.
@@ -44,7 +45,7 @@ class _Entry:
     steps: list[Step]
     event: Event
     reference: Reference | None = None
-    as_list: Reference | None = None
+    as_list: Reference | None = None  # the clicked element's name as a list, if it may have opened one
 
 
 class Transcript:
@@ -92,7 +93,7 @@ class Transcript:
             case "focus":
                 self._append(event)
             case "double-click" | "drag" | "selection" if self._last_kind == "click":
-                self._change_click(event)
+                self._replace_last_click(event)
             case "fill":
                 self._add_fill(event)
             case "select" | "check" | "upload":
@@ -121,6 +122,7 @@ class Transcript:
         return entry
 
     def _add_click(self, event: Event) -> None:
+        """Add a click, or "selects" for an option of the list just opened, or "checks" for an ARIA checkbox."""
         replica, hover = self._replica, list[Step]()
         if event.is_revealed and replica.choose("revealer", exact=True) and self._last_kind != "hover":
             hover = [_make_step("hovers over {}", replica.find_reference("element"))]
@@ -143,7 +145,7 @@ class Transcript:
         entry = self._append(event, *hover, _make_step(template, reference), reference=reference)
         entry.as_list = replica.find_name("list") if event.kind == "click" and replica.opens_list else None
 
-    def _change_click(self, event: Event) -> None:
+    def _replace_last_click(self, event: Event) -> None:
         entry = self._entries.pop()
         if event.kind == "double-click":
             # Use the first click's target, because that click may have changed the page.
@@ -158,6 +160,7 @@ class Transcript:
         if event.is_secret:
             self._secrets[event.id] = event.text
         reference = None
+        # One step replaces the click on the field and every earlier value.
         while self._last_kind in {"fill", "click", "focus"} and self._entries[-1].event.id == event.id:
             entry = self._entries.pop()
             reference = entry.reference if entry.event.kind == "fill" else reference
@@ -171,12 +174,13 @@ class Transcript:
         self._append(event, step, *_list_typing_steps(rest, label), reference=reference)
 
     def _add_choice(self, event: Event) -> None:
+        """Add a "select", "check" or "upload" event, in place of the preceding entry for the same control."""
         last = self._entries[-1] if self._entries else None
         is_same = last is not None and last.event.id == event.id
-        is_marked = self._replica.choose("target")
-        if event.kind == "select" and is_marked:
+        has_target = self._replica.choose("target")
+        if event.kind == "select" and has_target:
             step = _make_step("selects {} in {}", event.text, self._replica.find_reference("list"))
-        elif event.kind == "check" and is_marked and (is_same or event.has_focus):
+        elif event.kind == "check" and has_target and (is_same or event.has_focus):
             reference = self._replica.find_name("checkbox")
             if reference is None and is_same and self._last_kind == "click":
                 return  # A styled checkbox may be reachable only by a click on its label.
@@ -185,8 +189,8 @@ class Transcript:
             )
         elif event.kind == "upload" and event.text:
             button = last.reference if last and last.event.kind == "click" else None
-            reference = (self._replica.find_name("file field") if is_marked else None) or button
-            reference = reference or (self._replica.find_selector("file field") if is_marked else None)
+            reference = (self._replica.find_name("file field") if has_target else None) or button
+            reference = reference or (self._replica.find_selector("file field") if has_target else None)
             step = _make_step("uploads {} to {}", f"files/{event.text}", reference)
             step = replace(step, note=step.note or "copy the uploaded file to the suite's folder files/")
             is_same = is_same or button is not None
@@ -197,6 +201,7 @@ class Transcript:
         self._append(event, step)
 
     def _add_key(self, event: Event) -> None:
+        """Extend or shorten the text being typed, join Enter to the preceding "fills in", or add a key press."""
         last = self._entries[-1] if self._entries else None
         if last and last.event.kind == "type" and (event.kind == "type" or event.text == "Backspace"):
             self._entries.pop()
