@@ -69,7 +69,7 @@ class DeferredPlugins:
         look_up = self._manager.getfixturedefs
 
         def load_and_look_up(argname: str, node: object) -> object:
-            # pytest-bdd searches for steps by looking up every fixture, such as pytest's `cache`, which we override.
+            # Ignore pytest-bdd's search for steps: it looks up every fixture, also those we override, such as `cache`.
             if (
                 argname in self._modules_by_fixture
                 and sys._getframe(2).f_code.co_name != "find_fixturedefs_for_step"
@@ -118,21 +118,22 @@ class DeferredPlugins:
             return
         registry: dict[str, dict[object, list[pytest.FixtureDef[Any]]]] = self._manager._arg2node2fixturedefs
         session = self._manager.session
-        counts = {fixture: len(by_node.get(session, ())) for fixture, by_node in registry.items()}
+        old_counts = {fixture: len(by_node.get(session, ())) for fixture, by_node in registry.items()}
         self._register(wanted)
         # An imported module may have hooks on which its importer relies.
         imported = [name for name in self._pending if name in sys.modules and _BROWSER_STEPS.search(name)]
         self._register(name for name in imported if self._pending.pop(name))
         # The last definition wins, and the user's plugins must override ours as if ours had been registered first.
-        for fixture, count in counts.items():
+        for fixture, count in old_counts.items():
             if 0 < count < len(definitions := registry[fixture].get(session, [])):
-                overriding = [
+                from_user = [
                     definition
                     for definition in definitions[:count]
                     if definition.func.__module__ not in self._earlier_modules
                 ]
-                definitions[:] = [*(other for other in definitions if other not in overriding), *overriding]
-        registry.update({fixture: registry.pop(fixture) for fixture in counts})
+                definitions[:] = [*(other for other in definitions if other not in from_user), *from_user]
+        # Steps with the same text are separate fixtures, of which the last wins, so move the older names to the end.
+        registry.update({fixture: registry.pop(fixture) for fixture in old_counts})
 
 
 def _is_for_any_application(name: str) -> bool:
