@@ -1,7 +1,7 @@
 """Stores the record of each canary: that it was created, and the values that identify its data.
 
-A canary is a sentinel that outlives its run. Its record has two copies, because either can be lost. A ConfigMap is
-shared by every machine that tests the cluster, and a file in the state directory survives a rebuild of the cluster.
+A canary is test data whose survival later runs check. Its record has two copies, because either can be lost: a
+ConfigMap that every machine testing the cluster shares, and a state file that survives a rebuild of the cluster.
 """
 
 from __future__ import annotations
@@ -105,7 +105,7 @@ class CanaryStore:
         return self.state_folder / _format_record_name(self.scenario) / f"{self.cluster_identity}.json"
 
     def load(self) -> CanaryRecord | None:
-        """Return the record, and restore a missing or damaged copy from the other one.
+        """Return the record, normally from the ConfigMap, and restore a missing or damaged copy from the other one.
 
         None means that neither copy exists. Raises Unreadable if no copy is intact, or Newer.
         """
@@ -134,8 +134,8 @@ class CanaryStore:
             with contextlib.suppress(CannotObserve):
                 self._write_config_map(local, overwrite=in_cluster is not None)
             return local
-        if damage := in_cluster or local:
-            raise damage
+        if read_error := in_cluster or local:
+            raise read_error
         return None
 
     def require_writable(self, record: CanaryRecord) -> None:

@@ -78,6 +78,7 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
         _delete_context(documents, name, remaining)
     for context in changed:
         same_name_context = user_contexts.get(context.context)
+        # Replace only a context that the command was given, or one for the same server. Otherwise rename it.
         may_overwrite = context.context in digests or (
             same_name_context is not None and same_name_context.server == context.server
         )
@@ -132,6 +133,7 @@ def _put_context(
     own_contexts: Container[str],
     directory: Path,
 ) -> None:
+    """Store a context as `name`. A changed cluster or user is renamed if other contexts still need the old one."""
     others = [
         entry for other, entry in _get_entries(documents, "context").items() if other not in own_contexts
     ]
@@ -171,6 +173,7 @@ def _embed_files(user: JsonObject, directory: Path) -> JsonObject:
 
 
 def _get_entries(documents: Sequence[JsonObject], key: str) -> dict[str, JsonObject]:
+    """Return the "context", "cluster" or "user" entries by name. As in kubectl, the first file wins."""
     return {
         item["name"]: get_mapping(item, key)
         for document in documents[::-1]

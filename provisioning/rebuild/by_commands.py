@@ -83,6 +83,7 @@ def _was_interrupted_before_destroy(rebuild_site: RebuildContext, consent: Conse
 def _resume_rebuild(
     rebuild_site: RebuildContext, consent: Consent, confirm: Callable[[RebuildPlan], bool]
 ) -> RebuildRun:
+    """Resume with the confirmed plan or a new one. The destroy runs again only for an unused plan that allows it."""
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None or not interrupted.last(teardown.DESTROY_STARTED_ENTRY):
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
@@ -121,7 +122,7 @@ def _resume_rebuild(
 
 
 def _correct_journal(rebuild_journal: Journal, reachable_cluster: str, *, destroys_again: bool) -> None:
-    """Update the journal's destroy phases to match the result of `_identify_cluster`."""
+    """Mark the destroy phases as done after a manual rebuild, or as undone if the old cluster needs them again."""
     for phase in (teardown.PHASE, "residue"):
         if reachable_cluster == "by hand" and not rebuild_journal.done(phase):
             rebuild_journal.write("done", phase=phase, seconds=0.0)
@@ -175,10 +176,7 @@ def _renew_agreement(
     *,
     destroys: bool,
 ) -> str:
-    """Save a new plan for the remaining steps, have the user confirm it, and return its hash.
-
-    `destroys` is True if the old cluster is still reachable and must be destroyed.
-    """
+    """Return the hash of a new, confirmed plan for the remaining steps, which include the destroy if `destroys`."""
     if destroys:
         # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
         previous_content, current_terms = (

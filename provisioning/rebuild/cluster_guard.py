@@ -37,7 +37,10 @@ _CLOCK_SKEW = timedelta(minutes=10)
 REPEAT_ENTRY = "repeats"
 """The journal entry with the identity of the cluster that a second bootstrap runs on."""
 _CONTEXTS_ENTRY = "contexts"
-"""The journal entry with the contexts from before the destroy. Journals of earlier releases lack it."""
+"""The journal entry with the contexts from before the destroy. Journals of earlier releases lack it.
+
+"names" and "servers" describe the confirmed cluster's contexts. "others" has a hash of each other context.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +60,6 @@ class ClusterGuard:
         """Check the cluster, and yield the environment for one command. Raises WrongCluster.
 
         If the kubeconfig also has other contexts, the command gets a private copy with only the allowed ones.
-
         `words` is the command line. `builds` marks the bootstrap command, which creates the new cluster.
         """
         command, identities = Command(words, self.environment, self.root), self._create_identities()
@@ -80,7 +82,7 @@ class ClusterGuard:
             yield environment
 
     def check(self, *, built_by_hand: bool = False) -> list[Kubeconfig]:
-        """Return the contexts that any command of the rebuild would use. Raises WrongCluster."""
+        """Return the contexts that the commands use. `built_by_hand` also allows a new cluster. Raises WrongCluster."""
         identities = self._create_identities()
         return [
             context
@@ -178,7 +180,11 @@ class ClusterGuard:
     def _explain_disallowed_context(
         self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
     ) -> str:
-        """Return why commands must not use this context, or "" if they may use it."""
+        """Return why commands must not use this context, or "" if they may use it.
+
+        The expected cluster is allowed, and a context known to belong to another one is not. An unidentified cluster
+        must pass `_may_be_down`. Any other must be the replacement: expected by now, and newer than the destroy.
+        """
         identity, journal = identities.query(context), self.journal
         if identity == self._get_expected_identity():
             return ""
@@ -198,18 +204,19 @@ class ClusterGuard:
         return f"leads to the cluster {identity}, which is older than this rebuild" if is_older else ""
 
     def _may_be_down(self, context: Kubeconfig, error: CannotObserve) -> bool:
-        """Return whether a context whose cluster cannot be identified may belong to the cluster being rebuilt."""
+        """Guess from a context's server and name whether its unidentified cluster is the one being rebuilt."""
         if self.journal is None:
             return False
         servers = self._get_recorded("servers") or [
             read_last_server_url(self.inventory.cluster.name) or context.server
         ]
         has_known_name = context.context in (self._get_recorded("names") or [context.context])
-        if is_forbidden(error):
+        if is_forbidden(error):  # some cluster responds, so both must match
             return has_known_name and context.server in servers
         return context.server in servers or (has_known_name and self._has_bootstrapped())
 
     def _get_expected_identity(self) -> str | None:
+        """Return the new cluster's identity once its nodes are Ready or for a second bootstrap; else the pinned one."""
         journal = self.journal
         entry = journal.last("built" if journal.done("converge") else REPEAT_ENTRY) if journal else None
         return entry["identity"] if entry else self.inventory.cluster.identity

@@ -59,7 +59,7 @@ class LayerDestroyer:
                 with self.site.guard_tool(self.journal) as tool:
                     self.journal.write(f"{DESTROY_ENTRY_PREFIX}{layer.name}", answers=is_api_reachable)
                     command_exit = tool.apply(layer, plan, log, self.limits, self._record_process)
-                    self._record_process(0)
+                    self._record_process(0)  # no command is running
             stream = streams.read_messages(log)
             failed_addresses = sorted(
                 address
@@ -94,6 +94,7 @@ class LayerDestroyer:
                     self._validate_plan(layer, plan)
 
     def _plan(self, layer: Layer) -> Path:
+        """Return the confirmed plan's file, or a new plan's if the state has changed or the layer needs a refresh."""
         # An interrupted destroy may have removed the data sources from the state.
         planned_refresh: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
         refresh = layer.refreshes or (planned_refresh and layer.spec.refresh is None)
@@ -110,7 +111,7 @@ class LayerDestroyer:
         allowed, machines = self.agreement.deletions(layer), self.site.rebuild.machines
         if unconfirmed := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
-        # After an interruption, the state may still have machines that were deleted.
+        # A refresh drops the machines that it cannot find. That is normal only after an interrupted destroy.
         if (
             machines
             and not self.journal.last(f"{DESTROY_ENTRY_PREFIX}{layer.name}")
@@ -132,12 +133,12 @@ class LayerDestroyer:
     def _report(self, layer: Layer, stream: Stream, forgotten: Sequence[str]) -> None:
         for event in streams.parse_phase_events(stream, self.build, layer.name):
             # A failure that the inventory expects does not fail the run.
-            expected = replace(
+            as_success = replace(
                 event,
                 outcome=Outcome.READY,
                 detail="the resource's destroy command failed; the resource is removed from the state",
             )
-            self.listener.finished(expected if event.unit in forgotten else event)
+            self.listener.finished(as_success if event.unit in forgotten else event)
 
     def _may_forget(self, layer: Layer) -> bool:
         """Return whether a failed cleanup command can be ignored.

@@ -1,7 +1,9 @@
 """The rebuild journal. Each step is on disk before the next begins, so that another process can resume.
 
 Each rebuild has a folder with `journal.jsonl`, the saved Terraform plans, and Terraform's JSON logs (streams). A
-journal entry is a JSON object whose "what" key holds the entry type and whose "at" key holds the time.
+journal entry is a JSON object whose "what" key holds the entry type and whose "at" key holds the time. The main types
+are "consent" (a confirmed plan), "begins" and "done" (a phase), "process" (the process group of the running command,
+or 0) and "built" (the identity of the new cluster).
 """
 
 from __future__ import annotations
@@ -112,7 +114,7 @@ class Journal:
         return next((entry for entry in reversed(self.entries) if entry["what"] == what), None)
 
     def done(self, phase: str) -> bool:
-        """Whether a phase has completed successfully."""
+        """Whether a phase has completed successfully, and has not been marked for repetition since."""
         entry_types = [entry["what"] for entry in self.entries if entry.get("phase") == phase]
         return [what for what in entry_types if what in {"done", UNDONE_ENTRY}][-1:] == ["done"]
 

@@ -17,7 +17,7 @@ from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.streams import Stream, StreamCollector
 from clusterspec.provisioning.rebuild.watch import CommandExit, TimeLimits
 
-# A shell that outlives an interrupt and this process, and writes the status to the file $0.
+# This shell survives SIGINT and the exit of this process, and writes the procedure's exit status to the file $0.
 _STATUS_WRAPPER = ("sh", "-c", 'trap : INT; "$@"; status=$?; umask 77; echo $status > "$0"; exit $status')
 _TIMEOUT_EXIT_STATUS = 124
 """The exit status of timeout(1) when the time limit expires."""
@@ -86,7 +86,7 @@ class BootstrapAttempt:
 
 
 def run(site: RebuildContext, journal: Journal, limits: TimeLimits) -> tuple[BootstrapAttempt, CommandExit]:
-    """Run the procedure. Raises as `watch.run`."""
+    """Run the procedure, and record the result. With layers, also collect its `apply` logs. Raises as `watch.run`."""
     collector, log = StreamCollector(journal.folder), journal.folder / f"procedure-{time.time_ns()}.log"
     if site.by_commands:
         command_exit = commands.run(site, journal, site.rebuild.procedure, log, limits)
@@ -119,7 +119,7 @@ def record_attempt(journal: Journal, attempt: BootstrapAttempt) -> None:
 
 
 def find_last_attempt(site: RebuildContext, journal: Journal) -> BootstrapAttempt | None:
-    """The last run in this rebuild, if there was one."""
+    """Reconstruct the last attempt, if any, from the journal or, after a killed rebuild, from the status file."""
     log = max(journal.folder.glob("procedure-*.log"), default=None)
     if log is None:
         return None

@@ -155,10 +155,11 @@ class RebuildRun:
                     return
 
     def _can_continue_after(self, phase: Phase) -> bool:
-        """Return whether later phases can run although this phase failed. An interrupted procedure stops the run."""
+        """Return whether later phases can follow a failure: the nodes are Ready, or the procedure built everything."""
         if phase.name != "procedure":
             return self.journal.done("converge")
         attempt = procedure.find_last_attempt(self.site, self.journal)
+        # An interrupted procedure stops the run.
         return bool(attempt and attempt.built and not self.journal.last("stopped"))
 
     def _run_phase(self, phase: Phase) -> None:
@@ -242,6 +243,7 @@ class RebuildRun:
         if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
+        # Without --procedure: accept a complete attempt, raise an unreported failure, and retry a reported one.
         if last_attempt and requested_action is None:
             if last_attempt.built:
                 self._follow_upstream()

@@ -52,6 +52,7 @@ def find_harms(change: JsonObject) -> Iterator[DestructiveEffect]:
 def _check_attributes(
     before: JsonObject, after: JsonObject, unknown: JsonObject, prefix: str
 ) -> Iterator[DestructiveEffect]:
+    """Check a block and its nested blocks. `unknown` is True where a value is known only after the apply."""
     if not prefix and (name := _find_reduced_size(before, after)):
         yield DestructiveEffect("shrinks", f"its {name} is smaller")
     for name, old in sorted(before.items()):
@@ -74,9 +75,10 @@ def _check_disks(before: object, after: object, unknown: object, path: str) -> I
     )
     if old and unknown is True:
         yield DestructiveEffect("may lose a disk", f"its {path} is known only after the apply", judged=False)
-    elif _get_first_entry(new).get("ignore") is True:
+    elif _get_first_entry(new).get("ignore") is True:  # Telmate: Terraform leaves this slot alone
         return
     elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _parse_sizes(old[0]):
+        # The entry is a group of buses or slots, not a disk, so compare each member.
         new_block, unknown_values = _get_first_entry(new), _get_first_entry(unknown)
         for slot in slots:
             yield from _check_disks(

@@ -98,6 +98,7 @@ class UnitsStage:
         ready_count = len(self._ready & self.ends.keys())
         if ready_count != self._counted:
             self._counted, self._counted_at = ready_count, elapsed
+        # Progress follows the clock since the last unit became ready, but stops at the next milestone.
         reached = min(
             milestones[ready_count] + (elapsed - self._counted_at) / stretch, milestones[ready_count + 1]
         )
@@ -146,6 +147,7 @@ class TimeEstimator:
             remaining_seconds = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
                 done_seconds = max(stage.expected - remaining_seconds, 0.0)
+                # Slowness is actual over expected computing time. The prior weight on both damps early samples.
                 computing_seconds = (
                     elapsed
                     - done_seconds * stage.idle

@@ -39,10 +39,7 @@ Versions = Mapping[str, str]
 RECORD = "artifacts.json"
 """The file in a lab's folder that records the lab's `Artifacts`."""
 IMAGES, MANIFESTS = "image-seed", "manifests"
-"""The artifacts that have no entry in pins.toml.
-
-All images form one artifact, because Flux, not the lab, decides when their pods start.
-"""
+"""Artifacts without an entry in pins.toml. The images are one artifact, because Flux decides when their pods start."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,7 +133,7 @@ def build_in_background(
         system,
     )
     versioned_pins = (*conda_pins, *pins.modules, *pins.wheels, *pins.pythons, *pins.mavens, *pins.unpacked)
-    versions: dict[str, str] = {}
+    versions: dict[str, str] = {}  # filled in when the Debian system is ready
 
     def build_system_and_record_versions(task: Task) -> None:
         versions.update(debian.versions(pins.packages, _obtain_system(pins, cache_dirs, task)))
@@ -151,6 +148,7 @@ def build_in_background(
     def jobs(makers: Mapping[str, Callable[[Task], object]]) -> list[Callable[[], None]]:
         return [supply.job(name, make) for name, make in makers.items()]
 
+    # Each mapping of artifact names to builders is one sequence. The sequences run in parallel.
     compiled = {pin.name: partial(program, pin, go, cache_dirs) for pin in pins.modules}
     prebuilt = {pin.name: partial(conda.obtain, pin, cache_dirs) for pin in conda_pins}
     fetched = {

@@ -42,11 +42,10 @@ class _BuildProgress:
     """Samples of (seconds into this build, number of Go packages compiled so far)."""
 
     def at(self, seconds: float) -> int:
-        """The number of compiled packages at this moment."""
         return max((number for moment, number in self.packages if moment <= seconds), default=0)
 
     def done(self, timing: Artifact, stretch: float) -> float:
-        """Estimate the completed fraction from the elapsed time, bounded by the number of compiled packages."""
+        """Estimate the completed fraction by time, within the reference interval that had as many packages compiled."""
         lowest, highest = 0.0, 1.0
         if timing.packages:
             number, steps = self.packages[-1][1] if self.packages else 0, len(timing.packages) - 1
@@ -105,7 +104,7 @@ class Artifacts:
             return None
         self._ended.add(tick.name)
         built = self._building.pop(tick.name, None)
-        if built is None:
+        if built is None:  # the artifact was cached, so it leaves the estimate
             self._missing.pop(tick.name, None)
         if built is None or tick.state is not State.BUILT:
             return None
@@ -123,7 +122,7 @@ class Artifacts:
 
 
 class Watch:
-    """A thread-safe progress callback that prints a line for each built artifact, and none for cached ones."""
+    """A thread-safe progress callback. It holds ticks back until the first uncached artifact starts its stage."""
 
     def __init__(self, display: ProgressDisplay, stage: Callable[[], Artifacts], root: Path) -> None:
         self._display, self._create_stage, self._root = display, stage, root

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
-    """Return all units of a lab with these variants."""
+    """Return the default units, changed by the variants in this order: Flux units, subset, removals, additions."""
     default_units = (
         *collect_from_layers("UNIT"),
         *(unit for units in collect_from_layers("UNITS") for unit in units),
@@ -33,6 +33,7 @@ def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
         default_units = ()
     if not variant_names:
         return default_units
+    # The variants change the repository, so the units of Flux's Kustomizations are created again.
     flux_unit_names = {unit.name for unit in kustomization.create_units({}, {})}
     extra_checks = _merge_tables("MORE", variant_names)
     timeouts, extra_dependencies = (
