@@ -39,7 +39,7 @@ class Process(NamedTuple):
 def parse_accounting(accounting: bytes) -> Iterator[Process]:
     """Yield the processes in a file of the kernel's accounting."""
     for pid, *times, name in _RECORD.iter_unpack(accounting):
-        # comp_t: 13 bits, and an exponent of 8.
+        # comp_t has a 13-bit mantissa, and a 3-bit exponent to base 8.
         ticks = sum((encoded_time & 0x1FFF) << 3 * (encoded_time >> 13) for encoded_time in times)
         yield Process(pid, name.partition(b"\0")[0].decode(errors="replace"), ticks / _TICKS)
 
@@ -106,9 +106,10 @@ def measure(command: Sequence[str]) -> tuple[int, Counter[str]]:
 def by_program(
     before: Mapping[int, float], seen: Iterable[Process], accounted: Iterable[Process]
 ) -> Counter[str]:
-    """Sum the ticks since ``before``, the seconds by PID. seen: the latest state of each process in /proc.
+    """Sum each program's ticks from the last /proc samples (`seen`) and from the exited processes (`accounted`).
 
-    The accounting samples at the kernel's ticks, and so misses up to half the time of a program that timers wake.
+    `before` has the seconds by PID at the start. The larger of both sources counts, because accounting samples at
+    the kernel's ticks, and so misses up to half the time of a program that timers wake.
     """
     unaccounted, ticks_by_program = {sample.pid: sample for sample in seen}, Counter[str]()
     # If a PID was reused, the sample belongs to the process that ran longer.

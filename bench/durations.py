@@ -31,32 +31,32 @@ def update_reference(
 ) -> ReferenceTimings:
     """Return the reference durations, updated from a run that built the lab from scratch."""
 
-    def second(stamp: str) -> float:
+    def offset(stamp: str) -> float:
         return (datetime.fromisoformat(stamp) - datetime.fromisoformat(run.started)).total_seconds()
 
     phases = [phase for phase in run.phases if phase.build == _FIRST_BUILD]
     started_scenarios = [scenario for scenario in run.scenarios if scenario.started]
-    # The run may have begun by compiling.
-    origin = max(min(second(phase.started) for phase in phases) - 10, 0)
+    # Offsets are seconds into the run. Count from 10 s before the first unit, to leave out any compilation.
+    origin = max(min(offset(phase.started) for phase in phases) - 10, 0)
     # A unit may run more than once; its first end counts.
     units = {
-        phase.unit: round(second(phase.started) + phase.seconds - origin, 1) for phase in reversed(phases)
+        phase.unit: round(offset(phase.started) + phase.seconds - origin, 1) for phase in reversed(phases)
     }
-    # A red scenario waits until its time limit.
+    # A failed scenario waits until its timeout, so its duration is typical only if the scenario is planned.
     measured = {
         scenario.id: round(scenario.seconds, 1)
         for scenario in started_scenarios
         if not scenario.verdict.red or "planned" in scenario.tags
     }
     pinned_durations = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
-    is_undisrupted = not any(
+    is_make_run = not any(
         "disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in started_scenarios
     )
-    total_seconds = round(second(run.finished) - origin + _STARTUP_SECONDS)
-    removal = second(run.finished) - max(
-        second(scenario.started) + scenario.seconds for scenario in started_scenarios
+    total_seconds = round(offset(run.finished) - origin + _STARTUP_SECONDS)
+    removal = offset(run.finished) - max(
+        offset(scenario.started) + scenario.seconds for scenario in started_scenarios
     )
-    build = round(min(second(scenario.started) for scenario in started_scenarios) - origin, 1)
+    build = round(min(offset(scenario.started) for scenario in started_scenarios) - origin, 1)
     return replace(
         before,
         machine=machine,
@@ -64,7 +64,7 @@ def update_reference(
         removal=round(removal, 1) if "--keep" not in run.command else before.removal,
         commands={
             **before.commands,
-            "run" if is_undisrupted else "bootstrap": total_seconds,
+            "run" if is_make_run else "bootstrap": total_seconds,
             "lab-up": round(build),
         },
         artifacts={**before.artifacts, **built},

@@ -31,7 +31,7 @@ class Score:
 
 
 def score(incident: Incident, injected: Sequence[Incident], results: Sequence[Document]) -> Score:
-    """Score one of the incidents that were injected together."""
+    """Score one incident by grading the related causes in the failed scenarios. `injected` has the whole round."""
     others = [other for other in injected if other is not incident]
     red: list[str] = []
     # The same cause may be confirmed in one scenario, and a suspect in another.
@@ -44,7 +44,7 @@ def score(incident: Incident, injected: Sequence[Incident], results: Sequence[Do
             continue
         red.append(scenario["id"])
         graded_causes += [(_grade_cause(cause, incident), _format_cause(cause)) for cause in related_causes]
-        # A scenario that lists several applications has causes for the others, too.
+        # The failure was blamed on something else, unless the causes belong to other applications that it lists.
         if not related_causes and not any(other.app in failure for other in others):
             graded_causes += [("unrelated", _format_cause(cause)) for cause in causes if _is_confirmed(cause)]
     grades = {grade for grade, _ in graded_causes}
@@ -77,15 +77,16 @@ def _is_confirmed(cause: Document) -> bool:
 
 
 def _grade_cause(cause: Document, incident: Incident) -> str:
+    """Return "right", "object only", "reason only" or "other object"; an unconfirmed cause gets a prefix."""
     words = " ".join((cause["reason"], cause["message"], *cause.get("evidence", ())))
     # A finding about a missing object has that object's name as a part of its reason.
-    explains = all(
+    has_reason = all(
         re.search(pattern, f"{cause['object']} {words}", re.IGNORECASE) for pattern in incident.reason
     )
     if _is_expected_object(cause, incident):
-        grade = "right" if explains else "object only"
+        grade = "right" if has_reason else "object only"
     else:
-        grade = "reason only" if explains and not cause["object"] else "other object"
+        grade = "reason only" if has_reason and not cause["object"] else "other object"
     return grade if _is_confirmed(cause) else f"suspect, {grade}"
 
 

@@ -34,7 +34,7 @@ _BREAKAGE_TIMEOUT, _RECOVERY_TIMEOUT = Timeouts(75, every=2, hold=2), Timeouts(1
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """runs: a folder for the saved runs. scenarios: which pushes are also verified with an inventory."""
+    """`runs` stores the saved runs. `scenarios` is "none", "sample" or "all": the pushes that also get an inventory."""
 
     runs: Path
     scenarios: str = "sample"
@@ -76,7 +76,7 @@ class Trials:
         """Remove anything that `begin` created in the lab. Only subclasses create something."""
 
     def run_case(self, case: Case) -> Iterator[Result]:
-        """Yield the result of each push of a case. Raises `Failed` if the lab cannot be reached."""
+        """Push a case and undo it, and yield the result of each scored push. Raises `Failed` if the lab is down."""
         repository = self._repository
         forget_open_problems(self._runs)
         before = repository.pull()
@@ -137,7 +137,7 @@ class Trials:
         shutil.copytree(self._baseline_runs, self._runs)
 
     def _push_and_verify(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
-        """Push, then run `verify` while independently timing the cluster's convergence."""
+        """Push, and run `verify` while timing the convergence. With `scenarios`, repeat it with the inventory."""
         repository, error, late = self._repository, "", None
         head = repository.push(also_told)
         # A depot commit is applied within seconds or not at all.
@@ -163,6 +163,7 @@ class Trials:
         return replace(result, verdicts=verdicts, error=error)
 
     def _run_journeys(self, journeys: Sequence[str]) -> str:
+        """Run witnesses, the commands of journeys.sh that use an application. Return their errors, or ""."""
         run_journey, namespace = self._repository.workstation.run_journey, self._repository.namespace
         with ThreadPoolExecutor(4) as pool:
             return "; ".join(filter(None, pool.map(run_journey, journeys, [namespace] * len(journeys))))

@@ -1,4 +1,4 @@
-"""Run the unseen cases. Each mode has its own saved runs, so that neither inherits the other's findings."""
+"""Run the blind set, cases/unseen.yaml. Each mode of `verify` has its own saved runs, so that none shares findings."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _RUN_FOLDERS = {NETWORK: "network", INVENTORY: "inventory", REFERENCE: "referenc
 
 
 class UnseenTrials(Trials):
-    """Pushes to the platform. Harmless commits stay, and only the witness checks the revert of a harmful one."""
+    """Pushes to the platform. Harmless commits stay; harmful ones are reverted without another `verify`."""
 
     def __init__(self, repository: Repository, options: Options) -> None:
         super().__init__(repository, options)
@@ -38,7 +38,7 @@ class UnseenTrials(Trials):
             INVENTORY: self._suite / suites.INVENTORY,
             REFERENCE: repository.workstation.folder / "reference.toml",
         }
-        self._has_baseline = False
+        self._has_baseline = False  # whether the saved runs can be the baseline of the next case
         self._timed_modes = [INVENTORY, REFERENCE]
 
     def begin(self) -> Iterator[str]:
@@ -83,6 +83,7 @@ class UnseenTrials(Trials):
         modes = self._prepare_modes(case)
         result = Result(case.name, case.kind, self._commit_case(case))
         head = repository.push()
+        # The first mode starts during the rollout; the others start when the cluster has settled.
         verdicts = {mode: self._verify(mode, head) for mode in modes[:1]}
         error = self._wait_until_ready()
         verdicts |= {mode: self._verify(mode, head) for mode in modes[1:]}

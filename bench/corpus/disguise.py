@@ -70,6 +70,7 @@ def redact_recording(
     salt = secrets.token_bytes(16)
     hide = _build_redactor({*known, *_find_credentials(recording, subjects)}, salt)
     lists = {path: _map_strings(items, hide) for path, items in recording.lists.items()}
+    # Secret values are redacted after decoding. Binary values and Helm releases are replaced as a whole.
     for original, secret in zip(recording.lists.get(SECRETS, ()), lists.get(SECRETS, ()), strict=True):
         is_subject = original["metadata"]["namespace"] in subjects and original.get("type") != _HELM_RELEASE
         for key, value in get_mapping(original, "data").items():
@@ -190,6 +191,7 @@ def _find_credentials(recording: Recording, subjects: Collection[str]) -> set[st
 
 
 def _extract_credentials(key: str, text: str) -> Iterator[str]:
+    """Yield a Secret's value if it is a single token, or else the passwords in it. Known formats are skipped."""
     text = _PUBLIC_SSH_KEY.sub("", _PEM.sub("", text)).strip()
     if _PUBLIC_NAME.search(key) or any(
         pattern.search(text) for pattern in _CREDENTIAL_FORMATS if " " not in text
