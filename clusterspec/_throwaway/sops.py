@@ -1,4 +1,4 @@
-"""Replace the encrypted values of SOPS files, without decrypting anything."""
+"""Turn the SOPS files in the copy of a repository into plain files with test values, without decrypting anything."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAM
 from clusterspec.repository.reading.paths import folder_of, join_path
 from clusterspec.repository.values import get, iter_mappings
 
-_ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")
+_ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")  # captures the type of the value
 _ASSIGNMENT = re.compile(rf"^([^=\n#]+?)( *= *){_ENCRYPTED.pattern}", re.MULTILINE)
 _METADATA_LINES = re.compile(r"^sops_\w+=.*\n?|^\[sops\]\n(?:[^\[\n].*\n?)*|^[#;] ?ENC\[.*\n?", re.MULTILINE)
 _AGE_KEY = re.compile(r"AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}")
 _SECRET_KIND = re.compile(r"kind[\"']?: *[\"']?Secret\b")
 _SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
-_VALUES_BY_TYPE = {"int": 1, "float": 1.0, "bool": False}
+_VALUES_BY_TYPE = {"int": 1, "float": 1.0, "bool": False}  # placeholders for types other than str
 
 
 def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str, str]:
@@ -29,7 +29,7 @@ def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str
     replaced: dict[str, str] = {}
     for name, original in copy.iter_texts():
         text = _AGE_KEY.sub(lambda _: generate_age_key(), original)
-        if "ENC[AES256_GCM," in text and "lastmodified" in text:
+        if "ENC[AES256_GCM," in text and "lastmodified" in text:  # a key of the SOPS metadata
             copy.write(name, _replace_in_file(name, text, placeholders))
             replaced[name] = "its encrypted values are replaced by placeholders"
         elif (text := _replace_keys_in_secrets(name, text, placeholders)) != original:
@@ -69,16 +69,16 @@ def _replace_in_file(name: str, text: str, placeholders: Placeholders) -> str:
         return test_values[key] if key in test_values else placeholders.generate(hint)
 
     documents = yaml_files.parse_if_valid(text)
-    if not any(get(document, "sops", "mac") for document in documents):
+    if not any(get(document, "sops", "mac") for document in documents):  # a dotenv or INI file
         return _ASSIGNMENT.sub(
             lambda match: match[1] + match[2] + choose_value(match[1], match[1]).replace("\n", "\\n"),
             _METADATA_LINES.sub("", text),
         )
     for document in iter_mappings(documents):
         document.pop("sops", None)
-    is_wrapped = text.lstrip().startswith("{") and list(documents[0]) == ["data"]
-    if is_wrapped and isinstance(documents[0]["data"], str) and not name.lower().endswith(".json"):
-        # SOPS stores a file of any other format as one value.
+    has_only_data_key = text.lstrip().startswith("{") and list(documents[0]) == ["data"]
+    if has_only_data_key and isinstance(documents[0]["data"], str) and not name.lower().endswith(".json"):
+        # SOPS stores a file of any other format as JSON with the single value "data".
         return choose_value("data", re.sub(r"\.(sops|enc|encrypted)\b", "", posixpath.basename(name)))
     for manifest in yaml_files.iter_manifests(documents):
         _replace_in_manifest(manifest, name, placeholders)

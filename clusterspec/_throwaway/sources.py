@@ -1,4 +1,4 @@
-"""Point every reference to the repository itself at the served copy."""
+"""Make Flux and Argo CD in a throwaway cluster fetch the rewritten copy of the repository instead of the original."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _BRANCH_NAME = re.compile(r"\w[\w.-]*(/\w[\w.-]*)*")
 
 
 class Redirection:
-    """Replaces the addresses of the original repository by `url`."""
+    """Points references to the original repository at the copy at `url`. OCI and Bucket sources become Git sources."""
 
     def __init__(self, original: Deployment, url: str) -> None:
         self._url = url
@@ -32,7 +32,7 @@ class Redirection:
         syncs = [sync for document in repository.documents if (sync := _get_sync(document.body))]
         urls = [
             *(str(sync["url"]) for sync in syncs),
-            # The reader learns no address from an Application that applies the top folder.
+            # `repository.addresses` lacks the URL of an Application that applies the top folder.
             *(output.source.text("repoURL") for output in repository.synced if output.objects),
         ]
         self._addresses = {*repository.addresses, *map(normalize_repo_url, urls)} - {""}
@@ -46,6 +46,7 @@ class Redirection:
         )
         self.sync_name = str(next(filter(None, names), FLUX_SYSTEM))
         """The name of the source that `flux bootstrap` or Flux Operator creates."""
+        # If no manifest defines that source, its kind is unknown, so references to any kind must match.
         if not any(obj.name == self.sync_name for obj in flux_sources):
             self._names |= {(kind, self.sync_name) for kind in FLUX_SOURCE_KINDS}
         self.branches = {
@@ -80,7 +81,7 @@ class Redirection:
             ):
                 if editor.leave_out(obj) and id(obj) in deployed:
                     log.record_left_out(str(obj), "it has the credentials for the real repository")
-            elif obj.kind == "AppProject" and self._allow_in_project(to_builtin_types(obj.body)):
+            elif obj.kind == "AppProject" and self._allow_in_project(to_builtin_types(obj.body)):  # dry run
                 editor.edit(obj, self._allow_in_project)
             elif not obj.template and (argo.is_application(obj) or self._has_artifact_reference(obj)):
                 editor.edit(obj, self._edit_references)
@@ -102,10 +103,10 @@ class Redirection:
         manifest["spec"].update(kept)
 
     def _allow_in_project(self, manifest: dict[str, Any]) -> bool:
-        """Allow the copy wherever a pattern may have allowed the original. Return whether anything changed."""
+        """Let an AppProject use the copy, whose commits are unsigned. Return whether the manifest changed."""
         spec = get(manifest, "spec", default={})
         allowed = get(spec, "sourceRepos", default=[])
-        # Exact URLs are replaced as text.
+        # A wildcard may have matched the original. `replace_in_texts` handles exact URLs.
         is_added = not {self._url, "*"} & {*map(str, allowed)} and any("*" in str(entry) for entry in allowed)
         if is_added:
             spec["sourceRepos"] = [*allowed, self._url]
@@ -145,7 +146,7 @@ class Redirection:
         bodies = [(obj, obj.body) for obj in deployment.objects]
         for obj, body in (*bodies, *((release.object, release.values) for release in deployment.releases)):
             urls = [get(body, "spec", "url") if obj.kind in FLUX_SOURCE_KINDS else _get_sync(body).get("url")]
-            if argo.is_application(obj) or body is not obj.body:
+            if argo.is_application(obj) or body is not obj.body:  # the body is Helm values
                 mappings = yaml_files.iter_nested_mappings(body.get("spec", body))
                 urls += (mapping.get("repoURL") for mapping in mappings)
             if any(map(self._is_original_url, urls)):
@@ -167,7 +168,7 @@ def _remove_decryption(manifest: dict[str, Any]) -> None:
 
 
 def _get_sync(body: Any) -> dict[str, Any]:
-    """Return the sync settings of a FluxInstance, or those in the values of its chart."""
+    """Return the source that Flux Operator syncs, from a FluxInstance or its Helm values; empty if there is none."""
     if get(body, "kind") == "FluxInstance":
         sync = get(body, "spec", "sync", default={})
     else:

@@ -33,10 +33,10 @@ _PERMANENT_ERRORS = re.compile(
 class Blame(IntEnum):
     """How likely an object that is not ready is the origin of a blocked bootstrap; the most likely first."""
 
-    PERMANENT = 0
-    FAILING = 1
-    UNREADY = 2
-    WAITING = 3
+    PERMANENT = 0  # a failure that no retry will fix
+    FAILING = 1  # a GitOps object reports an error, but a retry may succeed
+    UNREADY = 2  # a workload, Job or other custom resource is not ready
+    WAITING = 3  # a GitOps object is in progress or waits for another object; also used if it is ready
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,9 +120,9 @@ def read_custom_states(api: Api) -> Iterator[State]:
     kinds = _list_custom_kinds(api) - {f"{plural}.{group}" for group, plural in GITOPS_KINDS.values()}
     for _, item in objects.iter_objects(api, kinds):
         kind = qualify_kind(str(item.get("kind")), item.get("apiVersion"))
-        # An owner reports the state of its parts, and may keep failed attempts as a history.
-        is_part = _is_owned(item) and kind != "Certificate"
-        if get_condition(item, "Ready") and not is_part and not get_mapping(item, "spec").get("suspend"):
+        # Skip owned objects: the owner reports their state, and may keep failed attempts as a history.
+        is_dependent = _is_owned(item) and kind != "Certificate"
+        if get_condition(item, "Ready") and not is_dependent and not get_mapping(item, "spec").get("suspend"):
             ready = get_condition(item, "Ready")
             message = "" if ready.get("status") == "True" else str(ready.get("message") or "it is not Ready")
             yield State(get_ref(kind, item), "", item, message, str(ready.get("reason", "")))
@@ -148,6 +148,7 @@ def _read_gitops_state(kind: str, path_template: str, item: JsonObject) -> State
 
 
 def _explain_flux(item: JsonObject) -> tuple[str, str, Blame]:
+    """Return the message, reason and blame for a `State`, as the two functions for Argo CD below also do."""
     ready, stalled = get_condition(item, "Ready"), get_condition(item, "Stalled")
     is_done = ready.get("status") == "True" and is_observed(item) and not is_request_open(item)
     if is_done or get_mapping(item, "spec").get("suspend"):

@@ -46,12 +46,16 @@ def send(api: Api, method: str, path: str, body: Mapping[str, Any] | None = None
 
 
 class Surroundings:
-    """Creates each substitute as soon as the bootstrap has created its namespace or Service."""
+    """Creates each substitute as soon as the bootstrap has created its namespace or Service.
+
+    DNS is redirected before the ingress controller exists. A placeholder Service, the "mirror", therefore reserves a
+    cluster IP for the DNS records, and is later recreated with that IP in front of the controller's pods.
+    """
 
     def __init__(self, api: Api, plan: Plan, ingress: str | None) -> None:
         self._api, self._plan, self._ingress = api, plan, ingress
-        self._supplied: set[str] = set()
-        self._address = ""
+        self._supplied: set[str] = set()  # the namespaces that have their initial objects
+        self._address = ""  # the mirror's cluster IP
         self._has_load_balancer = any(obj.kind == "IPAddressPool" for obj in plan.deployment.objects)
 
     def redirect_dns(self, zones: Iterable[str]) -> None:
@@ -98,7 +102,10 @@ class Surroundings:
             send(self._api, "POST", _STORAGE_CLASSES, {**default, "metadata": {"name": name}})
 
     def update(self, observation: Observation) -> None:
-        """Supply new namespaces and Services. A failed request is repeated after the next observation."""
+        """Create the initial objects of new namespaces, update the mirror, and give LoadBalancer Services an address.
+
+        A failed request is repeated after the next observation.
+        """
         for namespace in sorted(observation.namespaces - self._supplied):
             with contextlib.suppress(CannotObserve):
                 for plural, manifest in self._list_initial_objects(namespace):

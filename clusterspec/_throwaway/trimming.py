@@ -1,4 +1,8 @@
-"""Remove the settings that reach external systems from objects that are otherwise deployed."""
+"""Remove the settings that reach external systems from objects that a throwaway cluster otherwise deploys.
+
+Senders such as alert receivers are deleted, network volumes become local, and addresses become `LEFT_OUT_HOST`. Each
+`_trim_*` generator edits its argument in place, and yields a label such as "webhook URL" for each removal.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +49,7 @@ _RECEIVER_BLOCK = re.compile(
 )
 """An integration in a template of Alertmanager's configuration, which is not YAML yet."""
 _ASSIGNMENT = re.compile(r"^(\w+)=(\S+)$", re.MULTILINE)
-_YAML_KEY = re.compile(r"\.ya?ml$|^(values|patch)$")
+_YAML_KEY = re.compile(r"\.ya?ml$|^(values|patch)$")  # keys whose text is embedded YAML
 _YAML_HINT = re.compile(
     r"(?i)://|nfs|iscsi|cephfs|csi:|receivers|alerting|remote_?write|notifiers|resolvers|barman|backup|s3|smtp|mail|containers"
 )
@@ -70,12 +74,9 @@ _VOLUME_FOLDER = "/var/local/clusterspec"
 
 @dataclass(frozen=True, slots=True)
 class Trimmer:
-    """Trims manifests and Helm values.
+    """Trims manifests and Helm values, but keeps the addresses that stay inside the cluster.
 
-    Attributes:
-        hosts: The hostnames that lead to the throwaway ingress.
-        namespaces: The namespaces, for addresses of the form SERVICE.NAMESPACE.
-
+    These include the `hosts` of the throwaway ingress, and SERVICE.NAMESPACE for any of the `namespaces`.
     """
 
     hosts: Collection[str] = ()
@@ -130,6 +131,7 @@ class Trimmer:
             yield "alert receiver"
 
     def _trim_texts(self, parent: Any, parent_key: str) -> Iterator[str]:
+        """Trim all nested strings. A setting is named PARENT_KEY, or by `name` in a name/value pair such as `env`."""
         is_mapping = isinstance(parent, dict)
         for key, value in list(
             parent.items() if is_mapping else enumerate(parent) if isinstance(parent, list) else ()
@@ -166,7 +168,7 @@ class Trimmer:
         if urls := _SERVICE_URL.findall(text):
             names = ["ACME server" if url.startswith("https://acme") else "webhook URL" for url in urls]
             return _SERVICE_URL.sub(LEFT_OUT_URL, text), names
-        if match := _ASSIGNMENT.fullmatch(text):  # a literal of a generator
+        if match := _ASSIGNMENT.fullmatch(text):  # a KEY=VALUE literal of a Kustomize generator
             value, removed = self._trim_address(match[1], match[2])
             return f"{match[1]}={value}", removed
         return self._trim_address(setting, text)
@@ -246,6 +248,7 @@ def _trim_volume(mapping: dict[str, Any]) -> Iterator[str]:
 
 
 def _trim_sidecars(mapping: dict[str, Any]) -> Iterator[str]:
+    """Remove the containers that reach external systems, unless no main container would remain."""
     if not any(
         not outside.classify_container(container)
         for container in outside.list_containers(mapping.get("containers"))

@@ -86,9 +86,10 @@ class Watcher:
                     state.ref for state in observation.states
                 }
                 tracker.update(observation, now)
-                is_stalled = now - max(tracker.last_progress, last_inspection_at) >= _INSPECTION_SECONDS
-                is_due = now - tracker.last_progress >= self.quiet
-                if is_complete or is_stalled or is_due:
+                should_inspect = now - max(tracker.last_progress, last_inspection_at) >= _INSPECTION_SECONDS
+                is_quiet_too_long = now - tracker.last_progress >= self.quiet
+                # Inspecting custom resources and pods is slow, so do it only after a lull or before a decision.
+                if is_complete or should_inspect or is_quiet_too_long:
                     custom_states, last_inspection_at = list(states.read_custom_states(self.api)), now
                     tracker.inspect_pods(self.api, observation, now)
                 observation = replace(observation, states=[*observation.states, *custom_states])
@@ -101,7 +102,8 @@ class Watcher:
                 self.clock.sleep(POLL_SECONDS)
                 continue
             permanent = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
-            # An outcome must hold for two observations, since a controller may be about to create more objects.
+            # The outcome is the permanent failures, or else the object count if all are ready. It must be the same for
+            # two observations, since a controller may be about to create more objects.
             outcome = permanent or (is_complete and not observation.pending and len(observation.states))
             if outcome and outcome == previous_outcome:
                 return Result(observation, "its controller will not get past this" if permanent else "")
@@ -119,7 +121,7 @@ class Watcher:
         return ""
 
     def _retry(self, observation: Observation, last_ready: float, now: float) -> None:
-        """Bring forward the retries that the controllers would make by themselves, possibly an hour later."""
+        """Sync each manual Application once, and request now the retries that a controller may delay for an hour."""
         ready = {state.ref for state in observation.states if not state.message}
         for state in observation.pending:
             status = get_mapping(state.item, "status")
@@ -129,8 +131,8 @@ class Watcher:
                 and get_mapping(status, "sync").get("status") == "OutOfSync"
                 and not (state.item.get("operation") or status.get("operationState"))
             )
-            is_outdated = self._retried.get(state.ref, 0.0) < last_ready and _awaits_retry(state, ready)
-            if needs_sync or is_outdated:
+            may_succeed_now = self._retried.get(state.ref, 0.0) < last_ready and _awaits_retry(state, ready)
+            if needs_sync or may_succeed_now:
                 with contextlib.suppress(CannotObserve):
                     request_reconciliation(self.api, state, sync=needs_sync)
                     self._retried[state.ref] = now

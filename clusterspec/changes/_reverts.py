@@ -28,7 +28,7 @@ _ROLLBACK_SECONDS = 14 * 24 * 3600
 
 @dataclass(frozen=True, slots=True)
 class _Hunk:
-    """Adjacent changed lines. `old` and `new` are their line numbers, and `lines` begin with + or -."""
+    """Adjacent changed lines, with their + or -. `old` and `new` are line numbers; `file` is the diff header."""
 
     file: str
     old: range
@@ -84,14 +84,14 @@ def _collect_lines(hunks: Iterable[_Hunk]) -> set[tuple[str, str]]:
     return {(hunk.file, line) for hunk in hunks for line in hunk.lines}
 
 
-def _is_absent_at(checkout: Checkout, commit: Commit, revision: str) -> bool:
-    """Whether all lines that a commit changed are the same at a revision as before the commit."""
+def _is_undone_at(checkout: Checkout, commit: Commit, revision: str) -> bool:
+    """Whether a revision has restored all lines that a commit changed. False for a comment-only commit."""
     commit_hunks, remaining_hunks = (
         _read_commit_hunks(checkout, commit),
         _read_hunks(checkout, commit.parents[0], revision, commit),
     )
-    is_effective = not all(_COMMENT.fullmatch(line) for hunk in commit_hunks for line in hunk.lines)
-    return is_effective and not any(
+    is_more_than_comments = not all(_COMMENT.fullmatch(line) for hunk in commit_hunks for line in hunk.lines)
+    return is_more_than_comments and not any(
         hunk.file == other.file and _overlap(hunk.old, other.old)
         for hunk in commit_hunks
         for other in remaining_hunks
@@ -109,10 +109,11 @@ def _find_undoing_commit(checkout: Checkout, commit: Commit, later: Sequence[Com
     """Return the commit that permanently undid another one. ``later`` has the newest commit first."""
     related = [other for other in reversed(later) if not set(other.files).isdisjoint(commit.files)]
     undoing = next(
-        (other for other in related[:_MAX_COMMITS] if _is_absent_at(checkout, commit, other.id)), None
+        (other for other in related[:_MAX_COMMITS] if _is_undone_at(checkout, commit, other.id)), None
     )
-    if undoing is None or _is_absent_at(checkout, commit, later[0].id):
+    if undoing is None or _is_undone_at(checkout, commit, later[0].id):
         return undoing
+    # The same lines changed again later. The commit still counts as undone, unless its own edit is back.
     return None if is_in_effect(checkout, commit, later[0].id) else undoing
 
 
@@ -136,6 +137,7 @@ def _load_commit(checkout: Checkout, commit_id: str) -> Commit:
 
 
 def _undoes_earlier_commit(checkout: Checkout, commit: Commit) -> bool:
+    """Whether a commit is a rollback: its subject says so, or it undoes a recent commit to the same files."""
     if commit.subject.startswith('Revert "'):
         return True
     options = ("--first-parent", "--no-show-signature", f"--max-count={_EARLIER_COMMITS + 1}")
@@ -144,7 +146,7 @@ def _undoes_earlier_commit(checkout: Checkout, commit: Commit) -> bool:
     for seconds, commit_id, *parents in entries[1:]:
         if parents and int(entries[0][0]) - int(seconds) < _ROLLBACK_SECONDS:
             earlier = Commit(commit_id, parents=tuple(parents), files=commit.files)
-            if _is_absent_at(checkout, earlier, commit.id) and not _is_absent_at(
+            if _is_undone_at(checkout, earlier, commit.id) and not _is_undone_at(
                 checkout, earlier, commit.parents[0]
             ):
                 return True
@@ -161,9 +163,9 @@ def _has_conflict(checkout: Checkout, commit: Commit, revision: str) -> bool:
 
 
 def is_safe_to_revert(checkout: Checkout, commit: Commit, revisions: tuple[str, str]) -> bool:
-    """Whether a commit's revert applies to the end of a range, and restores the lines of its start. Never raises.
+    """Whether reverting a commit applies cleanly to `revisions[1]` and restores its lines to `revisions[0]`.
 
-    The revert of a rollback is never safe, because the rollback had a reason.
+    The revert of a rollback is never safe, because the rollback had a reason. Never raises.
     """
     try:
         earlier = _read_hunks(checkout, revisions[0], commit.parents[0], commit)

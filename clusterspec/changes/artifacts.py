@@ -28,12 +28,12 @@ class CopyOperation:
             file, file.removeprefix(f"{root}/")
         ):
             return ""
-        if pattern == file:
+        if pattern == file:  # a single file: `to` is its new directory or its new name
             is_folder = not self.to or self.to.endswith("/")
             relative_path = posixpath.basename(file) if is_folder else ""
-        elif pattern == root:
+        elif pattern == root:  # a directory, which keeps its own name
             relative_path = file.removeprefix(f"{posixpath.dirname(root)}/")
-        else:
+        else:  # a glob: DIR/** copies the directory's contents, and any other glob keeps the whole path
             relative_path = file.removeprefix(f"{root}/") if pattern == f"{root}/**" else file
         return posixpath.normpath(posixpath.join(self.to, relative_path))
 
@@ -47,7 +47,7 @@ CopyChain = tuple[CopyOperation, ...]
 
 
 class Artifact:
-    """A generated artifact, with the read methods of `Checkout`."""
+    """A generated artifact, with the read methods of `Checkout`. Where two `routes` meet, the later one is read."""
 
     def __init__(self, checkout: Checkout, routes: Sequence[CopyChain]) -> None:
         self._checkout, self._routes = checkout, routes

@@ -70,6 +70,7 @@ def blame_change(
 def _blame_commits(
     checkout: Checkout, commits: list[Commit], changed: Difference, folder: str, ruled_out: Container[Commit]
 ) -> Blame:
+    """Rate each commit, and name one only if it is alone in the range or alone certain to have made the change."""
     if len(commits) > _MAX_COMMITS:
         return Blame(changed.range)
     ratings = _classify_commits(checkout, commits, changed, folder)
@@ -86,7 +87,7 @@ def _blame_commits(
         len(certain_commits) == 1 and not _has_other_candidates(ratings, changed)
     )
     if not is_known:
-        candidates = tuple(commit for commit in commits if ratings[commit])
+        candidates = tuple(commit for commit in commits if ratings[commit])  # YES or PERHAPS
     return _build_blame(checkout, changed.range, candidates, is_known=is_known)
 
 
@@ -100,7 +101,7 @@ def _is_restored(changed: Difference, checkout: Checkout) -> bool:
         if 1 < len(commits) <= _MAX_COMMITS:
             files = tuple({file for commit in commits for file in commit.files})
             before, now = checkout.tree(after), checkout.tree(until)
-            squashed = Commit(
+            squashed = Commit(  # the net effect of the whole range
                 until,
                 parents=(after,),
                 files=tuple(file for file in files if before.get(file) != now.get(file)),
@@ -113,7 +114,7 @@ def _is_restored(changed: Difference, checkout: Checkout) -> bool:
 
 
 def _find_cancelled(checkout: Checkout, candidates: list[Commit]) -> set[Commit]:
-    """Return the candidates that cancel each other out, or none if all of them do."""
+    """Return the reverted candidates and their reverts; empty if that would leave no commit to blame."""
     cancelled = _reverts.find_cancelled_commits(checkout, candidates)
     return cancelled if len(cancelled) < len(candidates) else set()
 

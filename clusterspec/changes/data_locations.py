@@ -92,7 +92,11 @@ def read_mounts(ref: Ref, workload: JsonObject) -> dict[str, str]:
 def read_data_settings(
     ref: Ref, workload: JsonObject, objects: Mapping[Ref, JsonObject], key: HmacKey
 ) -> dict[str, str]:
-    """Map each setting that selects a data location to a digest of that location. Needs unscrubbed objects."""
+    """Map each setting that selects a data location to a digest of that location. Needs unscrubbed objects.
+
+    A setting counts if it has a path on a persistent volume, or else matches `_STORE_SETTING`. Failing both, it counts
+    as unresolved if it looks like a data directory. Settings for caches, logs and other disposable files are ignored.
+    """
     locations: dict[str, set[str]] = {}
     unresolved: dict[str, set[str]] = {}
     for container in _list_main_containers(workload):
@@ -132,7 +136,7 @@ def _list_main_containers(workload: JsonObject) -> list[JsonObject]:
 
 
 def _resolve_mounts(ref: Ref, workload: JsonObject, container: JsonObject) -> dict[str, str]:
-    """Map a container's mount paths to their persistent locations, or to "" if it cannot store data there."""
+    """Map a container's mount paths to locations such as "PVC NAME/SUBPATH"; "" if read-only or not persistent."""
     pod = get_pod_template(workload)
     volumes = {
         volume.get("name"): volume for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
@@ -199,7 +203,7 @@ def _list_settings(
 
 def _parse_file(content: str) -> Iterator[tuple[str, str]]:
     """Yield the dotted names and values in a file with one setting per line, such as INI, TOML or YAML."""
-    parents: list[tuple[int, str]] = []
+    parents: list[tuple[int, str]] = []  # the indentation and name of each enclosing key
     for line in (line[:_MAX_LINE_LENGTH].partition(" #")[0].rstrip() for line in content.splitlines()):
         if section := _SECTION.fullmatch(line):
             parents = [(-1, section[1])]

@@ -156,6 +156,7 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
         if new is None:
             yield from _check_replacement(ref, old, before, now)
             continue
+        # Only the digest of an unresolved path (see `data_locations`) is not alphanumeric. `before` may lack those.
         old_settings, new_settings = (
             {
                 name: digest
@@ -165,7 +166,7 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
             for state in (old, new)
         )
         settings = _list_changed_settings(old_settings, new_settings) if has_digests else []
-        # A volume may move to another path together with the settings that point into it.
+        # A new mount path is harmless if the settings followed it, and so still resolve to the same locations.
         is_relocated = has_digests and any(map(str.isalnum, old_settings.values())) and not settings
         if moves := _describe_moved_mounts(old, new, ignore_paths=bool(is_relocated)):
             yield Finding.of(DATA_LOCATION_CHANGED, ref, join_with_and(moves, _NAMES_SHOWN), related=(ref,))
@@ -182,7 +183,7 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
 def _check_replacement(
     ref: Ref, old: DesiredState, before: Fingerprint, now: Fingerprint
 ) -> Iterator[Finding]:
-    """Report a workload that was renamed or changed its kind, and so left its PVCs behind."""
+    """Report a new workload that took over the Service of the removed workload `ref`, but not its PVCs."""
     services = (
         state
         for service, state in now.objects.items()
@@ -228,7 +229,7 @@ def _describe_moved_mounts(old: DesiredState, new: DesiredState, *, ignore_paths
     )
     added = sorted(new_mounts - old_mounts)
     moves: list[str] = []
-    for path, location in sorted(old_mounts - new_mounts):
+    for path, location in sorted(old_mounts - new_mounts):  # replaced, removed or moved mounts
         if replacement := dict(added).get(path):
             moves.append(f"{path} is now on {replacement} instead of {location}")
         elif location not in new.mounts.values():
@@ -237,7 +238,7 @@ def _describe_moved_mounts(old: DesiredState, new: DesiredState, *, ignore_paths
             moves += (
                 f"{location} moved from {path} to {other}" for other, source in added if source == location
             )
-    for path, location in sorted(old_mounts & new_mounts):
+    for path, location in sorted(old_mounts & new_mounts):  # kept mounts, which a new one may hide
         moves += (
             f"{source} mounted at {inner} hides a directory of {location}"
             for inner, source in added

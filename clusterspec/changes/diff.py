@@ -38,6 +38,7 @@ def list_differences(before: Fingerprint, after: Fingerprint) -> tuple[Differenc
 def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference | None:
     """Return how one object differs; None if it does not, or if that is not known."""
     old, new = before.objects.get(ref), after.objects.get(ref)
+    # A generated ConfigMap whose hash suffix changed counts as one changed object, under its new name.
     if not (old and new) and strip_kustomize_hash(ref.name) != ref.name:
         if old and _find_other_generation(after, ref):
             return None
@@ -84,7 +85,7 @@ def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference
 
 def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint) -> bool:
     """Whether GitOps made the change. A new revision alone does not rule out another writer."""
-    if sources := changed.declared_by[1:]:
+    if sources := changed.declared_by[1:]:  # the first entry is the object itself
         # The object is rendered by a chart or an operator, whose output can change without a commit. Blame Git only
         # if an input object changed, or if the chart itself is stored in a GitRepository.
         old, new = (
@@ -94,7 +95,7 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
     if changed.by:
         return changed.by.startswith(_GITOPS_FIELD_MANAGERS)
-    # Flux uses server-side apply, which records the time of every change.
+    # No new write was recorded. That rules out Flux, whose server-side apply records the time of every change.
     is_applied_by_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
     return not (is_applied_by_flux and after.objects.get(changed.object, DesiredState()).written)
 
@@ -131,7 +132,8 @@ def _diff_fields(
                 )
         elif old_value != new_value:
             hidden_count = old_value.startswith(HIDDEN_PREFIX) + new_value.startswith(HIDDEN_PREFIX)
-            # If only one side hides the value, either the value or the redaction rules changed.
+            # If only one side hides the value, the redaction rules may have changed instead, so require a write.
+            # If both sides hide it, the difference counts only for digests made with the same key.
             was_written = (old.version, old.written) != (new.version, new.written)
             if (same_scrubbing and was_written) if hidden_count == 1 else (has_digests or not hidden_count):
                 is_secret_write_time = path == fields.DATA_WRITE_TIME_FIELD

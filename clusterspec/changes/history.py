@@ -58,8 +58,8 @@ class PastRuns:
         failure.
         """
         bad: PastRun | None = None
-        is_failure_continuous = True
-        for past in self._runs:
+        is_failure_continuous = True  # whether every later result is known to have this failure
+        for past in self._runs:  # the newest first
             if past.verdicts.get(scenario) not in {Verdict.PASS, Verdict.FAIL}:
                 continue
             if was_absent(past):
@@ -79,7 +79,8 @@ class PastRuns:
     def narrow_change(self, changed: Difference, onset: FailureOnset) -> Difference | None:
         """Narrow a change to the closest runs before and after it; None if it came after the failure.
 
-        All kinds of runs count, so per-commit checks narrow the range between two nightly runs.
+        `first` becomes the newest fingerprint without the change, and `last` the oldest with its final state. All kinds
+        of runs count, so per-commit checks narrow the range between two nightly runs.
         """
         ref, last = changed.object, self.now
         until = self._run.id
@@ -97,7 +98,7 @@ class PastRuns:
         for intermediate in filter(
             None, map(self._load_fingerprint, intermediate_run_ids[:_MAX_RUNS_BETWEEN])
         ):  # the newest first
-            if ref not in intermediate.objects and not intermediate.lacks(ref):
+            if ref not in intermediate.objects and not intermediate.lacks(ref):  # the run did not read it
                 continue
             if not diff_object(onset.before, intermediate, ref):
                 first = intermediate if intermediate.key == onset.before.key else first

@@ -56,6 +56,7 @@ class KustomizeInputs:
             self._add(commit, posixpath.normpath(folder.lstrip("/") or "."), "")
 
     def _add(self, commit: str, path: str, namespace: str) -> None:
+        """Add the inputs at a path, which is a kustomization, a Helm chart, a plain directory or a single file."""
         tree = self._checkout.tree(commit)
         if (commit, path, namespace) in self._seen or path.startswith("../"):
             return
@@ -159,7 +160,7 @@ def _classify_file(
     if file in inputs.generated:
         return Affected.NO if inputs.generated[file].isdisjoint(_list_base_names(changed)) else Affected.YES
     before, after = (checkout.manifests(version, file) for version in (commit.parents[0], commit.id))
-    if before is None or after is None:
+    if before is None or after is None:  # not plain YAML, such as a template
         return Affected.PERHAPS
     if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES:
         if _changes_inclusion(checkout, commit, file, inputs, changed):
@@ -237,7 +238,8 @@ def _as_list(value: object) -> list[object]:
 
 
 def _classify_entry(field: str, entry: object, changed: Difference) -> Affected:
-    if field in {"resources", "bases"}:
+    """Rate one added or removed entry of a kustomization's field, by the image or object that it names."""
+    if field in {"resources", "bases"}:  # these can only add or remove objects
         return Affected.NO if changed.action == "changed" else Affected.PERHAPS
     name = mapping_or_empty(entry).get("name") or mapping_or_empty(entry, "target").get("name")
     if field == "images":

@@ -82,7 +82,7 @@ def trace_failed_apply(
     applier = parse_finding_object(cause.object)
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
     if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
-        return None
+        return None  # there is no new revision, or it was applied successfully
     applied_refs = (ref for ref, state in after.objects.items() if state.applier == applier)
     mentioned_refs = [
         ref for ref in applied_refs if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message
@@ -100,7 +100,7 @@ def trace_failed_apply(
 
 
 def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
-    """Blame a change. If several commits edited the manifest, choose those whose values remain."""
+    """Blame a change. If several commits edited the manifest, choose the newest writer of each changed field."""
     blame = commits.blame_change(changed, checkout)
     if blame.commit or not (checkout and blame.range and blame.candidates and changed.fields):
         return blame
@@ -119,6 +119,7 @@ def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
     except GitFailed:
         return blame
     effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
+    # A candidate's fields are unknown, as for a template, so only the cosmetic commits can be ruled out.
     if not all(written_paths for _, written_paths in paths_by_commit):
         return (
             commits.blame_change(changed, checkout, cleared=cosmetic_commits)
@@ -197,6 +198,6 @@ def _merge_blames(blames: Sequence[Blame]) -> Blame:
     if not candidates:
         return from_git[0] if len({blame.range for blame in from_git}) == 1 else Blame()
     if len(candidates) == 1 and all(blame.commit for blame in blames):
-        return min(blames, key=lambda blame: blame.revert)
+        return min(blames, key=lambda blame: blame.revert)  # no revert command unless all have one
     # The ranges differ if some changes are from an earlier push, so none of them need contain all candidates.
     return Blame(from_git[0].range, candidates)

@@ -80,6 +80,7 @@ def annotate_failures(
         starts = starts_of(scenario)
         causes = [finder.with_change(scenario.id, cause, starts) for cause in scenario.diagnosis]
         annotated[scenario.id] = replace(scenario, diagnosis=tuple(causes))
+        # Look for a suspect only if no cause is confirmed or already linked to a change.
         is_consequence = scenario.root and not causes
         if not is_consequence and all(
             (cause.suspect or cause.blamed) and not cause.change for cause in causes
@@ -139,9 +140,9 @@ class _ChangeFinder:
             PathStart(Ref.read(cause.object)),
             *(PathStart(Ref.read(name), 1, alone=True) for name in related_names),
         ]
-        # An object that a step merely blames does not narrow down the dependency or the field.
-        others = (start for start in starts if start.is_subject or cause.blamed)
-        leads = self._find_leads(onset, [*cause_starts, *others], None if cause.blamed else cause)
+        # A `blamed` cause is only the failed step's observation, so search all dependencies and all fields.
+        scenario_starts = (start for start in starts if start.is_subject or cause.blamed)
+        leads = self._find_leads(onset, [*cause_starts, *scenario_starts], None if cause.blamed else cause)
         if not leads:
             return replace(cause, change="")
         first, blame = leads[0], self._blame([lead.edited for lead in leads])
@@ -241,7 +242,7 @@ def _is_explained(past: PastRun, scenario: str) -> bool:
 
 
 def _group_by_edit(ranked_changes: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
-    """Group changes by edit, such as a HelmRelease together with the Deployment it renders."""
+    """Group (change, distance) pairs under their outermost changed source, as a Deployment under its HelmRelease."""
     derived_refs: dict[Ref, list[Ref]] = {}
     for ref, (changed, _) in ranked_changes.items():
         sources = (source for source in reversed(changed.declared_by) if source in ranked_changes)

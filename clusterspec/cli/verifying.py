@@ -1,7 +1,8 @@
 """The ``clusterspec verify`` workflow: choose a baseline, wait, check, run scenarios and notify.
 
 The change to verify is a Git commit (`target`) or the command after `--` (`args.passed`). The baseline is a run from
-before the change; only problems that the baseline did not have make the result red.
+before the change; only problems that the baseline did not have make the result red. The state file keeps such a problem
+"open" for later verifications. A `draft` is the temporary inventory that `--network` discovers if the user has none.
 """
 
 from __future__ import annotations
@@ -222,7 +223,7 @@ def _verify_change(
         # A completed Job supersedes the CronJob's earlier failure, and may have changed the cluster.
         observation = watch.settle(args.timeout, _make_progress_printer())
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        verification, page, first_run = _evaluate_change(
+        verification, page, check_run_id = _evaluate_change(
             request,
             check,
             verdict.Evidence(observation, (), job_results, request.history, target, command_error),
@@ -235,12 +236,12 @@ def _verify_change(
         request.history,
         check.owner.accepted,
         args.allow_data_loss,
-        first_run,
+        check_run_id,
         getattr(args, "accept_changes", False),
     )
     run_ids = [
         *([baseline_run.run.id] if baseline_run else ()),
-        first_run,
+        check_run_id,
         *([page.parent.name] if page else ()),
     ]
     return carry_over.complete(verification, check.redactor), page, run_ids
@@ -257,7 +258,7 @@ def _evaluate_change(
 ) -> tuple[Verification, Path | None, str]:
     """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files.
 
-    Return the verdict, its HTML report, and the id of the first run.
+    Return the verdict, its HTML report, and the id of the health check run, which precedes the scenario run.
     """
     args, observation = request.given, evidence.look
     comparison = observation.comparison
@@ -282,18 +283,18 @@ def _evaluate_change(
         scenario_advice=_advise_on_scenarios(request),
     )
     verification = verdict.decide(evidence)
-    # After a new problem, the scenarios would only wait for their timeouts.
+    # Skip the scenarios after a new problem: they would only time out. An already open problem does not stop them.
     is_blocked = verification.failed_command or verification.unobserved or verification.pending
     has_only_open_problems = verification.problems and not any(
         _relevance.stops_scenarios(comparison, entry) for entry in verification.problems
     )
-    should_continue = verification.colour == "green" or (
+    may_run_scenarios = verification.colour == "green" or (
         observation.is_final and (args.all_scenarios or (has_only_open_problems and not is_blocked))
     )
     # Even if no object seems changed, a commit or command may have changed unread data, such as a Secret's value.
     may_differ = _may_differ(comparison) or evidence.target or args.passed
     inventory = request.inventory if may_differ and args.profile != "none" else None
-    if not (should_continue and (inventory or draft)):
+    if not (may_run_scenarios and (inventory or draft)):
         return verification, recorded.page, recorded.run.id
     from clusterspec.cli import temporary_inventory, verifying_scenarios
     from clusterspec.runner.scenario_dependencies import ScenarioDependencies

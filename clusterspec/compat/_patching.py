@@ -16,7 +16,7 @@ _ABSENT = object()
 
 @dataclass(frozen=True, slots=True)
 class _Patch:
-    """The value that a former name had, and each (namespace, key, value) that the patch has replaced."""
+    """A patch in effect. `original` is the former name's value; `replaced` lists (globals, name, previous value)."""
 
     original: object
     replaced: tuple[tuple[dict[str, Any], str, object], ...]
@@ -41,9 +41,9 @@ class ForwardingModule(ModuleType):
 
     def __setattr__(self, name: str, value: object) -> None:
         patch = _PATCHES.get((self, name))
-        if patch and value is patch.original:
+        if patch and value is patch.original:  # `monkeypatch` is undoing the patch
             _PATCHES.pop((self, name)).undo()
-        elif patch := patch or _prepare_patch(self, name, value):
+        elif patch := patch or _prepare_patch(self, name, value):  # a former name is being patched
             _PATCHES[self, name] = patch
             patch.apply(value)
         else:
@@ -57,7 +57,7 @@ class ForwardingModule(ModuleType):
 
 
 def _prepare_patch(module: ModuleType, name: str, value: object) -> _Patch | None:
-    """Find the globals that stand for a former name. Return None for a present or an unknown name."""
+    """Find the module globals that must be patched along with a former name; None for a current or unknown name."""
     # The import system binds each submodule to its package by an assignment.
     if name.startswith("__") or (isinstance(value, ModuleType) and "__path__" in vars(module)):
         return None
@@ -81,8 +81,8 @@ def _prepare_patch(module: ModuleType, name: str, value: object) -> _Patch | Non
 def _locate(module: ModuleType, name: str) -> tuple[ModuleType, str]:
     """Follow the renames and moves of a name to the module that holds it, and to its name there."""
     unprefixed_name = module.__name__.removeprefix(PREFIX)
-    is_adapted = any(name in section.get(unprefixed_name, ()) for section in (KEYWORDS, SIGNATURES, WRAPPERS))
-    if name in vars(module) and not is_adapted:
+    is_wrapped = any(name in section.get(unprefixed_name, ()) for section in (KEYWORDS, SIGNATURES, WRAPPERS))
+    if name in vars(module) and not is_wrapped:
         return module, name
     if target := NAMES.get(unprefixed_name, {}).get(name):
         module_name, _, path = target.partition(":")

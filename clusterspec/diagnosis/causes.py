@@ -105,7 +105,8 @@ def has_specific_match(evidence: Evidence, relation: Mapping[str, Iterable[str]]
 class RootCauseMatcher:
     """Identifies the root causes of a run's failed scenarios, in the order in which the scenarios finished.
 
-    A scenario without its own snapshot is evaluated against the most recent earlier snapshot.
+    A scenario without its own snapshot is evaluated against the most recent earlier snapshot. `relation` maps each
+    issue's slug to the scenarios that its faults break. The lower an issue's breadth, the more specific the match.
     """
 
     def __init__(
@@ -126,13 +127,14 @@ class RootCauseMatcher:
             return ()
         evidence = self._get_evidence(scenario)
         breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._issues_by_slug.items()}
-        too_broad = (
+        # An issue that applies to every scenario counts only if an outage could explain the failure.
+        breadth_limit = (
             BREADTH_NO_MATCH if _may_follow_from_an_outage(scenario, evidence) else BREADTH_ANY_SCENARIO
         )
         matching_slugs = [
             slug
             for slug, issue in self._issues_by_slug.items()
-            if breadths[slug] < too_broad and issue.matches(evidence)
+            if breadths[slug] < breadth_limit and issue.matches(evidence)
         ]
         breadths |= {
             slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)

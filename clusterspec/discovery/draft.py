@@ -244,6 +244,7 @@ def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -
     )
     facts_by_key |= {fact.key: fact for fact in _suggest_test_images(facts_by_key)}
     rejection_reasons = dict[str, str]()
+    # Drop the facts that fail validation and render again, until no error can be resolved that way.
     while True:
         text = f"{InventoryDocument(facts_by_key, rejection_reasons).text()}\n{_read_example_footer(facts_by_key)}"
         errors = _validate_draft(text, path)

@@ -37,7 +37,7 @@ def parse_statements(text: str) -> Iterator[Statement]:
     start = 0
     for line in re.finditer(r".*\n", text):
         if line.start() > start and not _CAN_END_VALUE.search(line[0]):
-            continue
+            continue  # within a multi-line value, parse again only at a line that could end it
         source = text[start : line.end()]
         try:
             parsed = tomllib.loads(source)
@@ -77,11 +77,11 @@ def add_key(text: str, path: KeyPath, source: str) -> str:
     statements, table = list(parse_statements(text)), path[:-1]
     if extended := _extend_inline_table(text, statements, path, tomllib.loads(source)[path[-1]]):
         return extended
-    for sibling in reversed(statements):
+    for sibling in reversed(statements):  # insert after the table's last statement, ignoring subtables
         if sibling.path[: len(table)] == table and len(sibling.table) <= len(table):
             *comments, assignment = source.rstrip("\n").split("\n")
-            dotted = ".".join((*table[len(sibling.table) :], assignment))
-            return text[: sibling.end] + "\n".join((*comments, dotted, text[sibling.end :]))
+            dotted_assignment = ".".join((*table[len(sibling.table) :], assignment))
+            return text[: sibling.end] + "\n".join((*comments, dotted_assignment, text[sibling.end :]))
     return f"{text}\n[{'.'.join(table)}]\n{source}"  # the table had no header, only subtables
 
 

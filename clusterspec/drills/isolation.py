@@ -62,7 +62,8 @@ def require_consent(site: RestoreNamespace, workload: Ref, reason: str) -> None:
 def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
     """Isolate a pod with a NetworkPolicy, and return whether the isolation was verified.
 
-    Raises CannotDrill if verification fails and the inventory does not waive isolation.
+    The API server must be reachable before the policy exists, and no test target afterwards. Raises CannotDrill if
+    verification fails and the inventory does not waive isolation.
 
     `gate` is a container of the pod that has a shell, from which test connections are made. `workload` is the
     production workload that the pod is a copy of.
@@ -102,6 +103,7 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
             "the NetworkPolicy blocks the restored application's connections",
             _ENFORCEMENT_TIMEOUTS,
         )
+        # The wait may have timed out, so only two blocked polls in a row count as isolation.
         reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
         if len(reached) == len(targets):
             reason = "the CNI plugin does not enforce a NetworkPolicy"

@@ -45,7 +45,7 @@ def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -
     sys.dont_write_bytecode = True
     with ExitStack() as stack:
         state = _create_state(args, stack)
-        state.triggers.has_enter, is_first = True, True
+        state.triggers.has_enter, is_first = True, True  # a simulated Enter starts the first run
         while not state.triggers.is_stopping:
             _reload_files(state)
             rerun = Rerun(state)
@@ -62,7 +62,7 @@ def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -
                 state.triggers.clear()
             if not state.triggers.poll():
                 state.printer.print_lines([_PROMPT], "dim")
-            if rerun.started_at is None:
+            if rerun.started_at is None:  # otherwise the next session waits, in `Rerun.pytest_collection`
                 state.triggers.wait()
     return CommandResult(status=Status.INTERRUPTED)
 
@@ -106,10 +106,10 @@ def _create_state(args: argparse.Namespace, stack: ExitStack) -> WatchState:
 
 
 def _reload_files(state: WatchState) -> None:
-    """Prepare for a session that reads every file again. Code and settings can change any scenario."""
+    """Unload the suite's files. Saved code or settings can affect any scenario, so all scenarios then rerun."""
     triggers = state.triggers
     if code_and_settings := {file for file in triggers.saved if file.suffix != FEATURE_SUFFIX}:
-        state.texts.clear()
+        state.texts.clear()  # every scenario now counts as changed
         triggers.saved, triggers.has_enter = triggers.saved - code_and_settings, True
     # A name in [users] may now stand for another account or password.
     if code_and_settings & state.files.settings and state.browsers.current:

@@ -27,6 +27,7 @@ _REF = r"refs/(?:heads|tags)/[^\s^\x00]+"
 _REF_FILE_LINE = re.compile(
     rf"(/.*\.git)/(?:({_REF}):([0-9a-f]{{40,64}})|packed-refs:([0-9a-f]{{40,64}}) ({_REF}))"
 )
+"""A line of grep output. Groups: 1 repository; 2 ref and 3 commit if loose; 4 commit and 5 ref if packed."""
 _ADVERTISED_REF = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
 _CHECK_OBJECTS_SCRIPT = """
 command -v git >/dev/null || exit 127
@@ -43,7 +44,7 @@ _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 def compare(
     original: ProductionContainer, tree_pair: FileTreePair, application: Shell, gets: tuple[HttpGet, HttpGet]
 ) -> Comparison:
-    """Compare the restored Git repositories with the production repositories.
+    """Check that each ref that predates the backup is served by the copy, and that its Git objects are complete.
 
     `application` is a shell in the restored application's container. `gets` sends GET requests to the production and
     the restored application, in that order.
@@ -62,7 +63,7 @@ def compare(
         tree_pair, original=trees.list_files(original.shell, original.mounts, str(original))
     )
     names_by_kind = defaultdict[str, list[str]](list)
-    served: dict[str, Iterable[str]] = {}
+    served: dict[str, Iterable[str]] = {}  # the expected commits of each correctly served repository
     for folder in folders:
         initial_files = (
             {f"{folder}/{name}" for name in _GIT_INIT_FILES}
@@ -70,7 +71,7 @@ def compare(
             & relisted_trees.original.entries.keys()
         )
         if not any(tree_pair.predates(file) and relisted_trees.predates(file) for file in initial_files):
-            result.later += 1
+            result.later += 1  # the repository was created after the backup
             continue
         expected_refs = {
             ref: commit
@@ -127,7 +128,7 @@ def _read_refs(tree: FileTree, folders: Iterable[str]) -> Mapping[str, dict[str,
         ) in repository_folders:
             if ref_match[2]:
                 refs[folder][ref_match[2]] = ref_match[3], f"{folder}/{ref_match[2]}"
-            elif f"{folder}/{ref_match[5]}" not in tree.entries:
+            elif f"{folder}/{ref_match[5]}" not in tree.entries:  # a loose ref overrides a packed one
                 refs[folder][ref_match[5]] = ref_match[4], f"{folder}/packed-refs"
     return refs
 

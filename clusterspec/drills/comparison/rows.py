@@ -55,9 +55,9 @@ def compare_server_rows(
     """
     (original_server, restored_server), start = servers, original.start
     dump_mtime = dump.written if dump else 0
-    stale_since = dump_mtime if 0 < dump_mtime < start.seconds else 0
+    stale_since = dump_mtime if 0 < dump_mtime < start.seconds else 0  # set if the dump predates the run
     if stale_since and not scope.selection.dumps:
-        # Another job created the dump; this backup only uploads it.
+        # The dump predates the backup run, which only uploads it. Expect just the data from before the dump.
         start, stale_since = starts.estimate_start(dump_mtime), 0
     result, excluded = Comparison("rows", start.words), scope.selection.tables
     database_names = original_server.databases()
@@ -69,7 +69,7 @@ def compare_server_rows(
             restored_server.tables(name_in_copy, start.seconds, scope.excepted) if name_in_copy else {}
         )
         if not dump and original_server.engine == "postgresql":
-            # The WAL records sequences ahead of their actual values.
+            # Ignore the counters of a physical backup, because the WAL records sequences ahead of their actual values.
             restored_tables = {key: replace(table, counter=0) for key, table in restored_tables.items()}
         original_tables = {
             key: replace(
@@ -108,7 +108,7 @@ def _pair_databases(
         if (columns := restored_server.columns(name))
     }
     if dump and not dump.database and len(tables_by_database) <= 1:
-        # A dump without a name was loaded into the default database.
+        # A nameless dump was loaded into the default database. Pair that with the original that shares most tables.
         loaded_database = next(iter(tables_by_database), "")
         if requested_name or not loaded_database:
             return dict.fromkeys([requested_name] if requested_name else database_names, loaded_database)

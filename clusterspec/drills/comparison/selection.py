@@ -101,6 +101,7 @@ def _parse_size(size: str) -> int:
 
 
 def _expand_patterns(site: RestoreNamespace, access: StorageAccess, option: str, value: str) -> Iterator[str]:
+    """Yield the globs of an option: the lines of an exclusion file, an --exclude or --iexclude value, or none."""
     if option.endswith(("-file", "-from")):
         lines = (line.strip() for line in _read_exclusion_file(site, access, value).splitlines())
         patterns = [
@@ -133,13 +134,14 @@ def _read_exclusion_file(site: RestoreNamespace, access: StorageAccess, file: st
 
 
 def _to_pvc_patterns(access: StorageAccess, pattern: str) -> Iterator[str]:
-    """Convert a pattern, which may include parents of the mount path, to patterns within the PVC."""
+    """Yield each meaning of a pattern in the PVC. With a mount at /mnt/data, "data/tmp" may also mean "/tmp"."""
     if not pattern.startswith("/") or "**" in pattern:
         yield pattern
     pattern_segments, folder = (
         [*filter(None, pattern.split("/"))],
         PurePosixPath(access.folder or "/").parts[1:],
     )
+    # An absolute pattern must match the whole mount path; a relative one may start at any of its segments.
     for first in range(1 if pattern.startswith("/") else len(folder)):
         mount_segments = folder[first:]
         if all(map(fnmatchcase, mount_segments, pattern_segments)):

@@ -53,13 +53,9 @@ class Column(NamedTuple):
 
 
 class _SelectedRows(NamedTuple):
-    """The rows read from a table.
+    """A table's rows and the IDs of the transactions that wrote them (`writers`), both by the checksum of the key.
 
-    Attributes:
-        rows: The rows, by the checksum of their key.
-        count: The table's row count; None if the table is unreadable.
-        writers: The ID of the transaction that wrote each row, keyed like `rows`.
-
+    `count` is the table's row count, or None if the table is unreadable.
     """
 
     rows: dict[str, Row]
@@ -171,7 +167,11 @@ class DatabaseReader(ABC):
         return lines
 
     def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
-        """Return a query that needs no sort, because not every user or engine can limit temporary files."""
+        """Return a query that needs no sort, because not every user or engine can limit temporary files.
+
+        Each output line has: table number, key checksum, row checksum, auto-increment ID, date, transaction ID. One
+        more line has an empty key, and the row count in place of the row checksum.
+        """
         key = [column for column in columns if column.is_key]
         date_column_name = tables.find_date_column(column.name for column in columns) if key else ""
         values = (
@@ -313,7 +313,11 @@ where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_cata
 
 
 class PostgreSQL(DatabaseReader):
-    """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time."""
+    """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time.
+
+    Rows with an ID below the "horizon" are known to predate the backup. The horizon comes from a checkpoint before the
+    backup, or from the flushed rows of a table whose file was last modified before the backup.
+    """
 
     engine = "postgresql"
     _SESSION = """
@@ -387,7 +391,7 @@ select 'file', {
                 * is_file_older
             )
 
-        # Rows with a transaction ID below the horizon are known to predate the backup.
+        # A lower ID may have committed later, so one table's file dates the other tables only if it is much older.
         horizon = max(
             (horizon, *(find_file_horizon(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
         )
@@ -412,11 +416,7 @@ select 'file', {
 
 
 def _parse_checkpoint(records: Mapping[str, Sequence[str]], start: float) -> tuple[int, int]:
-    """Return two transaction ID bounds, each 0 if it is unknown.
-
-    All transactions below the first bound are finished and flushed to disk now. All transactions below the second
-    bound were already finished and flushed when the backup started.
-    """
+    """Return the ID below which all transactions are finished and flushed to disk, and the horizon; 0 if unknown."""
     for next_xid, (oldest_active_xid, seconds) in records.items():
         epoch, _, number = next_xid.partition(":")
         # In later epochs, transaction IDs have wrapped around.

@@ -38,7 +38,10 @@ head -c 1 "$1-journal" 2>/dev/null | tr -d '\\0' | wc -c; echo :
 [ "$before" = "$(marks "$1")" ] || exit 3
 stat -c %Y "$1" "$1-wal" 2>/dev/null; true
 """
-"""Fetches a database and its WAL. They are consistent unless a checkpoint changed the file or restarted the WAL."""
+"""Prints, separated by ":", the database, its WAL, 1 or 0 for an active rollback journal, and the files' mtimes.
+
+Exits with 3 if the files are inconsistent because a checkpoint changed the database or restarted the WAL meanwhile.
+"""
 _FORMAT_VERSION_BYTES, _WAL_MODE, _ROLLBACK_MODE = slice(18, 20), b"\2\2", b"\1\1"
 _LOG_HEADER, _FRAME_HEADER = struct.Struct(">4I8s2I"), struct.Struct(">2I8s2I")
 _LOG_MAGIC = 0x377F0682
@@ -111,6 +114,7 @@ def compare(tree_pair: FileTreePair, path: str, result: Comparison) -> None:
     last_write_time = (
         original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
     )
+    # A WAL-mode database that was backed up without its WAL lacks the transactions since the last checkpoint.
     is_stale = (
         restored_file.file[_FORMAT_VERSION_BYTES] == _WAL_MODE
         and restored_file.log is None
@@ -197,7 +201,7 @@ def _parse_transactions(log: bytes) -> Iterator[tuple[int, list[tuple[int, bytes
         if frame_salt != salt or checksum != stored_checksum:
             return
         frames.append((number, page))
-        if pages:
+        if pages:  # only the last frame of a transaction has the database size
             yield pages, frames
             frames = []
 

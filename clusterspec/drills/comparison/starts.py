@@ -72,7 +72,11 @@ def _list_successful_runs(copy: RestoredBackup) -> Iterator[tuple[float, float]]
 
 
 def find_backup_start(copy: RestoredBackup) -> BackupStart:
-    """Return the start of the backup run from which `copy` was restored. Raises CannotDrill if it is unknown."""
+    """Return the start of the backup run from which `copy` was restored. Raises CannotDrill if it is unknown.
+
+    The sources, best first, are the backup's own record, the runs that were active at the upload time, and an
+    estimate. If the upload time is unknown, the last successful run is used.
+    """
     if copy.began:
         return from_timestamp(_parse_timestamp(copy.began))
     backup, stored_at = copy.origin.backup, _parse_timestamp(copy.taken)

@@ -3,11 +3,11 @@
 The age of a row is rarely certain. A missing row counts as lost if the engine knows that it predates the backup,
 or if two of these indicators apply. Each indicator alone has a harmless explanation:
 
-* the row is dated before the backup (imported rows have old dates)
-* the restored auto-increment counter is past the row's ID (a transaction may have been open)
-* the restored table is empty (the first row may be new); because of imports, an old date does not confirm this
-* the table's last transaction began before the backup (it may have committed afterwards)
-* the copy was last written before both the backup and the row's date (the database may have been idle)
+1. the row is dated before the backup (imported rows have old dates)
+2. the restored auto-increment counter is past the row's ID (a transaction may have been open)
+3. the restored table is empty (the first row may be new); because of imports, an old date does not confirm this
+4. the table's last transaction began before the backup (it may have committed afterwards)
+5. the copy was last written before both the backup and the row's date (the database may have been idle)
 
 A missing row of unknown age counts as newer than the backup if it references a newer row.
 """
@@ -147,16 +147,10 @@ def matches_table(table: str, patterns: Iterable[str]) -> bool:
 
 @dataclass(slots=True)
 class _Verdict:
-    """The result of comparing one table.
+    """The row counts of one compared table. `is_lost` means that the whole table is missing from the copy.
 
-    Attributes:
-        same: The number of rows that match in the copy.
-        later: The number of rows added or changed after the backup.
-        lost: The number of rows that predate the backup but are missing from the copy.
-        different: The number of rows that predate the backup but differ in the copy.
-        undecided: The number of missing or different rows whose age is unknown.
-        is_lost: Whether the whole table is missing from the copy.
-
+    A row that is not the `same` in the copy is `later` if it is newer than the backup, `lost` (missing) or `different`
+    if it is older, and `undecided` if its age is unknown.
     """
 
     same: int = 0
@@ -259,6 +253,7 @@ def _is_stale(databases: DatabasePair, missing: Sequence[Row]) -> bool:
 
 
 def _classify_missing_table(databases: DatabasePair, table: Table) -> _Verdict:
+    """A missing table is lost if the engine knows that it is old, or if an old row date has supporting evidence."""
     rows, total = [*table.rows.values()], table.count or 0
     if any(
         other.columns == table.columns
@@ -287,6 +282,7 @@ def _compare_rows(databases: DatabasePair, table: Table, restored_table: Table) 
     missing: list[Row] = []
     for key, row in table.rows.items():
         if (other := restored_table.rows.get(key)) is None:
+            # If only part of the restored table was read, a row is missing only if its ID lies within that part.
             if not restored_table.is_sample and (
                 not is_truncated or (row.number is not None and row.number < highest_restored_id)
             ):
@@ -332,18 +328,18 @@ def _classify_missing_rows(
         elif row.date is not None and not has_old_date:
             verdict.later += 1
         elif (
-            (has_old_date and is_stale)
-            or (
+            (has_old_date and is_stale)  # indicators 1 and 5 of the module docstring
+            or (  # 1 and 2
                 number is not None and number <= last_committed_id and _is_dated_before(row, committed_before)
             )
-            or (number is not None and number <= counter and not restored_table.count)
-            or (
+            or (number is not None and number <= counter and not restored_table.count)  # 2 and 3
+            or (  # 4, and 3 or 2
                 table.seems_unchanged
                 and (not restored_table.count or (number is not None and number < highest_restored_id))
             )
         ):
             verdict.lost += 1
-        elif (
+        elif (  # the ID was assigned after the backup, and no indicator contradicts that
             number is not None
             and number > counter
             and is_counter_reliable

@@ -199,7 +199,7 @@ class FileTreePair:
         entry, restored_entry = self.original.entries[path], self.copy.entries.get(path)
         if entry.ctime < self.start:
             return self.predates(path)
-        # `fsGroup` also updates the parent directory's ctime; overwriting the file with `cp -p` does not.
+        # A new ctime is harmless if `fsGroup` caused it. Unlike `cp -p`, that also updates the parent's ctime.
         folder = self.original.entries.get(posixpath.dirname(path), entry)
         is_metadata_change = folder.ctime >= self.start and self._has_no_new_entries(posixpath.dirname(path))
         has_same_old_mtime = (
@@ -215,7 +215,8 @@ class FileTreePair:
             return True
         if not entry.is_folder:
             return False
-        # A rename updates only the ctime. The copy then has the files under the old name, unless they were excluded.
+        # A changed directory that the copy lacks may have been renamed. A plain rename leaves ctime and mtime unequal;
+        # `_has_moved` detects other renames by the files under the old name, unless the backup excluded them.
         return path in self.copy.entries or (entry.ctime == entry.mtime and not self._excludes_folders)
 
     def _has_no_new_entries(self, folder: str) -> bool:
@@ -237,6 +238,7 @@ class FileTreePair:
         return any(map(self._is_excluded_by_backup, folders))
 
     def _has_moved(self, path: str) -> bool:
+        """Whether a file may have come here with a renamed directory: the copy has a similar file at a former path."""
         entries = self.original.entries
         # Both adding an entry and renaming update a directory's ctime, but only renaming also changes its parent.
         may_be_renamed = any(
