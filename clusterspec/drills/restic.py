@@ -81,7 +81,7 @@ class Repository:
         return self.access.call or ResticCall()
 
     def _run(self, *arguments: str, limit: str = "", output: str = "") -> Completed:
-        """Run restic. The script is passed on stdin because it may contain a password."""
+        """Run restic. `limit` is a timeout in seconds, and `output` is a shell redirection."""
         if any(UNKNOWN_VALUE in word for word in self._call.connection):
             raise CannotDrill(
                 f"{self.plan} determines its repository only at run time: {RESTORE_COMMAND_ADVICE}"
@@ -103,6 +103,7 @@ class Repository:
             f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
             f'$limit restic --no-lock --no-cache {connection} "$@" </dev/null {output}',
         ]
+        # The script is passed on stdin because it may contain a password.
         process = self.shell('limit=; eval "$(cat)"', *arguments, stdin="\n".join(lines))
         if process.returncode == _MISSING_SETTING_EXIT_CODE:
             message = f"the variables and options of {self.plan} do not show its repository and password"
@@ -112,6 +113,7 @@ class Repository:
         return process
 
     def _read(self, *arguments: str) -> str:
+        """Run a listing command and return its JSON output. If it fails, raise the most specific cause."""
         process = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
         if not process.returncode:
             return process.stdout
@@ -177,7 +179,7 @@ class Repository:
             raise rules.build_failure(
                 self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} taken at {taken}, has no data"
             )
-        if not self.access.folder:
+        if not self.access.folder:  # the backup stores a dump, not a mounted PVC
             return ResticSnapshot(name, taken, size)
         lines = (parse_json_object(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
         top_level_nodes = [
@@ -188,6 +190,7 @@ class Repository:
             _find_tree_root(snapshot["paths"], top_level_nodes, self._call),
             PurePosixPath(self.access.folder),
         )
+        # If the snapshot's root is above the PVC's mount path, restore only the PVC's directory.
         if folder != tree_root and folder.is_relative_to(tree_root):
             return ResticSnapshot(name, taken, size, _ROOT / folder.relative_to(tree_root))
         files = [node for node in top_level_nodes if node["name"] != "lost+found"]
@@ -229,7 +232,7 @@ class Repository:
         matches_request = (
             not requested_pattern
             or fnmatchcase(path, f"*{requested_pattern}")
-            or not PurePosixPath(path).suffix
+            or not PurePosixPath(path).suffix  # a directory, which may contain the dump
         )
         return matches_request and any(fnmatchcase(path, pattern) for pattern in patterns)
 
@@ -252,7 +255,7 @@ class Repository:
         if not read.returncode:
             read = self._run("dump", snapshot.id, str(snapshot.inside), output=">/dev/null")
         if read.returncode:
-            self._read("snapshots")
+            self._read("snapshots")  # raises if the repository itself is unreadable
             message = (
                 f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
             )

@@ -86,6 +86,7 @@ def find_restic_calls(
 
 
 def _split_commands(script: str) -> Iterator[list[str]]:
+    """Yield the words of each command, without comments and redirections. Substitutions become placeholders."""
     text = _READS_A_FILE.sub("\x01\\1\x01", script.replace("\\\n", " "))
     while _SUBSTITUTION.search(text):
         text = _SUBSTITUTION.sub(UNKNOWN_VALUE, text)
@@ -110,6 +111,7 @@ def _split_commands(script: str) -> Iterator[list[str]]:
 
 
 def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterator[ResticCall]:
+    """Yield the ``restic backup`` invocations, tracking shell variables from one command to the next."""
     variables: dict[str, str] = {}
     for raw_words in commands:
         words = [expand_variables(word, variables) for word in raw_words]
@@ -144,16 +146,16 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> ResticCal
     is_stream = option_values.keys() & {"--stdin", "--stdin-from-command"}
     return ResticCall(
         dict(variables),
-        (
+        (  # connection
             *(word for option in options if option[0] in _CONNECTION_OPTIONS for word in option),
             *(name for name in option_values if name in _CONNECTION_FLAGS),
         ),
         next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
         tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
-        (f"/{option_values.get('--stdin-filename', 'stdin').lstrip('/')}",)
+        (f"/{option_values.get('--stdin-filename', 'stdin').lstrip('/')}",)  # paths
         if is_stream
         else tuple(positional[1:]),
-        tuple(
+        tuple(  # exclusions
             ("--exclude" if name == "-e" else name, value)
             for name, value in options
             if name == "-e" or "exclude" in name
@@ -178,7 +180,7 @@ def quote_for_shell(word: str) -> str:
 
     The word must not contain `UNKNOWN_VALUE`.
     """
-    pieces = _VARIABLE_OR_FILE.split(word)
+    pieces = _VARIABLE_OR_FILE.split(word)  # literal text at even indexes, expansions at odd indexes
     return "".join(
         shlex.quote(piece) if number % 2 == 0 else _quote_expansion(piece)
         for number, piece in enumerate(pieces)

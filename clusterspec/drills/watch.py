@@ -27,6 +27,8 @@ _CONTAINER_STATE_KEYS = ("state", "lastState")
 # In the script, `alone` kills the container's other processes and makes the volumes writable, `content` lists
 # the restored files, `end` deletes them on SIGTERM, and `stop` gets the pod evicted. `measure` reads a disk's
 # total size (`whole`) and free space (`free`). `floor` is the disk's reserve. All sizes are in KiB.
+# The main loop calls `stop` if the growth expected by the next poll (`next`) would cut into the reserve.
+# Files in the state directory: `armed` (active), `dedicatedNAME` (volume needs no reserve), `full` (triggered).
 SCRIPT = f"""
 armed=$1 state=$2 volumes=$3; shift 3
 [ -z "$armed" ] || : >"$state/armed"
