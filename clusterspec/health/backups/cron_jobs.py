@@ -61,6 +61,8 @@ def backups(snapshot: Snapshot) -> Iterator[Backup]:
             ) and (destinations or host_or_nfs_volumes)
             if not (has_source_and_destination or is_named_as_backup(snapshot, ref)):
                 continue
+            # Guess the data: the source PVCs or else the dumped database, plus the read-only inline volumes.
+            # If there is none, use the writable inline volumes that are not named like a destination.
             data = [
                 *dict.fromkeys(
                     (
@@ -219,7 +221,6 @@ def _find_incomplete_jobs(snapshot: Snapshot) -> set[Ref | None]:
 
 
 def _list_mounted_folders(manifest: JsonObject, pvc: Ref) -> set[PurePosixPath]:
-    """Return the folders of a PVC that the containers of a workload mount."""
     mounts = list_pvc_mounts(get_pod_template(manifest), pvc.name, "containers", "initContainers")
     return {PurePosixPath(text_at(mount, "subPath", "subPathExpr")) for mount in mounts}
 
@@ -309,6 +310,7 @@ def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> lis
     Other servers that the CronJob connects to are ignored, because they may be backup destinations.
     """
     pvc_users, images = snapshot.derived(PvcUsers), _get_image_names(cron_job)
+    # An etcd CronJob backs up the control plane's etcd, unless a workload in its namespace has the same image.
     if any("etcd" in name for name in (ref.name, *images)) and not _find_workloads_with_images(
         snapshot, ref.namespace, images
     ):

@@ -126,7 +126,7 @@ def _matches_current_pvc(snapshot: Snapshot, copied: Copied) -> bool:
 
 
 def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ...]) -> Data:
-    member_refs = dict.fromkeys((*pvcs, ref))
+    member_refs = dict.fromkeys((*pvcs, ref))  # a database can be backed up directly or through its PVCs
     configured_backups = [
         backup
         for member_ref in member_refs
@@ -141,6 +141,7 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ..
     ]
     copies: dict[Ref, Copied] = {}
     expired = ""
+    # Sort the best evidence last (complete, then certain, then newest), so that it replaces its plan's other records.
     for backup, copied in sorted(
         evidence, key=lambda pair: (pair[1].is_whole, not pair[1].doubt, pair[1].ended)
     ):
@@ -194,6 +195,7 @@ def _is_persistent(snapshot: Snapshot, pvc: Ref) -> bool:
 
 
 def _list_doubts(snapshot: Snapshot, ref: Ref, pvcs: Sequence[Ref]) -> Iterator[str]:
+    """Yield the reasons why the data may have a backup that the snapshot does not show."""
     for backup in snapshot.derived(_list_unreadable_backups):
         if backup.data or ref.kind == INLINE_VOLUME:
             may_include_data = not {ref, *pvcs}.isdisjoint(backup.data)
@@ -216,7 +218,6 @@ def _list_unreadable_backups(snapshot: Snapshot) -> list[Backup]:
 
 
 def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
-    """Return why the snapshot may lack the plans of a tool."""
     required_kinds = {
         "CronJob",
         "Pod",

@@ -42,7 +42,7 @@ class _Measurement(NamedTuple):
 
 
 def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
-    """Describe the evidence that a PVC lacks the data of its previous volume; "" if there is none."""
+    """Describe the evidence of data loss: a small measured size, or else the lack of a restore; "" if there is none."""
     measurements = (
         *_read_velero_sizes(snapshot, uid_of(snapshot.get(claim))),
         *_read_volsync_sizes(snapshot, claim),
@@ -50,14 +50,15 @@ def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> st
     last = max(measurements, key=lambda measurement: measurement.at, default=None)
     if last is None or last.total_bytes is None:
         return _explain_never_restored(snapshot, claim, former)
-    earlier = _read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid"))
+    former_measurements = _read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid"))
     previous_bytes = max(
-        earlier, key=lambda measurement: measurement.at, default=_Measurement("", claim, None)
+        former_measurements, key=lambda measurement: measurement.at, default=_Measurement("", claim, None)
     ).total_bytes
     capacity_bytes = parse_quantity(text_at(former, "spec.capacity.storage") or "0")
     is_small = last.total_bytes * _SHRUNK_FACTOR < (
         capacity_bytes if previous_bytes is None else previous_bytes
     )
+    # A measurement is conclusive only if no pod was created afterwards, because that pod may have restored data.
     if not any(get_creation_time(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
         if previous_bytes is None and not last.total_bytes:
             return f"{last.by} found the volume empty at {last.at}"
@@ -94,7 +95,7 @@ def has_a_source(item: JsonObject) -> bool:
 def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     """Describe why no restore can have happened, or return "".
 
-    A restore needs its own pod or an application restart. Both leave a pod that is newer than the volume.
+    A restore leaves a trace: a pod newer than the volume, a Job, an init container mount or a ReplicationDestination.
     """
     if not _was_provisioned_empty(snapshot, claim, former) or has_a_source(snapshot.get(claim)):
         return ""

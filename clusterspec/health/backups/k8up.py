@@ -117,7 +117,7 @@ def _list_jobs(snapshot: Snapshot, run: Run) -> list[JsonObject]:
 
 
 def _add_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
-    """Add the evidence of all successful runs, and the PVCs that the last successful run skipped."""
+    """Add the evidence of all successful runs (from Jobs, else Snapshots), and the PVCs that the last one skipped."""
     if not backup.succeeded:
         return backup
     last_run = backup.succeeded[-1]
@@ -148,6 +148,7 @@ def _add_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         and get_creation_time(snapshot.get(pvc)) <= last_run.started
     ]
     message = text_at(snapshot.get(last_run.object), "status.conditions[Completed].message")
+    # A missing PVC counts as skipped only if the run shows what it included. Otherwise its evidence is uncertain.
     left_out: list[LeftOut] = []
     if _has_ephemeral_repository(snapshot, last_run):
         reason = (
@@ -196,6 +197,7 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     evidence: list[Copied] = []
     for ref, item in snapshot.derived(_index_snapshots).get(namespace, {}).items():
         date = time_at(item, "spec.date")
+        # A Snapshot taken outside every remaining run is assumed to come from one of the Schedule's deleted Backups.
         if date >= get_creation_time(schedule) and not any(
             run.started <= date <= (run.ended or date) for run in existing_runs
         ):
@@ -249,7 +251,6 @@ def _list_read_errors(snapshot: Snapshot, run: Run) -> Iterator[tuple[Ref, str, 
 
 
 def _index_logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
-    """Group the latest K8up pod logs by Backup."""
     logs_by_backup = defaultdict[Ref, list[Log]](list)
     for log in snapshot.logs:
         if log.pod in k8up_logs.find_latest_backup_pods(snapshot):

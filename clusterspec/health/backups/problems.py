@@ -120,6 +120,7 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
                 *_check_source(snapshot, backup),
                 *_check_destination(snapshot, backup, reported),
             ]
+            # A missing source or destination is reported instead of the missed runs and expired backups that it causes.
             yield from missing_findings or _check_runs(snapshot, backup, reported)
             yield from () if missing_findings else _check_retention(snapshot, backup)
         elif backup.plan.kind == "CronJob" and not backup.guess:
@@ -159,12 +160,12 @@ def _check_source(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     if backup.subject or not backup.is_named:
         return
     if absent := [ref for ref in backup.data if snapshot.lacks(ref)]:
-        others = [ref.name for ref in snapshot.of(absent[0].kind, absent[0].namespace)]
+        existing_names = [ref.name for ref in snapshot.of(absent[0].kind, absent[0].namespace)]
         yield Finding.of(
             BACKUP_SOURCE_MISSING,
             backup.plan,
             f"it backs up {absent[0]}, which does not exist"
-            + (f"; the namespace has {join_with_and(others)}" if others else ""),
+            + (f"; the namespace has {join_with_and(existing_names)}" if existing_names else ""),
             related=absent,
             latent=True,
             young=_is_new(snapshot, backup, BACKUP_SOURCE_MISSING.grace),
@@ -360,6 +361,7 @@ def _check_removed_backup(snapshot: Snapshot, dataset: Data) -> Iterator[Finding
 
 
 def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
+    """Report data whose newest complete backup is older than the strictest matching `promised_backups` limit."""
     max_age_by_pattern = snapshot.expectations.promised_backups
     ages = [
         seconds

@@ -70,22 +70,23 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
         databases = [ref for ref in backup.data if ref.kind != PVC_KIND and backup.plan.kind != "CronJob"]
         needs = (*backup.needs, *(need for ref in databases for need in list_dependencies(snapshot, ref)))
         config_objects = [backup.plan, *databases, *(need.target for need in needs)]
-    declared = _extract_hosts(
+    # Read the addresses in the configuration, resolve them to cluster objects, then find the PVCs behind those.
+    annotated_hosts = _extract_hosts(
         mapping_or_empty(snapshot.get(backup.plan), "metadata", "annotations").get(BACKS_UP_TO_ANNOTATION)
     )
-    hosts = [
+    endpoints = [  # (host, port, namespace in which to resolve the host)
         (*host, ref.namespace)
         for ref in config_objects
         for host in _list_destination_hosts(snapshot, ref, backup)
     ]
-    hosts += ((*host, backup.plan.namespace) for host in declared)
-    targets = [*dict.fromkeys(target for host in hosts for target in _resolve_endpoint(snapshot, *host))]
+    endpoints += ((*host, backup.plan.namespace) for host in annotated_hosts)
+    targets = [*dict.fromkeys(target for host in endpoints for target in _resolve_endpoint(snapshot, *host))]
     services = [target for target in targets if target.kind != "Node"]
     pvcs = (
         *(ref for ref in config_objects if ref.kind == PVC_KIND),
         *(pvc for service in services for pvc in _list_server_pvcs(snapshot, service)),
     )
-    is_external = any("." in host and not host.startswith("127.") for host, _, _ in hosts)
+    is_external = any("." in host and not host.startswith("127.") for host, _, _ in endpoints)
     return Store(
         is_on_node=backup.writes_to_node and not pvcs,
         claims=tuple(dict.fromkeys(pvcs)),
@@ -93,7 +94,7 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
         services=tuple(services),
         is_elsewhere=not (targets or pvcs or backup.writes_to_node)
         and (is_external or any(_is_in_a_cloud(snapshot.get(ref)) for ref in config_objects)),
-        hosts=tuple(dict.fromkeys(host for host, _, _ in hosts)),
+        hosts=tuple(dict.fromkeys(host for host, _, _ in endpoints)),
     )
 
 
@@ -160,7 +161,6 @@ def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) 
 
 
 def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:
-    """Return the cluster objects that a host points to."""
     if owners := _find_host_owners(snapshot, host.lower().rstrip(".")):
         return [target for host_owner in owners for target in _follow_external_name(snapshot, host_owner)]
     service = resolve_service(snapshot, host, namespace)
@@ -201,7 +201,6 @@ def _find_host_owners(snapshot: Snapshot, host: str) -> list[Ref]:
 
 
 def _list_server_pvcs(snapshot: Snapshot, service: Ref) -> list[Ref]:
-    """Return the PVCs on which the server behind a Service stores its data."""
     parent = get_owner(snapshot, service)
     # The server of a ReplicationDestination runs only during a sync.
     owner_dependencies = (need.target for need in list_dependencies(snapshot, parent)) if parent else ()

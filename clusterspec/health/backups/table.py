@@ -144,14 +144,15 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
     summaries = tuple(
         _summarize_backup(snapshot, dataset, backup) for backup in _select_displayed_backups(dataset)
     )
-    involved = {ref for backup in dataset.backups if not backup.is_one_run for ref in backup.objects}
+    plan_objects = {ref for backup in dataset.backups if not backup.is_one_run for ref in backup.objects}
+    # Select the findings about the data itself, or about the objects of its recurring backups.
     row_findings = [
         finding
         for finding in snapshot.derived(_list_backup_findings)
         if (finding.check == "backups" and dataset.ref in {finding.object, *finding.related})
         or (finding.rule in _DATA_LOSS_RULES and finding.object in dataset.claims)
-        or not involved.isdisjoint((finding.object, *finding.needed_by))
-        or (finding.check == "backups" and not involved.isdisjoint(finding.related))
+        or not plan_objects.isdisjoint((finding.object, *finding.needed_by))
+        or (finding.check == "backups" and not plan_objects.isdisjoint(finding.related))
     ]
     # If a failed run backed up this data completely, its failure concerns other data.
     unrelated_failures = {
@@ -265,15 +266,15 @@ def _derive_state(
         return "failing"
     active = [summary for summary in summaries if summary.schedule and not summary.suspended]
     complete = [summary for summary in summaries if summary.last_success and not summary.part]
-    states: dict[State, object] = {
+    states: dict[State, object] = {  # the first state that applies wins
         "backed up": has_manual_first_run or any(summary in active for summary in complete),
         "unknown": dataset.guess
         or any(summary.last_success is None for summary in active)
         or (dataset.doubt and not active),
-        "in part": any(summary.part for summary in active),
+        "in part": any(summary.part for summary in active),  # only some files are backed up
         "not yet": active,
         "suspended": any(summary.suspended for summary in summaries),
-        "only once": complete,
+        "only once": complete,  # a complete backup exists, but no schedule
         "holds copies": dataset.destination_of,
     }
     first: State | None = next((state for state, applies in states.items() if applies), None)

@@ -51,6 +51,7 @@ _SNAPSHOT_COUNTS = (
 _SERVER_DEFAULT_FIELDS = ("defaultVolumesToFsBackup", "defaultVolumesToRestic", "snapshotMoveData")
 
 Method = Literal["files", "snapshot", "objects", "unknown"]
+"""How a PVC is backed up: its files are uploaded, it gets a storage snapshot, or only its API object is saved."""
 
 
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
@@ -101,11 +102,11 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
 
 
 def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
-    """Yield one `Backup` per method, each with the PVCs that are backed up by that method."""
+    """Yield one `Backup` per method, with its PVCs. The "files" backup comes first and carries all the evidence."""
     last_run = next(reversed(backup.succeeded), None)
     evidence = [record for run in backup.succeeded for record in _read_upload_evidence(snapshot, run)]
     evidence += (record for run in backup.runs for record in _read_partial_run_evidence(snapshot, run))
-    in_last_run = {
+    last_uploaded = {
         record.data for record in evidence if last_run is None or record.started >= last_run.started
     }
     ever_uploaded = {record.data for record in evidence}
@@ -122,10 +123,11 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
         is_selected = selection.is_selected(snapshot, spec, pvc)
         if is_selected:
             pvcs_by_method[
-                "files" if pvc in in_last_run else _determine_method(snapshot, settings, pvc, last_backup)
+                "files" if pvc in last_uploaded else _determine_method(snapshot, settings, pvc, last_backup)
             ].append(pvc)
-        if last_run is None or pvc in in_last_run or not _had_a_volume(snapshot, pvc, last_run):
+        if last_run is None or pvc in last_uploaded or not _had_a_volume(snapshot, pvc, last_run):
             continue
+        # The last run has no upload of this PVC. It is left out if both that run's spec and the current spec need one.
         if selection.is_selected(snapshot, mapping_or_empty(last_backup, "spec"), pvc):
             evidence += _infer_uncertain_evidence(snapshot, last_run, pvc)
             if is_selected and selection.uses_fs_backup(snapshot, settings, pvc):
@@ -136,7 +138,7 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
                 and _expects_data_mover(snapshot, settings, last_run, pvc)
             ):
                 left_out.append(_report_missing_upload(last_run, pvc))
-    pvcs_by_method["files"] += sorted(ref for ref in in_last_run if ref.kind == INLINE_VOLUME)
+    pvcs_by_method["files"] += sorted(ref for ref in last_uploaded if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_SNAPSHOT_METHOD if settings.get("snapshotMoveData") else "")
     yield replace(
         backup, data=tuple(pvcs_by_method.pop("files", ())), copied=tuple(evidence), left_out=tuple(left_out)

@@ -1,6 +1,6 @@
 """Traces a client's error to a server that is ready but logs errors: the cluster DNS, or an HTTP server.
 
-An error in a ready container's log explains nothing by default. Here, the client's error confirms it.
+An error in a ready container's log explains nothing by default. Here, the client's finding (`effect`) confirms it.
 """
 
 from __future__ import annotations
@@ -57,6 +57,7 @@ def _list_errors(effect: Finding) -> list[str]:
 
 
 def _list_failed_lookups(snapshot: Snapshot, effect: Finding) -> list[str]:
+    """Return the client's DNS failures, except lookups that went to a server other than the cluster DNS."""
     texts = [
         text for text in _list_errors(effect) if messages.DNS_FAILURE.search(text) or _LOOKUP.search(text)
     ]
@@ -68,6 +69,7 @@ def _list_failed_lookups(snapshot: Snapshot, effect: Finding) -> list[str]:
 
 
 def _find_dns_errors(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
+    """Yield a cluster DNS pod's error if it names the client's hostname, or if upstream queries keep failing."""
     lookups = _list_failed_lookups(snapshot, effect)
     pods = list_dns_pods(snapshot) if lookups else []
     for log in (log for log in snapshot.logs if log.pod in pods and is_ready(snapshot.get(log.pod))):

@@ -49,6 +49,7 @@ def extend_to_root_causes(snapshot: Snapshot, chain: CauseChain) -> list[CauseCh
         for finding in _find_explanations(snapshot, last, ref)
         if finding not in chain
     ]
+    # Follow the most certain explanations. Without any, try a blocking NetworkPolicy, then a server that logs errors.
     best_rank = min(map(_rank_uncertainty, candidates), default=0)
     chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
     chosen = chosen[:_MAX_BRANCHES] or [*_find_blocking_policies(snapshot, last)][:1]
@@ -85,14 +86,14 @@ def _find_explanations(snapshot: Snapshot, effect: Finding, ref: Ref) -> Iterato
     if ref.kind == "Secret" and ref not in snapshot.objects and not snapshot.lacks(ref):
         for producer in snapshot.derived(ReferenceIndex).makers.get(ref, ()):
             yield from _find_explanations(snapshot, effect, producer)
-    if effect.rule is QUOTA_NEARLY_FULL:
+    if effect.rule is QUOTA_NEARLY_FULL:  # group a full quota under the finding for what it refused
         yield from (
             candidate
             for candidate in list_findings_affecting(snapshot, ref, None)
             if candidate.rule in {QUOTA_EXCEEDED, NOT_FOUND}
         )
         return
-    same_object = ref == effect.object
+    same_object = ref == effect.object  # an object explains itself only through its workload findings
     for finding in list_findings_affecting(snapshot, ref, None if same_object else effect.object):
         if (same_object and finding.check != "workloads") or not _can_explain(finding, effect):
             continue

@@ -190,8 +190,8 @@ def _search_dependencies(snapshot: Snapshot, request: Request) -> tuple[list[Cau
     """
     candidates: list[Cause] = []
     healthy_path: DependencyPath = ()
-    queue = deque[tuple[DependencyPath, int]]([((request.start,), 0)])
-    visited = set[tuple[Ref, Ref | None, bool]]()
+    queue = deque[tuple[DependencyPath, int]]([((request.start,), 0)])  # (path, soft edges on it)
+    visited = set[tuple[Ref, Ref | None, bool]]()  # (object, its user, reached by hard edges only)
     while queue:
         path, soft_edges = queue.popleft()
         ref = path[-1]
@@ -242,14 +242,16 @@ def _breaks_path(snapshot: Snapshot, finding: Finding, path: DependencyPath, req
     """Whether a finding at the end of a path of hard dependencies makes the start fail."""
     if finding.suspect or finding.aside:
         return False
-    if len(path) == 1:
+    if len(path) == 1:  # the finding is on the start itself
         return True
     if finding.rule is SERVICE_PORT_NOT_FOUND and request.host:
+        # A wrong port matters only if this request is routed to that Service.
         backends = iter_dependencies(snapshot, finding.object, request)
         return any(edge.firm and edge.target in finding.related for edge in backends)
     previous = path[-2]
     if previous.kind == "Service" and finding.object.kind != "Service":
         return not _has_healthy_pod(snapshot, previous)
+    # Even a latent finding counts if it explains a TLS error, or is on the start's issuer or secret store.
     blocks_renewal = request.symptom == "tls" and finding.check == "conditions"
     supplies_start = previous == request.start and any(
         reference.target == finding.object and reference.role in SUPPLIER_ROLES

@@ -99,6 +99,7 @@ def _get_renew_before(spec: JsonObject, lifetime: float) -> float:
 def _check_renewal_loop(
     snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Validity
 ) -> Iterator[Finding]:
+    """Report very early renewal: a problem if it is immediate or exceeds an ACME rate limit, otherwise a warning."""
     references = snapshot.derived(ReferenceIndex).of.get(ref, ())
     issuer = next((reference.target for reference in references if reference.role == "issuer"), None)
     issuer_spec = mapping_or_empty(snapshot.get(issuer), "spec") if issuer else {}
@@ -109,11 +110,11 @@ def _check_renewal_loop(
         is_acme and "staging" not in server and (renews_very_early or "letsencrypt.org" in server)
     )
     exceeds_rate_limit = is_rate_limited and renewal_interval < _MIN_RENEWAL_INTERVAL_SECONDS
-    loops = renews_very_early and renewal_interval <= _IMMEDIATE_RENEWAL_SECONDS
-    # A private CA has no rate limit, and daily renewal may be intended.
+    renews_immediately = renews_very_early and renewal_interval <= _IMMEDIATE_RENEWAL_SECONDS
+    # A private CA has no rate limit and daily renewal may be intended, so allow it if the issuer is known.
     if not (
         exceeds_rate_limit
-        or loops
+        or renews_immediately
         or (renews_very_early and renewal_interval <= (_HOUR if issuer_spec else _DAY))
     ):
         return
@@ -130,7 +131,7 @@ def _check_renewal_loop(
         remediation=f"Remove its {field}, so that the certificate is renewed after two thirds of its lifetime."
         if field
         else "",
-        level="problem" if exceeds_rate_limit or loops else "warning",
+        level="problem" if exceeds_rate_limit or renews_immediately else "warning",
         latent=True,
         aside=True,
     )
@@ -139,14 +140,14 @@ def _check_renewal_loop(
 def _check_reissue_rate(
     snapshot: Snapshot, ref: Ref, certificate: JsonObject, period: _Validity
 ) -> Iterator[Finding]:
-    """Report a Certificate that has more revisions than renewals and edits explain.
+    """Report a just-issued Certificate that has more revisions than its edits and twice its renewals explain.
 
     Each issuance increments the revision. Each edit increments the generation and explains one issuance.
     """
     revision = mapping_or_empty(certificate, "status").get("revision")
     if (
         not (isinstance(revision, int) and get_creation_time(certificate))
-        or period.age > _BACKDATED_SECONDS + _HOUR
+        or period.age > _BACKDATED_SECONDS + _HOUR  # not issued within the last hour
     ):
         return
     age = snapshot.age(get_creation_time(certificate))

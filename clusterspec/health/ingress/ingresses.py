@@ -249,6 +249,7 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     class_was_removed = _was_class_removed(snapshot, manifest)
     if has_default and list_status_addresses(manifest) and not (confirmed or class_was_removed):
         return
+    # The finding is a problem if `confirmed`, a warning if only `likely`, and otherwise only a suspect.
     likely = confirmed or (class_was_removed and not has_default)
     explanation = (
         "the default IngressClass applies only to new Ingresses"

@@ -144,6 +144,7 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
                 continue
             listener_hostname = str(declared.get("hostname") or "")
             for name in hostnames or [""]:
+                # Intersect the route's hostname with the listener's: take the more specific one, or "" if disjoint.
                 if (
                     host := name
                     if matches_gateway_hostname(listener_hostname, name)

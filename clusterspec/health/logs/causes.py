@@ -128,29 +128,30 @@ class ContainerLog:
         `symptom` is the finding for the failing container. `server_fails` means that its probe gets a 5xx response,
         which suggests an unavailable backend.
         """
-        snapshot, errors = self.snapshot, replace(self, text=self.last_errors())
+        snapshot, error_log = self.snapshot, replace(self, text=self.last_errors())
         key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
         possible_causes, called = (
-            list(messages.find_unreachable_services(snapshot, errors.text, self.pod.namespace)),
+            list(messages.find_unreachable_services(snapshot, error_log.text, self.pod.namespace)),
             self.list_called_services(),
         )
         backend_unavailable = server_fails or messages.NO_CONNECTION.search(key_line)
+        # Suspect the Services in the container's settings if it hangs, or if the log does not name the backend.
         if hangs or (not possible_causes and backend_unavailable and not self._names_external_host(key_line)):
             possible_causes += (service for service in called if hangs or service in snapshot.objects)
         level: Level = "warning" if symptom.young else symptom.level
-        proven_findings = [*errors.find_rbac_denials(level), *errors.find_full_pvcs(level)]
-        for quote in replace(self, text=errors.text or key_line).quote_tail():
+        proven_findings = [*error_log.find_rbac_denials(level), *error_log.find_full_pvcs(level)]
+        for quote in replace(self, text=error_log.text or key_line).quote_tail():
             proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
             if not rights.FORBIDDEN_PATTERN.search(quote.text):
                 proven_findings += subjects.find_misdirected_bindings(snapshot, self.pod, quote, level)
-        unresolved = bool(messages.DNS_FAILURE.search(errors.text))
-        if unresolved or hangs:
-            proven_findings += errors.find_missing_services(
+        has_dns_failure = bool(messages.DNS_FAILURE.search(error_log.text))
+        if has_dns_failure or hangs:
+            proven_findings += error_log.find_missing_services(
                 [service for service in possible_causes if snapshot.lacks(service)], called
             )
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
-            symptom = self._add_custom_dns(symptom, name_servers, possible_causes if unresolved else ())
-        elif unresolved:
+            symptom = self._add_custom_dns(symptom, name_servers, possible_causes if has_dns_failure else ())
+        elif has_dns_failure:
             possible_causes += messages.find_dns_services(snapshot)
         yield replace(
             symptom,

@@ -40,7 +40,11 @@ def find_key_line(log: str) -> str:
 
 
 def find_raw_key_line(log: str) -> str:
-    """Return the line that best explains a failure, exactly as it was logged."""
+    """Return the line that best explains a failure, exactly as it was logged.
+
+    In order of preference: a "Caused by" line, a panic, a fatal line, an exception, a retried error, any other error,
+    a complaint about a command-line option, and the last line.
+    """
     texts = _strip_stack_frames(log)
     errors = _last_failure(texts)
     for is_match in (_entries.CAUSED_BY.match, _PANIC.match):
@@ -75,36 +79,37 @@ def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
     )
     last = len(entries) - 1
     key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
-    ranks: dict[int, tuple[int, bool, bool]] = {}
+    ranks: dict[int, tuple[int, bool, bool]] = {}  # by entry index: (first reason to show it, *vagueness)
     for index, entry in enumerate(entries):
         text, level = " ".join(entry), lines.parse_level(entry[0])
         is_near = min(abs(index - key_index), last - index) <= _NEARBY_ENTRIES
         has_keyword = not all(_rank_vagueness(levels.without_zero_counts(text[:_MAX_LINE_LENGTH])))
-        conditions = (
-            index == key_index and (has_exited or bool(errors)),
-            not errors.isdisjoint(entry) and level != "warning",
-            not errors.isdisjoint(entry),
-            is_near and has_exited and not level and (index > key_index or not errors),
-            is_near
+        reasons = (  # the reasons to show an entry, best first
+            index == key_index and (has_exited or bool(errors)),  # the key line
+            not errors.isdisjoint(entry) and level != "warning",  # an error of the last failure
+            not errors.isdisjoint(entry),  # a warning of the last failure
+            is_near and has_exited and not level and (index > key_index or not errors),  # the final output
+            is_near  # a nearby warning or failure keyword
             and (level == "warning" or has_keyword)
             and not origins.is_excused(text[:_MAX_LINE_LENGTH]),
+            # the line before an unrecognized key line
             has_exited and not level and index == key_index - 1 and not lines.match_rule(key_line),
         )
-        if any(conditions):
-            ranks[index] = (conditions.index(True), *_rank_vagueness(text))
+        if any(reasons):
+            ranks[index] = (reasons.index(True), *_rank_vagueness(text))
     # Among duplicate entries, keep the best-ranked one, and then the latest.
     distinct = {
         _NUMBERS_AND_IDS.sub("", " ".join(entries[index])): index
         for index in sorted(ranks, key=lambda index: (-ranks[index][0], index))
     }
     # Among equally good entries, the first error tends to be the cause, and the last ones its consequences.
-    first = min((index for index in distinct.values() if ranks[index][0] == 1), default=None)
-    best = sorted(distinct.values(), key=lambda index: (ranks[index], index != first, -index))
+    first_error_index = min((index for index in distinct.values() if ranks[index][0] == 1), default=None)
+    best = sorted(distinct.values(), key=lambda index: (ranks[index], index != first_error_index, -index))
     return [entries[index] for index in sorted(best[:_SHOWN_ENTRIES])]
 
 
 def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
-    """Whether an error that is retried explains a failure better than the log's last severe errors."""
+    """Whether no final or known error competes with a retried one. Connection failures yield to a specific error."""
     is_specific = not origins.is_connection_failure(retried_error)
     final_lines = texts[-_SAME_FAILURE_LINES:]
     return all(

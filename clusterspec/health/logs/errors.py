@@ -40,7 +40,7 @@ JOB_HIDES_ERROR = Rule(
 )
 
 Occurrences = Sequence[Line]
-"""The occurrences of one error."""
+"""The occurrences of one error, oldest first. An excerpt keeps more than one only if the error is ongoing."""
 
 # psql: error: connection refused, retrying    Fatal: repository master key and config already initialized
 _EXPECTED_BY_SCRIPT = re.compile(
@@ -67,7 +67,7 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             elif _is_relevant(snapshot, log.pod, text):
                 errors.append(occurrences)
         severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
-        if workload in failures:
+        if workload in failures:  # already reported as failing: add only unrelated errors
             yield from _check_other_errors(snapshot, log, errors, failures[workload])
         elif is_ready(pod) and (
             recurring_errors := [occurrences for occurrences in errors if len(occurrences) > 1]
@@ -99,7 +99,7 @@ def find_last_logged_errors(snapshot: Snapshot, pod: Ref) -> Finding | None:
     logs = [(log, errors) for log, errors in logs if errors]
     if not logs:
         return None
-    log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)
+    log, errors = max(logs, key=lambda pair: pair[1][0][-1].at)  # the log with the latest error
     recent = [
         occurrences for occurrences in errors if snapshot.age(occurrences[-1].at) < _RECENT_ERROR_SECONDS
     ]
@@ -168,13 +168,13 @@ def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrence
             )
     # Skip controllers: they do not log successful retries, so their last error may be resolved.
     elif not controllers.is_cluster_controller(snapshot, log.pod):
-        states = (
+        significances = (
             final_errors.explain_significance(snapshot, log.pod, occurrences[-1])
             for occurrences in final_error_groups
         )
-        if state := next(filter(None, states), ""):
+        if significance := next(filter(None, significances), ""):
             yield from confirmations.add_implicated_findings(
-                snapshot, log, _build_finding(snapshot, log, final_error_groups, state)
+                snapshot, log, _build_finding(snapshot, log, final_error_groups, significance)
             )
 
 

@@ -115,7 +115,7 @@ class _ExcerptReader:
     def answer(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
-        tail, evidence_lines, errors, ends_in_error, failure = "", [""], "", False, None
+        tail, evidence_lines, errors, ends_in_error, read_error = "", [""], "", False, None
         try:
             if run.pod in k8up.find_latest_backup_pods(self._snapshot):
                 return Log(
@@ -129,8 +129,9 @@ class _ExcerptReader:
             if run in self._working and now:
                 evidence_lines[0], errors, ends_in_error = self._read_healthy(run.pod, read, now)
             elif run in self._working:
-                evidence_lines[0], failure = self._read_without_timestamps(run.pod, read)
+                evidence_lines[0], read_error = self._read_without_timestamps(run.pod, read)
             if run in self._working and (ports := self._undeclared_ports.get(run.pod)):
+                # A startup message may show that the server listens on a targetPort that the pod does not declare.
                 startup_log = sanitize_text(read(**_STARTUP_LOG_OPTIONS))
                 announcements = [
                     *filter(
@@ -144,13 +145,14 @@ class _ExcerptReader:
                     read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
                 )
         except NotRead as error:
-            failure = error
+            read_error = error
+        # A failing container keeps the tail of its log; any other keeps only the lines that checks use as evidence.
         text = tail if run in self._failing else "\n".join(evidence_lines).strip()
-        return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), failure
+        return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), read_error
 
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
         """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
-        if not is_ready(self._snapshot.get(pod)):
+        if not is_ready(self._snapshot.get(pod)):  # a Job's pod that has succeeded
             log_tail = read(timestamps="true", **_JOB_LOG_OPTIONS)
             return (
                 loglines.find_omitted_data_line(loglines.parse_timestamped(log_tail)),

@@ -69,12 +69,12 @@ _FAILED_ATTEMPT = re.compile(
 )
 _QUERY = re.compile(r"\?[\w.%-]+=[^\s\"\\]*")
 """A query string in an access log, which may contain credentials."""
-_NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
+_NUMBERS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")  # numbers, addresses and hexadecimal IDs
 _MIN_OCCURRENCES = 5
 """Minimum occurrences of an ongoing error. It must also outlast the grace period and still be recurring."""
 _MIN_ONGOING_SECONDS = int(ERROR_LOGGED.grace)
 _SLOW_RETRY_SECONDS = 1800
-_OVERDUE_SECONDS = 10
+_OVERDUE_SECONDS = 10  # tolerance for the interval between two occurrences
 _BACKOFF_FACTOR = 3
 _MAX_LINES_PER_ERROR = 5
 """At least one in this many lines must be an error, because busy healthy programs log errors too."""
@@ -272,7 +272,6 @@ def _select_last_outage(occurrences: list[Line]) -> list[Line]:
 
 
 def _is_backoff(gaps: Sequence[float]) -> bool:
-    """Whether the last gaps grow like a retry backoff."""
     return len(gaps) >= _MIN_OCCURRENCES - 1 and all(
         earlier < later <= _BACKOFF_FACTOR * earlier
         for earlier, later in pairwise(gaps[1 - _MIN_OCCURRENCES :])
@@ -307,6 +306,7 @@ def find_ongoing_errors(
 
 
 def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
+    """Yield the errors that have lasted long enough, are still recurring, and make up enough of the log."""
     errors = _index_errors(lines)
     for indexes in errors:
         # Count a burst within one second as a single occurrence.
@@ -316,10 +316,11 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
         is_slow_retry = operator and _is_slow_retry(gaps)
         if not is_slow_retry and (len(occurrences) < _MIN_OCCURRENCES or sum(gaps) < _MIN_ONGOING_SECONDS):
             continue
-        expected_gap = (
+        expected_gap = (  # a backoff multiplies each gap by the same factor
             gaps[-1] ** 2 / gaps[-2] if _is_backoff(gaps) and not operator else statistics.median(gaps)
         )
         is_still_recurring = (now - occurrences[-1].at).total_seconds() <= expected_gap + _OVERDUE_SECONDS
+        # The program has moved on if more lines follow the error than ever separated two of its occurrences.
         recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
         error_line_count = sum(index >= indexes[0] for error in errors for index in error)
         is_frequent = _MAX_LINES_PER_ERROR * error_line_count >= len(lines) - indexes[0]

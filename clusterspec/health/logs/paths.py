@@ -102,14 +102,14 @@ class LogPathMatcher:
                 yield from ((first.start(), name) for name in names if name in self._pods)
 
     def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
-        """Score a path for one container; "" means the pod's only one. `start` is the pod name's offset."""
+        """Mask the known names around the pod name at `start`, then score the rest. A "" container is the only one."""
         ref, specs = ref_of(pod), filter_mappings(mapping_or_empty(pod, "spec").get("containers"))
         before = path[:start]
         known_names = (ref.name, container, ref.namespace, mapping_or_empty(pod, "metadata").get("uid") or "")
         after, name_counts = _mask_names(path[start + len(ref.name) :], known_names)
         if not (name_counts[container] if container else len(specs) == 1):
             return None
-        name_counts[container] -= 1
+        name_counts[container] -= 1  # the container may have the same name as the namespace
         prefix, prefix_name_counts = _mask_names(_FIELD_END.split(before)[-1], (ref.namespace,))
         in_namespace = (
             name_counts[ref.namespace] > 0
@@ -123,16 +123,18 @@ class LogPathMatcher:
         fields = _FIELD.findall(_NAME_PLACEHOLDER + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
         unexplained = [field for field in fields if not _is_filler(field)]
         if (
-            previous is None
+            previous is None  # neither the current nor the previous container instance
             or _NOT_A_COMPLETE_LOG.search(prefix + after)
             or "describe" in before.rpartition("/")[2]
-            or any(_NAME_PLACEHOLDER in field for field in unexplained)
-            or not (_is_filler(prefix) or _GENERATED.search(ref.name))
+            or any(_NAME_PLACEHOLDER in field for field in unexplained)  # a name is part of a longer name
+            or not (_is_filler(prefix) or _GENERATED.search(ref.name))  # the tail of another pod's name
+            # Unknown text is tolerated only in a path that names the container and says "log".
             or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
             or not (container or is_log_path(path))
         ):
             return None
         length = len(ref.name) + len(container) + bool(container)
+        # Prefer the least unknown text, then a path with the namespace, then no unknown prefix, then the longest names.
         penalties = (len(unexplained), not in_namespace, not _is_filler(prefix), -length)
         return Match(penalties, Run(ref, container or specs[0]["name"], previous))
 

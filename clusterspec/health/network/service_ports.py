@@ -68,7 +68,6 @@ def _get_target_port(port: JsonObject) -> Port:
 
 
 def _get_port_aliases(declared: JsonObject) -> set[Port]:
-    """Return a container port by its number and by its name."""
     return {
         (declared[key], declared.get("protocol", "TCP"))
         for key in ("containerPort", "name")
@@ -138,7 +137,7 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
     return ports_by_pod
 
 
-def _is_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bool:
+def _is_announced_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bool:
     """Whether the log of the pod, or of one of its replicas, says that it listens on the port."""
     pods = snapshot.derived(PodIndex)
     workload = pods.top(ref_of(pod))
@@ -156,7 +155,7 @@ def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port)
         return True
     if isinstance(number, str) or any(number == other for other, _ in declared):
         return False
-    if _is_in_settings(snapshot, namespace, pod, number) or _is_in_log(snapshot, pod, number):
+    if _is_in_settings(snapshot, namespace, pod, number) or _is_announced_in_log(snapshot, pod, number):
         return True
     unread = any(
         config_map not in snapshot.objects and not snapshot.lacks(config_map)
@@ -198,6 +197,7 @@ class ServicePortChecker:
             yield from self._check_scrape_annotation(port)
 
     def _check_port(self, port: JsonObject) -> Iterator[Finding]:
+        """Report a selector that matches pods with and without the port, else a wrong protocol or a missing port."""
         target = _get_target_port(port)
         port_checks = [(workload, pod, self._has_port(pod, target)) for workload, pod in self._pods]
         with_port = {workload for workload, _, has_port in port_checks if has_port}
@@ -285,12 +285,13 @@ class ServicePortChecker:
     def _build_missing_port_finding(
         self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool
     ) -> Finding:
+        """Build the finding. It is only a suspect if the port may exist after all, or if it is optional."""
         by_name = isinstance(_get_target_port(port)[0], str)
         another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
         is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
         reported = certain and not (is_optional_port and (len(self._ports) > 1 or not by_name))
-        unreached = any(
+        has_unused_port = any(
             not self._is_targeted(pod, _get_port_aliases(declared)) for declared in _list_main_ports(pod)
         )
         return Finding.of(
@@ -303,7 +304,7 @@ class ServicePortChecker:
             f"if the application does listen on {_get_target_port(port)[0]}.",
             check=None if reported else "other",
             level="problem"
-            if by_name or (certain and (unreached or self._is_meant_for(port, pod)))
+            if by_name or (certain and (has_unused_port or self._is_meant_for(port, pod)))
             else "warning",
             related=(workload,),
             needed_by=self._needed_by(port),

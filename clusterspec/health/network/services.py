@@ -318,6 +318,7 @@ class Service:
         """Whether the selector was probably intended for this pod.
 
         All components of a release share some labels, so only application and component labels tell them apart.
+        If the pod and the selector share no such key, the pod qualifies unless a Service already selects it.
         """
         selector, pod_labels = get_mapping(self.spec, "selector"), labels_of(self.snapshot.get(pod))
         similarities = [
@@ -352,6 +353,7 @@ class Service:
         return [ref for ref in workloads if (ref.namespace, ref.name) == (self.ref.namespace, self.ref.name)]
 
     def _report_unmatched_selector(self) -> Finding:
+        """Report a selector that matches nothing, and name the closest pod. A long-unused Service is only a warning."""
         snapshot, selector = self.snapshot, get_mapping(self.spec, "selector")
         message, related, selects_by_role = (
             f"no pod has the labels {_format_labels(selector)}",
@@ -372,7 +374,7 @@ class Service:
             template_labels = labels_of(get_pod_template(snapshot.get(workload)))
             selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
         owners = get_list(snapshot.get(self.ref), "metadata", "ownerReferences")
-        optional = (
+        may_be_intended = (
             selects_by_role
             or owners
             or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
@@ -393,7 +395,7 @@ class Service:
             message,
             *client_errors[-1:],
             remediation=leftover_advice if is_leftover else None,
-            check="other" if optional and not self._is_used() else None,
+            check="other" if may_be_intended and not self._is_used() else None,
             level="warning" if is_leftover else None,
             since=since,
             related=related,

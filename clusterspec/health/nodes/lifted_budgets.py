@@ -22,6 +22,7 @@ from clusterspec.kube.fields import labels_of
 
 _LONGHORN = "longhorn.io"
 _RECONCILE_ANNOTATION = "cnpg.io/reconciliationLoop"
+# Values of Longhorn's node-drain-policy. With any other value, a volume's last healthy replica blocks the drain.
 _EVICTS_ALL, _EVICTS_LAST_REPLICA = "block-for-eviction", "block-for-eviction-if-contains-last-replica"
 _ALLOWS_ALL, _ALLOWS_STOPPED = "always-allow", "allow-if-replica-is-stopped"
 
@@ -156,7 +157,7 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
     nodes_with_pdb = {
         _get_instance_manager_node(item) for item in snapshot.all("PodDisruptionBudget", namespace)
     } - {""}
-    other_nodes = {
+    other_nodes = {  # the other schedulable nodes on which Longhorn runs
         name for name in nodes_with_pdb - {node} if _is_schedulable(snapshot, Ref("Node", "", name))
     }
     replicas = defaultdict[str, list[JsonObject]](list)

@@ -130,11 +130,12 @@ def _is_down(snapshot: Snapshot, ref: Ref, status: CurrentStatus) -> bool:
 
 
 def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_FailedCondition]:
+    """Yield the failing conditions, except outdated ones and those that do not matter while the object is Ready."""
     generation = mapping_or_empty(item, "metadata").get("generation")
     all_conditions = [
         (part, status_condition) for part in status.parts for status_condition in part.conditions()
     ]
-    current = {
+    current = {  # the conditions written for the current generation
         (part.path, get_condition_type(status_condition))
         for part, status_condition in all_conditions
         if _matches_generation(generation, status_condition)
@@ -164,7 +165,6 @@ def _predates_generation(generation: object, status_condition: JsonObject) -> bo
 
 
 def _is_from_removed_parent(item: JsonObject, part: Part) -> bool:
-    """Whether a route status entry is left over from a parent that is no longer in the spec."""
     parents = [
         parent.get("name") for parent in filter_mappings(mapping_or_empty(item, "spec").get("parentRefs"))
     ]
@@ -233,6 +233,7 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedConditio
 def _report_object(
     snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_FailedCondition]
 ) -> Finding:
+    """Report the first failing condition, and complete a vague message from other status fields or an Event."""
     item, first = snapshot.get(ref), failing[0]
     status_condition = first.condition
     since = str(status_condition.get("lastTransitionTime") or "")
@@ -250,6 +251,7 @@ def _report_object(
         message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
     is_retrying = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
     in_progress = polarity.is_under_way(status_condition) and not is_retrying
+    # While Flux retries, the condition reports only progress, and the error is in the last Event.
     if is_retrying and polarity.is_under_way(status_condition):
         reason, message = str(events[0].get("reason")), event_message
     elif event_message not in message and len(message) < _SHORT_MESSAGE_LENGTH:

@@ -61,6 +61,7 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
     """
     item, parent = snapshot.get(ref), get_owner(snapshot, ref)
     parent_item = snapshot.get(parent) if parent else {}
+    # A Certificate's failed request is obsolete once the Certificate is Ready and no issuance is under way.
     if parent_item.get("kind") == "Certificate" and not get_condition(parent_item, "Issuing"):
         return is_condition_true(parent_item, "Ready")
     if (
@@ -73,6 +74,7 @@ def is_history(snapshot: Snapshot, ref: Ref) -> bool:
 
 
 def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
+    """Whether a later run of the same series exists, or a one-off task ended long enough ago."""
     item = snapshot.get(ref)
     series = _get_series_key(snapshot, ref)
     if series and snapshot.derived(_index_latest_starts)[series] > _read_start_time(item):

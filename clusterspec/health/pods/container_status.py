@@ -125,11 +125,11 @@ class ContainerStatus:
         is_long_running = not self._is_task and not self.is_init
         if (
             not termination
-            or not (termination.get("exitCode") or is_long_running)
+            or not (termination.get("exitCode") or is_long_running)  # a task or init container succeeded
             or not self._ended_by_itself()
         ):
             return False
-        since_end, lifetime = (
+        since_end, last_run_seconds = (
             self.snapshot.age(termination.get("finishedAt")),
             restarts.get_run_seconds(termination),
         )
@@ -137,11 +137,12 @@ class ContainerStatus:
         if termination.get("reason") == "OOMKilled":
             return is_down or since_end < _HOUR_SECONDS
         if is_down:
-            return lifetime < _HOUR_SECONDS and (
+            return last_run_seconds < _HOUR_SECONDS and (
                 bool(termination.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
             )
+        # The current run proves recovery once it has lasted twice as long as the previous run.
         uptime = min(since_end, self.snapshot.age(self._started))
-        if lifetime >= _HOUR_SECONDS or uptime >= max(_SETTLING_SECONDS, 2 * lifetime):
+        if last_run_seconds >= _HOUR_SECONDS or uptime >= max(_SETTLING_SECONDS, 2 * last_run_seconds):
             return False
         return self._restarts >= _LOOP_RESTARTS or self._may_be_killed_again(uptime)
 
@@ -169,7 +170,7 @@ class ContainerStatus:
         """
         if self._is_recovering_from_boot():
             return True
-        if self.ended.get("reason") == "Unknown":
+        if self.ended.get("reason") == "Unknown":  # the node or its container runtime restarted
             return self.snapshot.age(self.ended.get("finishedAt")) < _MAX_BACK_OFF_SECONDS
         may_have_recovered = (
             self.status.get("ready")

@@ -61,7 +61,8 @@ def describe_memory_limit(pod: JsonObject, container: JsonObject) -> str:
 def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
     """Whether a container exited because its node, or the node's container runtime, was restarted.
 
-    `end` is the container's `terminated` state.
+    `end` is the container's `terminated` state. Unless that state or the node's Ready condition shows a restart,
+    compare the node's pods that stopped at the same time with those that kept running (the survivors).
     """
     if end.get("reason") == "Unknown":
         return True
@@ -69,12 +70,12 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     if not node.name or not end.get("finishedAt") or end.get("reason") == "OOMKilled":
         return False
     age = snapshot.age(end["finishedAt"])
-    node_changed = snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
-    if _was_stopped(end) and abs(node_changed - age) <= _CORRELATION_SECONDS:
+    node_ready_age = snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
+    if _was_stopped(end) and abs(node_ready_age - age) <= _CORRELATION_SECONDS:
         return True
     if was_stopped_before_boot(snapshot, pod, end):
         return True
-    stopped, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
+    stopped_pods, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
     for other_pod, status in _list_node_containers(snapshot, node):
         other_termination, running = get_last_termination(status), get_mapping(status, "state", "running")
         if (
@@ -88,14 +89,14 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
             _was_stopped(other_termination)
             and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _CORRELATION_SECONDS
         ):
-            stopped.add(other_pod)
+            stopped_pods.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
             survivors.add(other_pod)
     # After two reboots in a row, all runs were short. That takes more evidence, because crash loops look similar.
     if len(stopped_workloads) >= _MIN_STOPPED_WORKLOADS and not survivors:
         return True
     # The clients of one server also exit together, but then most pods on the node keep running.
-    return len(stopped) > max(1, len(survivors))
+    return len(stopped_pods) > max(1, len(survivors))
 
 
 def get_node_ready_time(snapshot: Snapshot, pod: JsonObject) -> str:
