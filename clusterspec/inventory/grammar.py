@@ -79,7 +79,7 @@ def get_type_at(place: KeyPath) -> Any:
         hint = (
             get_table_keys(bare_type)[str(step)].hint
             if is_table(bare_type)
-            else get_args(bare_type)[-is_named(bare_type)]
+            else get_args(bare_type)[-is_named(bare_type)]  # a mapping's value type, or a list's item type
         )
     return hint
 

@@ -50,6 +50,7 @@ def suggest_other_table(place: KeyPath, value: object) -> str:
         for similar_key in _find_closest(last_segment, [*_index_key_paths()], _VERY_SIMILAR)
         for path in _index_key_paths()[similar_key]
     ]
+    # A typo in this table beats an inexact match elsewhere. The last resort is a table with the value's own keys.
     if last_segment not in _index_key_paths() and suggest_similar_key(place):
         candidates = []
     candidates = candidates or _find_tables_by_keys(cast("object", value))

@@ -95,7 +95,10 @@ def _read_sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any
 def _explain_errors(
     document: Mapping[str, Any], details: list[ErrorDetails]
 ) -> tuple[set[KeyPath], list[Mistake]]:
-    """Return the paths of invalid values, and the errors."""
+    """Return the paths to remove from the document, and the errors.
+
+    Unknown keys are handled first, so that the correct spelling of a misspelt key is not also reported as missing.
+    """
     invalid_paths: set[KeyPath] = set()
     reported_paths: set[KeyPath] = set()
     mistakes: list[Mistake] = []
@@ -106,7 +109,7 @@ def _explain_errors(
         key_path = detail["loc"][:-1] if detail["loc"][-1] == _INVALID_NAME_MARKER else detail["loc"]
         if any(key_path[: len(prefix)] == prefix for prefix in reported_paths):
             continue
-        if detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"] == key_path:
+        if detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"] == key_path:  # a bad or missing value
             invalid_paths.add(find_enclosing_item(key_path))
             mistakes.append(_explain_invalid_value(document, detail))
             continue

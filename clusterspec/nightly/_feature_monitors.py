@@ -59,7 +59,7 @@ def evaluate_feature(
     Passing scenarios say nothing about those that did not run, so a partial run can only report a failure.
     """
     expected = list_scenarios(config.inventory, selector, _list_suites(config))
-    files = {f"features/{name.feature}.feature" for name in expected}
+    files = {f"features/{name.feature}.feature" for name in expected}  # the ids of invalid feature files
     recorded = [
         status
         for status in statuses
@@ -74,6 +74,7 @@ def evaluate_feature(
     if not (expected or recorded):
         reasons = [f"No scenario, feature or category is called {selector}, or its file is not valid."]
     elif not (reasons or nightly_run.scenarios) and _is_selected(config, expected):
+        # The run recorded no scenario at all, so its own first reason applies to this feature.
         reasons = [text.first_line(reason) for reason in nightly_run.reasons[:1]]
     is_complete = bool(expected) and {*map(str, expected)} <= {status.id for status in statuses}
     if not (reasons or (is_complete and recorded)):
@@ -105,10 +106,7 @@ def list_scenarios(inventory: Inventory, selector: str, searched: Sequence[Suite
 
 
 def send_test_pings(config: NightlyConfig) -> bool:
-    """Test the monitors without changing their state, and return whether all could be tested.
-
-    Raises ``NotDelivered``.
-    """
+    """Test the monitors without changing their state; return whether all could be tested. Raises ``NotDelivered``."""
     errors: list[str] = []
     tested: list[bool] = []
     for selector, monitor in select_monitors(config.inventory, config.schedule).items():

@@ -83,6 +83,7 @@ def mark_unknown(
 
 
 def _should_alert(run: Run, result: ScenarioResult, *, is_selection: bool) -> bool:
+    """Whether a scenario has its own alert. Only the user's scenarios and those of a schedule (`is_selection`) can."""
     scenario = result.scenario
     if result.verdict is Verdict.UNSUPPORTED:
         pin = run.pins.get(scenario.id)

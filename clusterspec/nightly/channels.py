@@ -104,6 +104,7 @@ class _Reporter:
             address.fingerprint: self.state.get_last_outcome(address.fingerprint) for address in addresses
         }
         changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
+        # Group the addresses by the changes that their message lists. An empty comparison sends only the outcome.
         addresses_by_changes: dict[FindingComparison[RunFinding], list[Secret]] = {}
         for address in addresses:
             findings = changes[address.fingerprint]
@@ -116,6 +117,7 @@ class _Reporter:
         failed: dict[Secret, str] = {}
         for findings, recipients in addresses_by_changes.items():
             failed |= notifications.try_notify(recipients, news.prepend_changes(nightly_run, findings))
+        # An address that failed keeps its previous state, so that it is notified after the next run.
         undelivered = {address.fingerprint for address in failed}
         kept_findings = {
             recipient: findings
@@ -196,6 +198,7 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
         if not nightly_run.maintenance:
             problems += reporter.deliver(channel, nightly_run, send)
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
+            # Nothing is due during maintenance, so a channel that was up to date must not look overdue.
             reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
     if _feature_monitors.select_monitors(config.inventory, config.schedule):
         problems += reporter.deliver(

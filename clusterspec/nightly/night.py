@@ -60,7 +60,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     """
     timer = _PhaseTimer(config.inventory.nightly.deadline, time.time() if started is None else started)
     evaluation, fault = RunEvaluation(Outcome.UNKNOWN, ()), ""
-    doubts: tuple[str, ...] = ()
+    doubts: tuple[str, ...] = ()  # reasons not to trust the scenarios that passed
     try:
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
@@ -80,6 +80,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                 and not _describe_maintenance(config, timer)
             ):
                 with timer.phase("fault"):
+                    # This doubt remains if the injection raises an exception.
                     doubts = ("The self-test with an injected fault did not finish.",)
                     fault, doubts = _run_fault_injection(config, evaluation, timer.seconds_left)
                 evaluation = _add_reasons(evaluation, doubts)
@@ -87,7 +88,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                 evaluation = _add_reasons(
                     evaluation, own_pins.write_first_pins(config, evaluation, timer.seconds_left)
                 )
-        if evaluation.outcome is not Outcome.GREEN:
+        if evaluation.outcome is not Outcome.GREEN:  # preflight errors only help to explain another problem
             evaluation = _add_reasons(evaluation, preflight_errors)
         if evaluation.run is not None:
             publication_errors = publish_reports(

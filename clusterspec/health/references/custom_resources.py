@@ -49,12 +49,12 @@ _ROLES_BY_FIELD: dict[str, ReferenceRole] = {
 _NEEDED_BY_EACH_REQUEST = frozenset(
     {"backendRefs", "parentRefs", "certificateRefs", "middlewares", "extensionRef"}
 )
-# writeConnectionSecretToRef, privateKeySecretRef
+# Fields that name an object to be written, which need not exist yet: writeConnectionSecretToRef, privateKeySecretRef
 _OUTPUT_FIELD = re.compile(
     r"(?i)privateKeySecretRef|write|publish|output|destination|toRef$|claimRef|^target"
 )
 _CLUSTER_SCOPED = frozenset({"IngressClass", "GatewayClass", "StorageClass", "Node", "Namespace"})
-_HISTORICAL_KINDS = frozenset({"CertificateRequest", "Order", "Challenge"})
+_HISTORICAL_KINDS = frozenset({"CertificateRequest", "Order", "Challenge"})  # records of past issuances
 
 
 def list_custom_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> Iterator[Reference]:
@@ -72,6 +72,7 @@ def list_custom_references(snapshot: Snapshot, ref: Ref, item: JsonObject) -> It
         if name := mapping_or_empty(spec, "tls").get("secretName"):
             yield Reference(Ref("Secret", ref.namespace, name), "its certificate", role="certificate")
         spec = {
+            # Treat Traefik's `services` as Gateway API backendRefs, so that the search below finds them.
             "routes": [
                 {**route, "backendRefs": route.get("services")}
                 for route in filter_mappings(spec.get("routes"))
@@ -128,8 +129,8 @@ def _classify_need(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject
 
 
 def _resolve_target(snapshot: Snapshot, ref: Ref, field: str, mapping: JsonObject) -> Ref | None:
-    """Return the object that a mapping names, if it is a reference."""
-    if field == "ca" and mapping.get("secretName"):
+    """Return the object that a mapping names. The field name must imply a kind, or the mapping state one."""
+    if field == "ca" and mapping.get("secretName"):  # cert-manager's CA issuer
         mapping, field = {"name": mapping["secretName"]}, "secretRef"
     elif mapping.get("type") in ("Secret", "ConfigMap"):
         mapping, field = {**mapping, "kind": mapping["type"]}, "Ref"

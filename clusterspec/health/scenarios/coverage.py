@@ -105,6 +105,7 @@ def _measure_objects(snapshot: Snapshot, check: Check) -> Coverage:
 def _explain_undecided(
     snapshot: Snapshot, check: Check, objects: Sequence[Ref], starting: dict[Ref, None]
 ) -> str:
+    """Return why the result is unknown, or "". While objects are starting, a pass needs another, healthy object."""
     if check == "services" and _lacks_all_pods(snapshot, objects):
         return "the file contains Services but not their pods or workloads"
     if not starting:
@@ -142,6 +143,7 @@ def _forbidden_kinds(snapshot: Snapshot) -> list[str]:
 
 
 def _check_access(snapshot: Snapshot, check: Check, scenario: Scenario) -> Coverage | None:
+    """Return the coverage of a scenario whose objects are out of scope or could not be listed; otherwise None."""
     if snapshot.namespace and scenario.whole_cluster:
         return Coverage("refused", f"the check is limited to the namespace {snapshot.namespace}")
     forbidden = _forbidden_kinds(snapshot)
@@ -169,7 +171,7 @@ def _select_objects(snapshot: Snapshot, scenario: Scenario) -> list[Ref]:
 
 def _explain_no_objects(snapshot: Snapshot, scenario: Scenario) -> Coverage:
     unlisted = [kind for kind in scenario.kinds if kind not in snapshot.complete]
-    if unlisted and snapshot.clock_inferred:
+    if unlisted and snapshot.clock_inferred:  # a dump, which may lack whole kinds
         return Coverage("refused", f"the file has no {scenario.noun}")
     if refused := [kind for kind in unlisted if kind in snapshot.unread]:
         return Coverage("refused", f"{_FORBIDDEN} any {join_with_and(refused)}")
@@ -245,10 +247,7 @@ def _lacks_all_pods(snapshot: Snapshot, services: Sequence[Ref]) -> bool:
 
 
 def _find_starting_objects(snapshot: Snapshot, check: Check) -> dict[Ref, None]:
-    """Return the objects that have a finding within its grace period and no confirmed problem.
-
-    Warnings do not count as problems.
-    """
+    """Return the objects with a finding within its grace period and no confirmed problem. Warnings do not count."""
     problems = (
         finding
         for finding in walk.list_confirmed_findings(snapshot)

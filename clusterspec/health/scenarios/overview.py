@@ -60,6 +60,7 @@ def _build_application(
 
 
 def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
+    """Yield each hostname with one of its dependency paths (a `Cause`), preferring a path that leads to a problem."""
     pods = snapshot.derived(PodIndex)
     for host, causes in snapshot.derived(outages.map_hosts_to_causes).items():
         cause = min(causes, key=lambda cause: _look_up_state(cause, states) != "problem")
@@ -81,6 +82,7 @@ def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
 
 
 def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]:
+    """Yield each workload with its worst state. A problem is "down" if no desired pod is ready, or else "failing"."""
     pods = snapshot.derived(PodIndex)
     causes: dict[Ref, list[Cause]] = {}
     for finding in walk.list_confirmed_findings(snapshot):

@@ -44,8 +44,8 @@ def evaluate_scenario(
     accepted: dict[Finding, str] = {}
     matched = set[str]()
     for finding in select_findings(snapshot, check):
-        first = explain(snapshot, finding)
-        for cause in (first, *first.others):
+        main_cause = explain(snapshot, finding)
+        for cause in (main_cause, *main_cause.others):
             root = cause.finding or finding
             chain = apply_acceptances((*cause.symptoms, root), acceptances, today)
             accepted.update(chain.accepted)
@@ -54,7 +54,7 @@ def evaluate_scenario(
                 root.rule is SCALED_TO_ZERO and f"{root.object.namespace}/{root.object.name}" in idle
             )
             if not chain.accepted and not is_intended:
-                causes_by_root[chain.open[-1]].append(cause)
+                causes_by_root[chain.open[-1]].append(cause)  # the root, with any expired acceptance noted
     root_findings = [_summarize_root_cause(snapshot, root, causes) for root, causes in causes_by_root.items()]
     problems, warnings = _split_by_level(root_findings, snapshot.expectations)
     return Sorted(

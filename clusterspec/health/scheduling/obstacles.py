@@ -29,10 +29,7 @@ VOLUME_NODE_CONFLICT = Rule(
 )
 
 _DISPLACEMENT_WINDOW_SECONDS = 900
-"""A node that became unschedulable this shortly before a pod went Pending has displaced the pod.
-
-Eviction alone takes five minutes.
-"""
+"""A node that became unschedulable this shortly before a pod went Pending displaced it. Eviction takes 5 minutes."""
 _CLOCK_SLACK_SECONDS = 60
 _REQUIRED_AFFINITY_PATH = ("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution")
 
@@ -73,14 +70,14 @@ _SELECTOR = Obstacle(r"affinity|selector", "Correct its nodeSelector or affinity
 _TAINT = Obstacle(r"taint", "If the pod is meant for these nodes, let it tolerate their taint.")
 # 1 node(s) were unschedulable
 _UNSCHEDULABLE = Obstacle(r"unschedulable", "")
-_UNKNOWN = Obstacle("", "")
+_UNKNOWN = Obstacle("", "")  # an obstacle without a pattern is never matched in the message
 _NO_WORKER = Obstacle("", "Add a worker node, or find out why no worker accepts pods: `kubectl get nodes`")
 _UNSEEN_LABELS = Obstacle(
     "",
     "Compare its nodeSelector and affinity with the labels of the nodes: `kubectl get nodes --show-labels`",
 )
-_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)
-_NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)
+_POD_OBSTACLES = (INSUFFICIENT_RESOURCES, _SPREAD, _PORT, _POD_AFFINITY)  # depend on the other pods
+_NODE_OBSTACLES = (_SELECTOR, _TAINT, _UNSCHEDULABLE)  # can be verified from the Node objects
 _OBSTACLES_BY_PRIORITY = (UNBOUND_PVC, *_POD_OBSTACLES, _UNKNOWN, VOLUME_AFFINITY, *_NODE_OBSTACLES)
 """Obstacles, most informative first.
 
@@ -109,7 +106,11 @@ class Verdict:
 def explain_unschedulable(
     snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str
 ) -> Verdict:
-    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
+    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending.
+
+    If the Node objects show that no node fits, they supply the obstacle. If a node fits, the message does, unless the
+    fitting nodes are too small even when empty. Without nodes, or for an unbound PVC, only the message is used.
+    """
     reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
     obstacle = reasons[0][0]
     node_count_match = _COUNTED_NODES.search(message)
@@ -165,7 +166,7 @@ def _explain_from_message(spec: JsonObject, reasons: Sequence[tuple[Obstacle, st
 
 
 def _parse_reasons(message: str) -> list[tuple[Obstacle, str]]:
-    """Return the parts of the scheduler's message, most informative first.
+    """Return each part of a scheduler message like this one as (obstacle, text), most informative first.
 
     0/4 nodes are available: 1 node(s) were unschedulable, 3 Insufficient memory. preemption: 0/4 nodes are …
     """
@@ -274,7 +275,7 @@ class _Nodes:
         alternatives = self.usable - without_volume
         only_reserved = self.reserved.issuperset(self.eligible)
 
-        def is_needed(ref: Ref, time: str) -> bool:
+        def is_only_option(ref: Ref, time: str) -> bool:
             is_cordon = self._state(ref) == "cordoned"
             if ref in self.reserved:
                 # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
@@ -287,7 +288,7 @@ class _Nodes:
         return [
             ref
             for ref, time in self.unschedulable.items()
-            if is_needed(ref, time)
+            if is_only_option(ref, time)
             or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _DISPLACEMENT_WINDOW_SECONDS
         ]
 

@@ -96,6 +96,7 @@ def explain_unscheduled_pod(
 def _report_unprocessed_pod(
     snapshot: Snapshot, workload: Ref, ref: Ref, pod: JsonObject
 ) -> Iterator[Finding]:
+    """Report a pod without a PodScheduled condition, and the default scheduler if it has processed no later pod."""
     spec, since = get_mapping(pod, "spec"), get_creation_time(pod)
     within_grace = snapshot.age(since) < NOT_SCHEDULED.grace
     scheduler = spec.get("schedulerName") or _DEFAULT_SCHEDULER

@@ -97,6 +97,7 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
     """Report workloads whose pods could not be rescheduled.
 
+    For each workload, the simulation removes the running pods and places all replicas again, then any surge pod.
     If a taint on a pod's current node is the cause, that node is reported instead.
     """
     if snapshot.namespace or not snapshot.of("Node"):
@@ -106,7 +107,7 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
     cluster = SimulatedCluster(
         snapshot.derived(without_test_objects), returning={node.name for node in snapshot.of("Node")}
     )
-    stranded = defaultdict[tuple[str, str], list[Ref]](list)
+    stranded = defaultdict[tuple[str, str], list[Ref]](list)  # workloads by (node, taint)
     for workload, template in snapshot.derived(pod_templates).items():
         if not _can_be_simulated(snapshot, workload, template):
             continue

@@ -26,9 +26,10 @@ _DISABLED = "the rule is disabled"
 def suppress_causes(
     scenario: Scenario, expectations: Expectations, acceptances: Sequence[Acceptance], today: date
 ) -> Scenario:
-    """Return the scenario with its disabled and accepted causes marked.
+    """Return the scenario with a justification in `Cause.accepted` for each disabled or accepted cause.
 
-    If the scenario still fails for another reason, these causes move from ``diagnosis`` to ``accepted``.
+    If they explain the whole failure, these causes stay in ``diagnosis``, which makes it a known failure. If the
+    scenario still fails for another reason, they move to ``accepted``.
     """
     if not (scenario.verdict.red and (expectations.disabled or acceptances)):
         return scenario
@@ -69,12 +70,12 @@ def _list_objects(cause: Cause, scenario: Scenario) -> list[str]:
 
 
 def _make_implicit_cause(scenario: Scenario) -> Cause | None:
-    """Return a cause for a failed step that neither declares a rule nor has a confirmed cause."""
+    """Return a placeholder cause, so that a failure without a rule or a confirmed cause can be accepted too."""
     errors = "\n".join(step.error for step in scenario.steps)
-    has_rule = any(
+    has_named_cause = any(
         not cause.suspect or f"{cause.object}: {cause.reason}" in errors for cause in scenario.diagnosis
     )
-    if scenario.verdict is not Verdict.FAIL or has_rule:
+    if scenario.verdict is not Verdict.FAIL or has_named_cause:
         return None
     slug = "" if scenario.diagnosis else scenario.root
     return Cause(

@@ -144,7 +144,7 @@ class _Reader:
     def add(self, name: str, packed: Stream, depth: int) -> None:
         """Add a file. `depth` is the number of archive and compression layers around it."""
         stream = streams.decompress_stream(packed)
-        if stream is not packed and depth <= _MAX_DEPTH:
+        if stream is not packed and depth <= _MAX_DEPTH:  # it was compressed
             self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
             return
         head = packed.peek(_HEAD_BYTES)
@@ -160,6 +160,7 @@ class _Reader:
         else:
             self._add_text(name, stream)
         self._unpacked_bytes += packed.tell() if name and depth > 1 else 0
+        # Documents have priority: drop the most recently added log tails to stay within the limit.
         while self.files.texts and self._document_bytes + self._text_bytes > self._limit:
             last, content = self.files.texts.popitem()
             self._text_bytes -= len(content)

@@ -28,6 +28,7 @@ _ERROR = re.compile(
     r"(?m)^(?:[Ee]rror: |Error from server|Unable to connect to the server|The connection to the server |\^C).*"
 )
 _HARMLESS_ERROR = re.compile(r"\(NotFound\)|doesn't have a resource type")
+# The first line that looks like JSON or YAML decides the format.
 _FIRST_SYNTAX = re.compile(
     r'(?m)^[ \t]*(?:(?P<json>\{(?!\{)|\[[\[\s]*(?:["{\]]|\Z)|"\w+": .*[,{\[]$)|---|- |[a-z]\w*:(?:\s|\Z))'
 )
@@ -38,7 +39,8 @@ _JSON_ITEMS = re.compile(r'"items"\s*:\s*\[')
 _JSON_COMMA = re.compile(r"\s*,?\s*")
 _MAX_ERRORS = 20
 """Limits recovery attempts, because each JSON error rescans the preceding text."""
-_TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")
+_TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")  # `---`, or an unindented key
+# An unindented line that is not a YAML key, list item or comment.
 _FOREIGN_LINE = re.compile(r"(?m)^(?![\s#]|-(?:\s|\Z)|[a-z]\w*:(?:\s|\Z)).+")
 _YAML_ITEMS = re.compile(r"(?m)(?:^items:[ \t]*\n|\A)(?:[ \t]*(?:#.*)?\n)*(?=( *)- )")
 _ALIAS = re.compile(r"[:\[,-] *\*\w")
@@ -104,6 +106,7 @@ def parse_json_documents(text: str) -> Iterator[Any]:
 
 
 def _parse_json(text: str, parsed: Parsed) -> None:
+    """Decode one document after another. After an error, keep the list's intact items and resume on the next line."""
     decoder, end, errors = json.JSONDecoder(object_hook=PodFieldDeduplicator()), 0, 0
     while (next_char := _NON_WHITESPACE.search(text, end)) and errors < _MAX_ERRORS:
         start = next_char.start()
@@ -172,7 +175,7 @@ def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
     """Yield each YAML document and whether it is the last. Also split outputs appended without `---`."""
     start, first_key = 0, ""
     for line in _TOP_LEVEL.finditer(text):
-        if not line[1] or line[1] == first_key:
+        if not line[1] or line[1] == first_key:  # a repeated first key starts the next output
             yield text[start : line.start()], False
             start, first_key = line.start() if line[1] else line.end(), ""
         first_key = first_key or line[1] or ""
@@ -208,9 +211,10 @@ def _is_truncated(document: Any, text: str) -> bool:
     """Whether valid YAML is truncated. kubectl sorts keys, so a list's kind and a status come last."""
     last = mapping_or_empty(document)
     if isinstance(items := last.get("items"), list) or "items" in last:
-        if [*last] == ["apiVersion", "items"] and items != []:
+        if [*last] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
             return True
         last = mapping_or_empty(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
+    # The last object is truncated if it ends before its name, or comes from a cluster but lacks its status.
     metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
     if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
         return "items" in mapping_or_empty(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}

@@ -71,7 +71,7 @@ class Contents:
     unread: dict[str, str] = field(default_factory=dict[str, str])
     logs: dict[Run, str] = field(default_factory=dict[Run, str])
     errors: dict[str, str] = field(default_factory=dict[str, str])
-    parsed: dict[str, Parsed] = field(default_factory=dict[str, Parsed])
+    parsed: dict[str, Parsed] = field(default_factory=dict[str, Parsed])  # by file name
     dumps: set[str] = field(default_factory=set[str])
     essential: set[str] = field(default_factory=set[str])
 
@@ -153,7 +153,7 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
         rest += (text[position : start.start()], "\n" * text.count("\n", start.start(), limit))
         position = limit
     last_line = text[max(text.rfind("\n") + 1, position) :]
-    if last_line and _LOG_START.startswith(last_line[: len(_LOG_START)]):
+    if last_line and _LOG_START.startswith(last_line[: len(_LOG_START)]):  # it ends in a start marker
         return "".join((*rest, text[position : -len(last_line)])), logs_by_run, True
     return "".join((*rest, text[position:])), logs_by_run, is_truncated
 
@@ -161,6 +161,7 @@ def _split_logs(text: str) -> tuple[str, dict[Run, str], bool]:
 def _repair_nulls(name: str, text: str, parsed_documents: list[Any]) -> list[Any]:
     """Restore the empty strings and nulls that the Harvester and Longhorn collector writes as "null"."""
     has_null = '"null"' in text or "'null'" in text
+    # Recognize that collector by its paths, by "null" in a field that is never null, or by the lack of any "".
     if has_null and (
         _SUPPORT_BUNDLE_KIT_PATH.search(name) or _NEVER_NULL.search(text) or not _EMPTY.search(text)
     ):
@@ -223,7 +224,7 @@ def split_objects_and_logs(
 def _match_log_files(
     texts: Mapping[str, bytes], paths: LogPathMatcher, omissions: Omissions
 ) -> dict[Run, str]:
-    matches: list[tuple[Match, str, str]] = []
+    matches: list[tuple[Match, str, str]] = []  # (match, file name, text)
     for name, content in texts.items():
         match = paths.match(name)
         if (

@@ -33,6 +33,7 @@ class SecretMasker:
     """
 
     def __init__(self, secrets: Mapping[str, str], names: Collection[str], kept: Collection[str]) -> None:
+        # Secrets that could be ordinary words are left to `_redact_word`. `_redactor` replaces all others anywhere.
         joined_names = "\n".join(names)
         wordlike_secrets = {
             value
@@ -72,6 +73,7 @@ class SecretMasker:
         return redact_assignments(text)
 
     def _redact_word(self, match: re.Match[str]) -> str:
+        """Redact a whole word if it contains a secret outside of any public name. Existing markers are kept."""
         word = match[0]
         if word.startswith("[") or not self._secret.search(word):
             return word

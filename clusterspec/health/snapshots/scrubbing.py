@@ -91,20 +91,23 @@ _LONGEST_VALUE = 8192
 
 
 class Scrubber:
-    """Scrubs objects in place. Pass all objects to `objects`, then call `finish` once."""
+    """Scrubs objects in place. Pass all objects to `objects`, then call `finish` once.
+
+    `objects` reduces each free-form value (a "setting") and collects the secrets that it sees. A message may quote a
+    secret of any object, so messages and logs are redacted only in `finish`.
+    """
 
     def __init__(self) -> None:
         self._services: set[str] = set()
         self._names: set[str] = set()
         self._secret_names_by_value: dict[str, str] = {}
-        self._message_fields: list[tuple[Any, str | int]] = []
-        self._scrubbed_lists: dict[int, object] = {}
-        """The lists already scrubbed, by id, because pods share lists."""
-        self._scrubbed_settings: dict[str, str] = {}
-        self._kept_values: dict[str, str] = {}
-        self._queries: set[str] = set()
-        self._settings: set[str] = set()
-        self._public_names: set[str] = set()
+        self._message_fields: list[tuple[Any, str | int]] = []  # (container, key or index) of each message
+        self._scrubbed_lists: dict[int, object] = {}  # by id, because pods share lists
+        self._scrubbed_settings: dict[str, str] = {}  # a cache, by original value
+        self._kept_values: dict[str, str] = {}  # the same for fields that stay visible
+        self._queries: set[str] = set()  # query strings of probes and hooks
+        self._settings: set[str] = set()  # original values, which may contain tokens
+        self._public_names: set[str] = set()  # images and hostnames
         self._ambiguous_hosts: list[tuple[JsonObject, str, str, list[str]]] = []
         self._lookup_snapshot = Snapshot((), datetime.now(UTC), {})
 
@@ -238,6 +241,7 @@ class Scrubber:
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
+        """Collect the parts of a value that `finish` must mask. `secret` means that the value is from a Secret."""
         self._secret_names_by_value.update(
             dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name)
         )
@@ -273,6 +277,7 @@ class Scrubber:
                 )
 
     def _scrub_setting(self, name: str, value: str) -> str:
+        """Reduce a value to a marker and its addresses, as in "[redacted] //db:5432". Harmless values stay."""
         self._remember_secret(name, value, secret=False)
         if _SECRET_NAME.search(name) and "://" not in value:
             return value and REDACTED
@@ -355,7 +360,7 @@ class Scrubber:
         if (
             key in _MESSAGE_FIELDS
             or "://" in value
-            or (status_text and not value.isalnum() and value[-1:] != "Z")
+            or (status_text and not value.isalnum() and value[-1:] != "Z")  # not a word or a timestamp
         ):
             self._message_fields.append((node, key))
             return value if key in _MESSAGE_FIELDS else self._scrub_field(value)

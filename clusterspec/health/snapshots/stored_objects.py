@@ -48,10 +48,7 @@ class Listing:
 
 
 def parse_bundle_path(name: str) -> tuple[object_kinds.Kind | None, str, str]:
-    """Split the path of a support bundle file into (kind, directory, remainder).
-
-    The remainder is usually a namespace.
-    """
+    """Split a support bundle's file path into (kind, directory, remainder). The remainder is usually a namespace."""
     folder, _, namespace = name.partition(BUNDLE_RESOURCES_DIR)[2].rpartition(".")[0].partition("/")
     return object_kinds.find_by_name(folder), folder, namespace
 
@@ -68,7 +65,7 @@ def _build_listing(name: str, document: Any) -> Listing:
     entries: Any = root["items"] if has_items else document
     is_list = has_items or type(document) is list
     listing = Listing(name, is_list=is_list, whole=is_list and type(root) is not Partial)
-    version, kind = (parse_bundle_path(name)[0] or ("", ""))[:2]
+    version, kind = (parse_bundle_path(name)[0] or ("", ""))[:2]  # the default for the items
     if str(root.get("kind")).endswith("List") and root["kind"] != "List":
         version, kind = root.get("apiVersion", ""), root["kind"].removesuffix("List")
     listing.kind = qualify_kind(kind, version) if has_items else ""
@@ -129,9 +126,10 @@ def _always_has_status(item: JsonObject) -> bool:
 
 
 def drop_manifests(all_listings: Collection[Listing], omissions: Omissions) -> None:
-    """Remove the objects that have no UID, creation time or status.
+    """Remove the manifests: objects without server metadata (a UID or creation time) and without a status.
 
-    Hand-edited dumps have no UIDs or times at all. In those, only a workload without a status is a manifest.
+    A status without server metadata shows that a file was edited by hand; if such objects are at least as common as
+    intact ones, the whole dump was. There, an object is a manifest only if it lacks a status that its kind always has.
     """
     without_server_metadata = [
         (listing, item)
@@ -189,7 +187,7 @@ def infer_complete_from_paths(all_listings: Collection[Listing]) -> dict[str, se
         bundle_kind, _, namespace = parse_bundle_path(listing.file)
         if bundle_kind and listing.kind:
             complete[listing.kind].add(namespace or ALL_NAMESPACES)
-        elif not listing.items:
+        elif not listing.items:  # an empty list, whose namespace only its path can show
             path_kinds = object_kinds.find_in_path(listing.file.rpartition("/")[2])
             kind = listing.kind or next((kind.name for kind in path_kinds), "")
             kind_namespaces = [field for field in _PATH_WORD.findall(listing.file) if field in namespaces]

@@ -108,6 +108,7 @@ def _explain_multi_attach(snapshot: Snapshot, finding: Finding, pod: Ref, volume
 
 
 def _explain_driver_failure(snapshot: Snapshot, finding: Finding, pod: Ref, pvc: Ref) -> Finding:
+    """Examine the CSI attacher after an attach error, and otherwise the driver's node plugin on the pod's node."""
     driver, node = read_driver(snapshot, pvc), node_of(snapshot.get(pod))
     attachments = [ref for ref in _list_attachments(snapshot, pvc) if not _is_attached(snapshot.get(ref))]
     is_unregistered = bool(_UNREGISTERED.search(finding.message))
@@ -193,7 +194,7 @@ def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str
                 for volume in get_list(template, "spec", "volumes")
             )
             if folders := {*_PLUGIN_FOLDER.findall(" ".join(paths))} - {"kubernetes.io"}:
-                scores[ref] = (len(words) + 1) * (driver in folders)
+                scores[ref] = (len(words) + 1) * (driver in folders)  # outranks any number of shared words
             else:
                 scores[ref] = sum(word in f"{ref.namespace} {ref.name} {names}" for word in words)
     return [ref for ref, score in scores.items() if score and score == max(scores.values())]

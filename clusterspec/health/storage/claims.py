@@ -113,6 +113,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
 
 
 def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterator[Finding]:
+    """Report why a PVC is Pending, unless it is only waiting for its first pod (WaitForFirstConsumer)."""
     spec = get_mapping(pvc, "spec")
     storage_class = snapshot.get(Ref("StorageClass", "", spec.get("storageClassName") or ""))
     pods = [
@@ -161,6 +162,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation
 
     dependencies = [reference.target for reference in snapshot.derived(ReferenceIndex).of.get(ref, ())]
+    # If nothing explains the delay, trace the provisioners: the controllers that may create PersistentVolumes.
     is_unexplained = storage_class and not events and not explanation
     provisioners = (
         messages.find_controllers_by_permission(snapshot, "", "persistentvolumes", "create")
@@ -175,7 +177,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
         *(quote_event(ref, event) for event in events),
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
-        check="other" if waits_for_pod else None,
+        check="other" if waits_for_pod else None,  # it only waits for its pod to be scheduled
         related=(*dependencies, *([explanation.volume] if explanation else ())),
         because=(*dependencies, *provisioners),
         young=not notes and snapshot.age(get_creation_time(pvc)) < CLAIM_PENDING.grace,
@@ -184,10 +186,7 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
 
 
 def _explain_unbound(snapshot: Snapshot, ref: Ref, *, static: bool) -> Iterator[_Explanation]:
-    """Explain why the closest volumes do not bind to a PVC, closest first.
-
-    `static` means that no provisioner will create a volume for the PVC.
-    """
+    """Explain why volumes do not bind to a PVC, closest first. `static` means that no provisioner will create one."""
     requested_volume = node_fit.get_bound_pv(snapshot, ref)
     for volume_ref, volume in snapshot.of("PersistentVolume").items():
         is_intended = volume_ref == requested_volume or binding.get_bound_pvc(volume) == ref

@@ -232,10 +232,7 @@ def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
 
 
 def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield warnings for start errors that may still clear.
-
-    The original findings stay within their grace period, so that callers wait for the rollout.
-    """
+    """Warn about start errors that may still clear. The originals stay `young`, so callers wait for the rollout."""
     persistent = {finding for finding in findings if not finding.young}
     for finding in findings:
         if finding.rule in _RETRYABLE_START_RULES and finding not in persistent:
@@ -257,6 +254,7 @@ def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iter
 
 
 def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Iterator[Finding]:
+    """Report the first stage at which a pod fails: scheduling, CNI plugin, node, sandbox, containers or readiness."""
     pod = snapshot.get(ref)
     node, running = node_of(pod), get_mapping(pod, "status").get("phase") == "Running"
     node_ready, scheduled = (
@@ -338,6 +336,7 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
     elif any(not finding.young and finding.level == "problem" for finding in findings):
         return
     elif progress.get("reason") == "ProgressDeadlineExceeded" and not allowed_missing_pods:
+        # The deadline has passed, so warnings and findings in their grace period become problems.
         yield from (
             replace(finding, young=False, level="problem") for finding in findings if not finding.aside
         )

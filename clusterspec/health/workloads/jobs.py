@@ -116,7 +116,7 @@ def _check_cron_job(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> Itera
     jobs = _list_owned_by_age(snapshot, ref, "Job")
     findings = [*_check_unfinished_jobs(snapshot, ref, jobs), *_check_last_run(snapshot, ref, cron_job, jobs)]
     yield from findings
-    if all(finding.young for finding in findings):
+    if all(finding.young for finding in findings):  # no failure explains missing or hanging runs
         yield from [*_check_schedule(snapshot, ref, cron_job, jobs)] or _check_hung_jobs(snapshot, ref, jobs)
 
 
@@ -356,15 +356,16 @@ def is_overrun(snapshot: Snapshot, ref: Ref) -> bool:
 def _check_schedule(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
+    """Report missed starts. A running Job may prevent them, but only for a multiple of the usual run time."""
     status, usual_seconds = get_mapping(cron_job, "status"), _longest_run_seconds(snapshot, jobs)
     active = [Ref("Job", ref.namespace, job.get("name", "")) for job in get_list(status, "active")]
     running_seconds = snapshot.age(status.get("lastScheduleTime"))
     if active and running_seconds < _RUN_TIME_TOLERANCE_FACTOR * usual_seconds:
         return
     # If successful Jobs were already deleted, their run time is unknown, so this Job may not be hung.
-    comparable = usual_seconds or not status.get("lastSuccessfulTime")
+    may_be_hung = usual_seconds or not status.get("lastSuccessfulTime")
     first_missed_start = _find_first_missed_start(snapshot, cron_job, _MISSED_STARTS, SCHEDULE_MISSED.grace)
-    if not first_missed_start and active and comparable and running_seconds > _HUNG_FACTOR * usual_seconds:
+    if not first_missed_start and active and may_be_hung and running_seconds > _HUNG_FACTOR * usual_seconds:
         first_missed_start = _find_first_missed_start(snapshot, cron_job, _PREVENTED_STARTS)
     if not first_missed_start:
         return

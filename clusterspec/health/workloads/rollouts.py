@@ -32,6 +32,8 @@ ROLLOUT_BLOCKED = Rule(
 def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     """Report a workload whose ready pods keep an old template until a node returns.
 
+    A DaemonSet is blocked if unready nodes use up its maxUnavailable or maxSurge, a StatefulSet by any pod that waits
+    for such a node, and a Deployment only after its progress deadline.
     The node is not listed as the cause: accepting that a node is offline must not hide the blocked rollout.
     """
     item, unready_nodes = snapshot.get(ref), snapshot.derived(_find_unready_nodes)

@@ -31,7 +31,9 @@ if TYPE_CHECKING:
         WebSocket,
     )
 
-# Runs in every frame before the page's own scripts. It reports through the console, which needs no round trip.
+# Runs in every frame before the page's own scripts. It records in `window[STATE]` when the DOM last changed, and
+# reports each new text of an element that looks like an alert or a toast through the console, which needs no round
+# trip. `_on_console_message` receives these reports.
 _OBSERVER_SCRIPT = build_script(r"""() => {
     if (window[STATE]) return;
     const log = console.debug.bind(console), setTimer = setTimeout.bind(window), now = Date.now;
@@ -142,7 +144,7 @@ _REPORT = re.compile(r"clusterspec:(error|notice|alert|confirm|prompt):(.+)", re
 _POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
 _MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
-_ERROR, _NOTICE, _MINOR = range(3)
+_ERROR, _NOTICE, _MINOR = range(3)  # the values of `PageEvent.rank`, most important first
 
 
 class ActionObserver(Protocol):
@@ -162,9 +164,9 @@ class PageEvent:
     """A message that a page showed, or a failed request. `text` is unredacted, and `time` is a Unix time."""
 
     rank: int
-    subject: str
+    subject: str  # such as "the alert" or "HTTP 500 for POST /save"
     text: str = field(default="", repr=False)
-    is_body: bool = False
+    is_body: bool = False  # whether `text` is a response body or a WebSocket message
     time: float = field(default_factory=time.time)
 
     def quote_text(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
@@ -180,7 +182,7 @@ class PageEvent:
 
 
 class PageActivity:
-    """The events of all pages and frames of one browser context.
+    """The events of all pages and frames of one browser context. A "write" is any request other than a GET.
 
     Attributes:
         observer: Notified of each action, if set.

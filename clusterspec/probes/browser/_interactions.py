@@ -1,7 +1,7 @@
 """Perform actions on a page, and detect when a dialog blocks an action or the action has no effect.
 
-A check fails only on conclusive evidence, because a working user journey must pass. It waits only if that evidence
-exists.
+A working user journey must pass, so an action fails only on conclusive evidence. Only an action that already looks
+ineffective, such as a click on plain text, waits for the page to react.
 """
 
 from __future__ import annotations

@@ -62,7 +62,7 @@ def describe_controls(screen: Screen, *, buttons: bool) -> str:
 def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
     """Return whether a page asks for credentials instead of showing content. `redirects` are the URLs that led to it.
 
-    `barriers` defines a login page. A browser also sees content rendered by scripts, which decides ambiguous cases.
+    `barriers`, which detects logins in plain HTML, classifies the page first. The rendered fields must then agree.
     """
     fields, layout = forms.classify_fields(screen), _build_layout(screen)
     barrier = barriers.classify_layout("", (*redirects, screen.url), layout)
@@ -155,6 +155,7 @@ def explain_no_denial(
 def _explain_no_denial_page(
     window: Window, screen: Screen, requested_url: str, *, signed_in: bool, page_exists: bool
 ) -> str:
+    """Accept a page without an HTTP error if it is a login for an anonymous user, a denial text or a redirect away."""
     if is_login_page(screen, _list_redirects(window, requested_url)):
         if signed_in:
             return "the page asks for a login, so the session may have ended"

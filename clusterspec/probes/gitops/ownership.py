@@ -172,6 +172,10 @@ def _list_metadata(api: Api, kind: Kind) -> Sequence[JsonObject]:
 
 
 def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict[str, str]) -> Iterator[Held]:
+    """Yield the objects that were written manually, or that have Flux's labels but are in no Flux inventory.
+
+    `owners` maps the key of each object in a Kustomization's inventory to that Kustomization.
+    """
     for kind, metadata in all_objects:
         labels: dict[str, str] = metadata.get("labels") or {}
         if (

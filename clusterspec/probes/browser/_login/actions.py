@@ -34,8 +34,8 @@ class Actions:
         self._progress, self._credentials = progress, credentials
         self._window, self._request = progress.window, progress.request
         self.may_have_proxy = True
-        self._pressed: set[str] = set()
-        self._pressed_named: set[tuple[str, str, int]] = set()
+        self._pressed: set[str] = set()  # the keys of the choices clicked since the last credential
+        self._pressed_named: set[tuple[str, str, int]] = set()  # (label, URL, number of fields)
         self._challenged_hosts: set[str] = set()
         self._has_retried = self._is_second_login = False
 
@@ -68,7 +68,7 @@ class Actions:
         self._pressed.clear()
 
     def try_page(self, screen: Screen) -> bool:
-        """Take the next step that a page offers."""
+        """Act according to the stage: at the provider, back at the application, or before the login has begun."""
         progress = self._progress
         if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR or progress.traffic.challenge_url:
             return False
@@ -107,11 +107,11 @@ class Actions:
         has_effect = progress.traffic.has_sent or progress.redirects
         if self._has_retried or (has_effect and not self._is_known_provider):
             return False
-        if progress.last_screen is progress.last_form and progress.last_form.fields:
+        if progress.last_screen is progress.last_form and progress.last_form.fields:  # submit the form again
             if progress.sent_code or not progress.shows_last_form(screen):
                 return False
             progress.forget_credentials()
-        elif progress.is_unanswered(screen):
+        elif progress.is_unanswered(screen):  # click the button again
             del progress.login_buttons[-1:]
             progress.clicked_sso_button = False
             self._pressed.clear()
@@ -214,6 +214,7 @@ class Actions:
         return not progress.callback and self._try_login_button(screen, self._find_login_button(screen))
 
     def _try_provider_page(self, screen: Screen) -> bool:
+        """Enter the credentials or select password login. After the password, enter a code or grant consent."""
         progress, fields = self._progress, controls.classify_fields(screen, self._request)
         if progress.is_accepted and (fields.name or fields.password) and not self._is_second_login:
             # The application starts a second login behind a proxy, and the provider has kept no session.
@@ -279,6 +280,7 @@ class Actions:
         return replace(code_fields[len(parts) - 1], filled=True)
 
     def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
+        """Fill in and submit the fields that this page has. The username and the password may be on separate pages."""
         progress, host = self._progress, host_and_port_of(screen.url)
         has_username = progress.username_host == host
         last_field = fields.password or (None if has_username else fields.name)

@@ -114,7 +114,8 @@ class Engine:
         window, traffic = self._window, self.progress.traffic
         previous: Screen | None = None
         verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
-        # These durations are multiples of `patience`.
+        # For how long, in multiples of `patience`, the page has been unchanged and not loading (idle), only unchanged
+        # (stable), and has had the same verdict.
         idle_for = stable_for = verdict_held_for = 0.0
         started_at, deadline = time.monotonic(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
         while (polled_at := time.monotonic()) < started_at + deadline.limit:
@@ -192,6 +193,7 @@ class Engine:
         return True
 
     def _assess(self, screen: Screen) -> Verdict:
+        """Return the page's verdict, with a longer wait if a retry or a new login should be tried first."""
         progress = self.progress
         if self._actions.bypasses_form(screen) and screen.fields:
             return Verdict(self._report_bypass(screen.url), BRIEF)
@@ -206,11 +208,15 @@ class Engine:
             if is_saved_session and isinstance(verdict.outcome, Refused):
                 return Verdict(verdict.outcome, verdicts.LONG)  # `_try_new_login` comes first
             is_own_login = progress.status < HTTPStatus.BAD_REQUEST and progress.looks_signed_out(screen)
-            if is_own_login and not self._is_public(strip_query(screen.url)):
+            if is_own_login and not self._is_public(strip_query(screen.url)):  # the proxy has let the user in
                 return Verdict(Arrived(strip_query(screen.url), screen.title), NORMAL)
         return verdict
 
     def _is_final(self, verdict: Verdict, idle_for: float, verdict_held_for: float) -> bool:
+        """Whether a verdict has lasted for its `wait` while the page was idle.
+
+        If the page never becomes idle, a verdict with at most a `NORMAL` wait is final `_BUSY_ALLOWANCE` later.
+        """
         if verdict.wait == NOW:
             # A hidden sign-out control proves a session at once only if the application was seen without one.
             is_proven = self._request.success_text or self.progress.has_static_sign_out is False

@@ -60,7 +60,10 @@ def is_placeholder(screen: Screen) -> bool:
 
 
 def assess(progress: Progress, screen: Screen) -> Verdict:
-    """Return the verdict for a page on which there is nothing more to do."""
+    """Return the verdict for a page on which there is nothing more to do.
+
+    The first match decides: an HTTP authentication prompt, a text named in the request, a denial, or the login's stage.
+    """
     # The page behind a repeated prompt often says "Access denied", although it is the password that was rejected.
     if url := progress.traffic.challenge_url:
         return Verdict(_explain_challenge(progress, url), NOW)
