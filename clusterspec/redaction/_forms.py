@@ -1,5 +1,6 @@
-"""Finds one secret in a reading of a text, however it is grouped, wrapped, quoted or truncated.
+"""Finds one secret in a text, however it is grouped, wrapped, quoted or truncated.
 
+A `Reading` is the decoded text. The "key" of a text or secret is only its letters and digits, in lower case.
 The less a secret resembles ordinary words, the more freely it is matched:
 
 * A distinctive secret is matched by its key, so case and all separators are ignored.
@@ -100,7 +101,7 @@ class SecretForm:
         if not self.anchors:
             return
         prefix, suffix = self.anchors
-        # Every JWT begins alike.
+        # More anchors than whole secrets indicate a fragment. All JWTs begin alike, so their prefix is not searched.
         if reading.key.count(prefix) > len(spans) and not self._value.startswith("eyJ"):
             yield from self.find_prefixes(reading)
         if reading.key.count(suffix) > len(spans):
@@ -111,18 +112,18 @@ class SecretForm:
     def find_prefixes(self, reading: Reading) -> Iterator[Span]:
         """Yield each prefix of the secret, and the pieces of its rest that follow closely."""
         anchor = re.compile(_make_pattern(self._value[: self._min_prefix_length]))
-        literal = {
+        literal = {  # the span of each exact match of the shortest prefix, by its position in the key
             bisect_left(reading.positions, match.start()): match.span()
             for match in anchor.finditer(reading.text)
         }
         yield from literal.values()
         by_key = find_all(reading.key, self.key[:_MIN_FRAGMENT_LENGTH]) if self._is_distinctive else ()
-        covered = 0
+        covered = 0  # the position in the text's key up to which prefixes have been yielded
         for index in sorted({*literal, *by_key}):
             if index < covered:
                 continue
             candidate = reading.key[index : index + len(self.key)]
-            length = sum(takewhile(bool, map(str.__eq__, candidate, self.key)))
+            length = sum(takewhile(bool, map(str.__eq__, candidate, self.key)))  # of the common prefix
             if length and (index in literal or self._is_distinctive_prefix(length)):
                 start, end = self._extend(reading, index, length)
                 cut = _UP_TO_ELLIPSIS.match(reading.text, end)
@@ -133,16 +134,16 @@ class SecretForm:
     def _find_pieces(self, text: str, position: int, matched: int) -> Iterator[Span]:
         """Yield the words after a prefix that continue the secret, whose key has `matched` characters so far."""
         limit = position + _MAX_PIECE_DISTANCE
-        start = None
+        start = None  # where the current run of matching words begins in the text
         for word in _WORD.finditer(text, position, limit + 4 * len(self._value)):
             if word.start() > limit or matched == len(self.key):
                 return
             key = make_key(word[0])
             index = self.key.find(key, matched)
-            if index != matched and self.key.endswith(key, matched):
+            if index != matched and self.key.endswith(key, matched):  # the secret's end, however short
                 index = len(self.key) - len(key)
             elif index != matched and (index < 0 or len(key) < _MIN_PIECE_LENGTH):
-                start = None
+                start = None  # the word is not in the secret, or is too short to be placed after a gap
                 continue
             start = word.start() if start is None else start
             matched, limit = index + len(key), word.end() + _MAX_PIECE_DISTANCE

@@ -1,4 +1,4 @@
-"""Searches a text for all known secrets at once, and replaces each occurrence."""
+"""Finds and replaces all known secrets in a text. A fast search by key selects the forms to match in full."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ _WORDS = re.compile(r"[\w\s]*")
 _QUOTED_BYTES = tuple(map(re.compile, (rb"[^ -<>-~]", rb"[^\w ./+*!-]", rb"[^\w./+*!-]")))
 """The bytes that quoted-printable escapes in a mail's body, and in a header with or without its spaces."""
 _MAX_ENCODED_LENGTH = 128
-_MAX_DIRECT_SEARCH = 16
-_MAX_DIRECT_LENGTH = 4000
+_MAX_DIRECT_SEARCH = 16  # up to this many forms are searched for one by one, without an index
+_MAX_DIRECT_LENGTH = 4000  # a longer text key is indexed before it is searched for anchors
 _QUARTET = 4
 _MAX_CACHED_BYTES = 256 * 1024
 
@@ -33,12 +33,12 @@ class Occurrence(NamedTuple):
 
 
 class SecretIndex:
-    """The forms of secrets, in insertion order. Searching is safe while one thread adds secrets."""
+    """Each spelling and encoding ("form") of the secrets, oldest first. One thread may add while others search."""
 
     def __init__(self) -> None:
         self._forms: list[SecretForm] = []
         self._keys = MultiStringMatcher()
-        self._numbers_by_key: dict[bytes, list[int]] = {}
+        self._numbers_by_key: dict[bytes, list[int]] = {}  # positions in `_forms`
         self._values: set[str] = set()
 
     def __len__(self) -> int:
@@ -80,6 +80,7 @@ class SecretIndex:
         )
 
     def _list_candidates(self, keys: str, first: int, *, fragments: bool) -> list[SecretForm]:
+        """Return the forms whose key occurs in the text's `keys` or, with `fragments`, whose prefix or suffix does."""
         forms = self._forms[first:]
         if len(forms) <= _MAX_DIRECT_SEARCH:
             numbers = {number for number, form in enumerate(forms, first) if form.key in keys}

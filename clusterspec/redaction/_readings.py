@@ -83,13 +83,13 @@ class Reading:
     def _locate_character(self, position: int) -> tuple[int, int]:
         starts, edits = self._edits
         end, source_start, source_end = edits[bisect_right(starts, position) - 1]
-        if position < end:
+        if position < end:  # inside a replacement, which stands for its whole escape
             return source_start, source_end
         return source_end + position - end, source_end + position - end + 1
 
     @cached_property
     def _edits(self) -> tuple[list[int], list[tuple[int, int, int]]]:
-        """The start of each replacement in this text, and its end with its span in the source."""
+        """Two parallel lists of the replacements: the start in this text, and (end, source start, source end)."""
         starts, edits = [0], [(0, 0, 0)]
         for match in self._pattern.finditer((self._source or self).text):
             end, _, source_end = edits[-1]

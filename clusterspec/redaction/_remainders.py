@@ -34,7 +34,7 @@ class RemainderIndex:
     """The prefixes and suffixes of secrets. Searching is safe while one thread adds secrets."""
 
     def __init__(self) -> None:
-        self._ends: dict[_End, tuple[int, str]] = {}
+        self._ends: dict[_End, tuple[int, str]] = {}  # (insertion number, the secret's name)
 
     def __len__(self) -> int:
         return len(self._ends)
@@ -64,18 +64,18 @@ class RemainderIndex:
 
 
 def _list_neighbours(text: str) -> Iterator[tuple[_End, int, int]]:
-    """Yield each piece of text that touches a cut and ends at a word boundary, with the span to replace."""
+    """Yield each piece from a marker or ellipsis to a word boundary, with the start and stop of the span to replace."""
     for cut in _CUT.finditer(text):
         start, stop = cut.span()
         is_marker = cut[0].startswith(("[", "("))
         if not is_marker and text.endswith(" ", 0, start):
             start -= 1
         is_distinctive = (_BESIDE_MARKER if is_marker else _BESIDE_ELLIPSIS).fullmatch
-        for left in range(max(start - _MAX_LENGTH, 0), start):
+        for left in range(max(start - _MAX_LENGTH, 0), start):  # a prefix precedes the cut
             if _is_boundary(text, left) and is_distinctive(piece := text[left:start]):
                 for spelling in _list_spellings(piece, piece[0], _CUT_ESCAPE.sub("", piece)):
                     yield (True, spelling), left, stop if is_marker else start
-        for right in range(stop + 1, min(stop + _MAX_LENGTH, len(text)) + 1):
+        for right in range(stop + 1, min(stop + _MAX_LENGTH, len(text)) + 1):  # a suffix follows it
             if _is_boundary(text, right) and is_distinctive(piece := text[stop:right]):
                 for spelling in _list_spellings(piece, piece[-1], piece):
                     yield (False, spelling), start if is_marker else stop, right

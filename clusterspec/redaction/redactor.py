@@ -48,7 +48,6 @@ _NAME = re.compile(r"\w++(?:[.-]\w++)*")
 _WORD_CHARACTER = re.compile(r"\w")
 _LINES = re.compile(r"[^\n]+")
 _MAX_CACHED_TEXTS = 20_000
-"""The largest number of redacted texts in the cache."""
 
 
 class SecretFound(Exception):
@@ -113,15 +112,15 @@ class Redactor:
         """Register (name, value) pairs of secrets. `cookies` names the applications' session cookies."""
         self._cookies = frozenset(cookies)
         self._cookie_pattern = shapes.compile_cookie_pattern(self._cookies)
-        self._strong = MultiStringMatcher()
-        self._weak: dict[str, str] = {}
+        self._strong = MultiStringMatcher()  # strong secrets in precomputed escaped and base64 forms
+        self._weak: dict[str, str] = {}  # the name of each weak secret, by value
         self._base64: set[bytes] = set()  # the precomputed forms that are base64
-        self._forms = _index.SecretIndex()
-        self._weak_forms = _index.SecretIndex()
-        self._remainders = _remainders.RemainderIndex()
+        self._forms = _index.SecretIndex()  # strong secrets, even if grouped, wrapped or truncated
+        self._weak_forms = _index.SecretIndex()  # weak secrets, which are replaced only as whole words
+        self._remainders = _remainders.RemainderIndex()  # short ends beside a marker or an ellipsis
         self._seeds: set[str] = set()  # the names of the secrets that can be TOTP seeds
-        self._plain = MultiStringMatcher()
-        self._values: dict[str, str] = {}
+        self._plain = MultiStringMatcher()  # strong secrets, to be found in decoded content
+        self._values: dict[str, str] = {}  # the name of each registered secret, by value
         self._learning = threading.Lock()
         self._generation = 0
         self._marks: list[_Generation] = [_Generation(0, 0, 0, 0, 0)]  # indexed by generation
@@ -285,6 +284,7 @@ class Redactor:
     def _redact(self, value: str) -> str:
         value = self._replace_known(value)
         value = self._cookie_pattern.sub(r"\g<keep>[redacted: cookie]", shapes.redact_patterns(value))
+        # If decoding still reveals a secret, replace the encoded span, then the whole line, then the whole text.
         if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
             value = _ENCODED_SPANS.sub(self._redact_leaking_match, value)
             if self._find_encoded_leaks(value.encode("utf-8", "backslashreplace")):
