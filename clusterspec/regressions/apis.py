@@ -70,7 +70,7 @@ def _list_paths(context: SignalContext, host: PublishedHost) -> dict[str, bool]:
     """Return the paths to request, each with whether it belongs to a feature that may be switched off."""
     workloads = (ref for service in host.services for ref in Service(context.snapshot, service).workloads())
     images = {image for ref in workloads if context.is_running(ref) for image in context.list_images(ref)}
-    paths = {
+    paths = {  # Gitea's registry and OIDC provider are optional; only its first path is always served.
         path: path.startswith(_OPTIONAL_PREFIXES) or ("gitea" in names and path != product_paths[0])
         for names, product_paths in _PATHS_BY_IMAGES.items()
         if not images.isdisjoint(names)
@@ -109,6 +109,11 @@ def _observe_host(context: SignalContext, host: PublishedHost, before: Signals) 
 
 
 def _classify_response(page: PageResult) -> str:
+    """Return the kind of a response.
+
+    HTTP 2xx is "data", "page" (HTML) or "empty". 401 is "challenge", a redirect to a login is "login", and a redirect
+    loop, 5xx or network error "fails". Other statuses keep their `served.State`, such as "refused" for 403.
+    """
     state = served.classify_response(page)
     if not isinstance(page, Page) or page.dead_end:
         return "fails"
@@ -129,6 +134,7 @@ def _classify_response(page: PageResult) -> str:
 
 
 def _compare_responses(path: str, previous: str, current: str) -> SignalState:
+    """Rate the current kind of response. A new or lifted access restriction may be intended, so it is "suspect"."""
     if current == "unclear":
         return "unknown"
     if current == "refused" or (previous, current) in {("data", "challenge"), ("challenge", "data")}:

@@ -66,7 +66,11 @@ def _hash_wording(line: str) -> str:
 
 
 class _ContainerErrors:
-    """Compares the errors of one container with those of the earlier runs."""
+    """Compares the errors of one container with those of the earlier runs.
+
+    The signal's memory has lists of digests: "known" (seen so far), "recent" (still repeating at the last run) and
+    "reported" (an unresolved regression). "pod" and "read" say which pod's log was last read, and when.
+    """
 
     def __init__(self, context: SignalContext, run: Run, before: Signals) -> None:
         self._context, self._run, self._snapshot_time = context, run, context.snapshot.taken
@@ -97,6 +101,7 @@ class _ContainerErrors:
         return dict(errors)
 
     def _compare(self, errors: Errors) -> Signal:
+        """Return "broken" for a recurring error that is certainly new, and "suspect" for another notable new error."""
         new = {digest: ref for digest in errors if (ref := self._find_subject(digest, errors[digest]))}
         memory = {
             "known": " ".join([*dict.fromkeys((*errors, *self._known))][:_MAX_KNOWN_ERRORS]),
@@ -112,8 +117,8 @@ class _ContainerErrors:
             digest, occurrences = next(iter(recurring.items()))
             signal = self._report(new[digest], occurrences, "keeps logging")
             # A new version or log format rewords the errors that a container has always had.
-            earlier = self._memory.get("recent", "").split()
-            may_be_reworded = bool(earlier) and errors.keys().isdisjoint(earlier)
+            recent = self._memory.get("recent", "").split()
+            may_be_reworded = bool(recent) and errors.keys().isdisjoint(recent)
             if "reported" in self._memory or (not may_be_reworded and self._has_comparable_baseline(digest)):
                 return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
             return replace(signal, memory=memory)
@@ -178,7 +183,7 @@ class _ContainerErrors:
         thresholds = {
             digest: max(occurrences[-1].at, self._snapshot_time + _RECOVERY_PERIOD)
             for digest, occurrences in errors.items()
-            if self._may_recur(occurrences)
+            if self._is_still_active(occurrences)
         }
 
         def find_recurring() -> Errors:
@@ -192,7 +197,7 @@ class _ContainerErrors:
 
         return poll_until(find_recurring, bool, _WATCH_SECONDS) if thresholds else {}
 
-    def _may_recur(self, occurrences: list[Line]) -> bool:
+    def _is_still_active(self, occurrences: list[Line]) -> bool:
         last = occurrences[-1]
         interval = last.at - occurrences[-2].at if occurrences[1:] else timedelta()
         return last.at > self._snapshot_time - max(

@@ -88,6 +88,7 @@ class PrometheusSignals:
         return {str(mapping_or_empty(source, "configMap").get("name")) for source in (*volumes, *projected)}
 
     def _is_settled(self, signals: list[Signal]) -> bool:
+        """Whether polling can stop: the change affects no earlier signal that is still broken or unknown."""
         objects = {
             ref
             for signal in signals
@@ -167,6 +168,7 @@ class PrometheusSignals:
         return "broken", f"every target is down ({error})"
 
     def _find_lost_targets(self, targets: list[Signal]) -> Iterator[Signal]:
+        """Yield the earlier scrape jobs that have no target, although they are declared and their workload runs."""
         context, names = self._context, {target.name for target in targets}
         missing = [
             signal for name, signal in self._before.items() if "pool" in signal.memory and name not in names
@@ -298,7 +300,7 @@ class PrometheusSignals:
     def _classify_absence(
         self, selector: Selector, previous: Signal, targets: list[Signal]
     ) -> SignalState | None:
-        """Return None if a metric is merely empty, or if its exporter is no longer scraped at all."""
+        """Rate a metric that has lost its series. None means that it is merely empty, or its exporter is gone."""
         exporters = {*previous.objects} - {self._workload}
         states = {
             target.state for target in targets if target.memory["workload"] in (exporters or previous.objects)
@@ -309,7 +311,7 @@ class PrometheusSignals:
             selector.job in {"", job}
             for job, _ in series.list_exposing_targets(self._server, selector.metric)
         ):
-            return None
+            return None  # a target still declares the metric
         # After a mere restart, a gauge may be missing until it is first set.
         if previous.lost or (exporters and self._is_reconfigured(*previous.objects)):
             return "broken"

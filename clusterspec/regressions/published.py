@@ -60,7 +60,7 @@ def _check_service_port(
         return "broken", f"points to {ref}, which does not exist"
     if not (service.spec.get("selector") and service.pods()):
         return "unknown", "has no known pods"
-    backend = next(iter_ready_endpoints(service, port), None)
+    backend = next(iter_ready_endpoints(service, port), None)  # (pod, IP address, target port)
     if backend is None:
         return "broken", f"points to port {port} of {ref}, which leads to no ready pod"
     if connect and in_pod:
@@ -117,6 +117,7 @@ def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterato
             )
         else:
             yield current[name]
+    # A deleted Receiver is a regression if a new one has the same type and resources: senders use the old path.
     is_restored = any(name in before and before[name].lost for name in current)
     for name in () if is_restored else sorted(before.keys() - current.keys()):
         for successor in current.values():
@@ -147,7 +148,7 @@ def _observe_routes(context: SignalContext, paths: list[str], before: Signals) -
         if not rules:
             if any(map(is_controller, host.services)):
                 yield Signal(name, routes, "broken", "no route matches a Receiver's path", advice=advice)
-        elif host.path_for(_UNUSED_WEBHOOK) not in rules:
+        elif host.path_for(_UNUSED_WEBHOOK) not in rules:  # the route cannot be tested without the real path
             yield Signal(name, routes, "works", "a route has a Receiver's exact path", {"host": hostname})
         else:
             page = context.survey.page(endpoint, _UNUSED_WEBHOOK)

@@ -65,7 +65,7 @@ def _check_redirect(
     survey, plain = context.survey, replace(secure, port=HTTP_PORT, tls=False)
     path = visits.front_page(survey.hosts[secure.name])[1]
     response = exchange.send_request(plain, path)
-    if previous and not isinstance(response, Response):
+    if previous and not isinstance(response, Response):  # retry once before reporting a regression
         response = exchange.send_request(plain, path)
     detail = browser.describe_response(response)
     is_redirect = isinstance(response, Response) and response.status in REDIRECTS
@@ -75,7 +75,7 @@ def _check_redirect(
         and response.headers.get("location") == secure.url(path)
     ):
         return "works", detail
-    if not (is_redirect or previous):
+    if not (is_redirect or previous):  # the website has never been seen to redirect
         return "unknown", detail
     if served.classify_response(survey.page(secure, path)) == "fails":
         return "unknown", "HTTPS does not work at this address either"
@@ -85,8 +85,9 @@ def _check_redirect(
             isinstance(response, Response) and served.classify_status(response.status) == "fails"
         )
         return "broken" if is_server_error else "suspect", f"{detail} instead of a redirect"
-    page = survey.page(plain, path)
+    page = survey.page(plain, path)  # follow a redirect to any other URL
     state = served.classify_response(page)
+    # A 404 counts only if the same path does not also return 404 over HTTPS.
     is_dead = state == "fails" or state == "missing" != served.classify_response(survey.page(secure, path))
     if is_dead or not isinstance(page, Page):
         return "broken", page.reason if isinstance(page, Malformed) else browser.describe_response(page)

@@ -62,7 +62,11 @@ Signals = Mapping[str, Signal]
 def compare_signals(
     before: Signals, current: Iterable[Signal], scope: ChangeScope, now: datetime
 ) -> tuple[list[Signal], list[Finding]]:
-    """Return the signals to store for the next run, and the regressions."""
+    """Return the signals to store for the next run, and the regressions.
+
+    Only a signal that was stored earlier can regress. It is then stored as `lost`, and repeated as a warning until it
+    works or `_WARNING_PERIOD` ends. A "suspect" signal is repeated only if a provider changed, and never for a log.
+    """
     stored, findings = list[Signal](), list[Finding]()
     for signal in {signal.name: signal for signal in current}.values():
         previous = before.get(signal.name)
@@ -79,8 +83,8 @@ def compare_signals(
         elif now - (text.parse_utc_time(previous.lost) or now) < _WARNING_PERIOD:
             finding = _report_regression(previous, signal, scope)
             findings.append(finding)
-            is_lasting = signal.rule is not NEW_ERROR_LOGGED and _find_affected(signal, scope)
-            if signal.state == "broken" or previous.lost or is_lasting:
+            should_repeat = signal.rule is not NEW_ERROR_LOGGED and _find_affected(signal, scope)
+            if signal.state == "broken" or previous.lost or should_repeat:
                 objects = tuple(dict.fromkeys((finding.object, *previous.objects)))
                 memory, lost = (
                     {**signal.memory, **previous.memory},
