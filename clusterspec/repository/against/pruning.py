@@ -40,12 +40,13 @@ def predict_deletion(
     if owner is None or depth > _MAX_OWNER_DEPTH:
         return None
     owner_deletion = predict_deletion(owner, before, after, depth + 1)
-    if owner_deletion is not None and _is_deleted_with_owner(owner, held, before):
+    if owner_deletion is not None and _is_deleted_with_owner(owner, held, before):  # a cascade
         return owner_deletion
     current_owner = after.first(owner.key)
-    if current_owner is None or owner.key in after.partial:
+    if current_owner is None or owner.key in after.partial:  # the owner is gone, or was not fully read
         return None
     owners = after.owners(held.key)
+    # The owner remains: it prunes an object that it no longer applies, or whose Helm release is reinstalled.
     if (owner.key in owners and not _is_reinstalled(held, after)) or not _prunes(current_owner.object, held):
         return None
     return Deletion(held, min(filter(None, owners - {owner.key}), default=None))
@@ -84,7 +85,6 @@ def _prunes(owner: RenderedObject, owned: OwnedObject) -> bool:
 
 
 def _is_deleted_with_owner(owner: OwnedObject, owned: OwnedObject, before: Ownership) -> bool:
-    """Whether deleting an owner also deletes the object."""
     obj = owner.object
     if obj.kind == "ApplicationSet":
         return True

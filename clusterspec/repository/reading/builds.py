@@ -86,17 +86,17 @@ class KustomizationBuilder:
             self._record_external(
                 unresolved, f"no ArtifactGenerator in the repository produces its source {source}"
             )
-        elif delivery.copies is None:
+        elif delivery.copies is None:  # the files keep their repository paths
             kustomization = flux.parse_kustomization(
                 obj, self._rendering.files.real(join_path(self._prefix, path)), rooted=True
             )
             return kustomization, self._start_in_checkout(kustomization, delivery)
-        elif path in delivery.folders:
+        elif path in delivery.folders:  # the artifact has a layout of its own
             kustomization = flux.parse_kustomization(
                 obj, _find_original_folder(delivery.copies, path), rooted=True
             )
             return kustomization, self._start_in_artifact(kustomization, delivery, path)
-        elif delivery.is_open(path):
+        elif delivery.is_open(path):  # the path may come from outside the repository
             self._record_external(unresolved, f"its source {source} is another repository")
         else:
             unread = self._record_unread(
@@ -212,6 +212,7 @@ class KustomizationBuilder:
     def _record_unread(
         self, kustomization: FluxKustomization, field: str, reason: str, text: str | None = None
     ) -> UnreadFile:
+        """Record a failed render. ``text`` is the unchecked content: None if unknown, "" if it can hide nothing."""
         unread = UnreadFile(
             kustomization.object.at("spec", field),
             "rendered",

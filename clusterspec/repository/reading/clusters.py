@@ -28,7 +28,6 @@ from clusterspec.repository.reading.substitution import BadSubstitution, Variabl
 from clusterspec.repository.values import RenderedObject, UnreadFile, iter_mappings
 
 SOPS_PREFIX = "ENC["
-"""The prefix of values that SOPS has encrypted."""
 _SUBSTITUTION_DISABLED = re.compile(
     r"^    kustomize\.toolkit\.fluxcd\.io/substitute: disabled$", re.MULTILINE
 )
@@ -66,10 +65,9 @@ class ClusterBuilder:
         objects: list[RenderedObject] = []
         variable_sources: Settings = {}
         pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
-        unstarted: list[RenderedObject] = []
+        unstarted: list[RenderedObject] = []  # Kustomizations whose source may appear in a later render
         while pending_builds:
-            # Flux retries a Kustomization until its variables and source exist, so pick one whose variables exist
-            # first.
+            # Flux retries a Kustomization until its variables and source exist, so prefer one whose variables exist.
             index = next(
                 (
                     index
@@ -92,6 +90,7 @@ class ClusterBuilder:
                     unstarted.append(replace(kustomization, namespace=key[0]))
                     discovered[key] = flux.parse_kustomization(unstarted[-1], None, rooted=True)
             ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
+            # When no render is left that could produce their sources, start the waiting Kustomizations anyway.
             for kustomization in ready if ready or pending_builds else list(unstarted):
                 unstarted.remove(kustomization)
                 child, build = builds.start_build(kustomization)
@@ -178,7 +177,7 @@ class ClusterBuilder:
             source_object = variable_sources.get(
                 _get_variable_source_key(kustomization, source)
             ) or self._find_unique_manifest(*_get_variable_source_key(kustomization, source))
-            if source_object is None:
+            if source_object is None:  # it may exist only in the cluster, unless it is an optional ConfigMap
                 complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
             else:
                 values |= decode_data(source_object)

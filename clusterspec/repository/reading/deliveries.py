@@ -118,8 +118,8 @@ class ArtifactResolver:
         self._written = [obj for obj in written if obj.kind == GENERATOR_KIND]
         self._rendered: list[RenderedObject] = []
         self._cache: dict[object, ArtifactContent] = {}
-        self._artifacts: dict[int, dict[str, _Artifact]] = {}
-        self._external = ArtifactContent(files, copies={}, open=("",))
+        self._artifacts: dict[int, dict[str, _Artifact]] = {}  # by the generator's id(), then by name
+        self._external = ArtifactContent(files, copies={}, open=("",))  # content that is entirely unknown
 
     def learn(self, objects: Iterable[RenderedObject]) -> None:
         """Register the GitRepositories and ArtifactGenerators among newly rendered objects."""
@@ -167,7 +167,7 @@ class ArtifactResolver:
                 if kind == GIT_KIND
                 else self._build_pushed_source(source, kind)
             )
-        # A source that this cluster has not rendered may belong to another cluster.
+        # A source that this cluster has not rendered may belong to another one, so cache an uncertain copy of it.
         is_of_cluster = source is None or source in rendered or source.file == by.file
         if not is_of_cluster and (key, "written") not in self._cache:
             self._cache[key, "written"] = replace(self._cache[key], sure=False, defects=())
@@ -208,7 +208,7 @@ class ArtifactResolver:
         sparse = tuple(
             str(path).removeprefix("./") for path in source.get("spec", "sparseCheckout", default=[])
         )
-        if any("${" in path for path in sparse):
+        if any("${" in path for path in sparse):  # a postBuild variable
             delivery = replace(delivery, sure=False)
         elif sparse:
             unfiltered = replace(delivery, ignored=None)
@@ -308,6 +308,7 @@ class ArtifactResolver:
         return self._cache[key]
 
     def _apply_copies(self, artifact: _Artifact) -> ArtifactContent:
+        """Simulate a generator's ``copy`` operations in order. An unknown result leaves its folder ``open``."""
         generator, field_path = artifact.generator, ("spec", "artifacts", artifact.index, "copy")
         copies: dict[str, str] = {}
         external_folders: list[str] = []

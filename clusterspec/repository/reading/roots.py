@@ -1,6 +1,6 @@
 """Find the root Flux Kustomization of each cluster, which directly or indirectly applies all the others.
 
-Roots are read from the bootstrap configuration, or else inferred from the references between Kustomizations.
+Roots come from Terraform, KSail or Flux Operator, else from gotk-sync.yaml, else from references between objects.
 
 In this module, ``written`` holds the Kubernetes objects before rendering, ``blocks`` holds the Terraform blocks,
 and ``known`` is the index of kustomization files.
@@ -191,7 +191,7 @@ def _infer_roots(
         obj for obj in written if flux.is_kustomization(obj) and not NOT_APPLIED_PATH.search(obj.file)
     ]
     if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
-        return
+        return  # further clusters are only looked for beside a configured one in `clusters/`
     paths = {
         id(obj): join_path(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None
     }
@@ -223,7 +223,7 @@ def _infer_roots(
         ]:
             candidates.setdefault(folder, obj)
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
-    chosen: list[str] = []
+    chosen: list[str] = []  # the outermost of nested folders
     for folder in sorted(cluster_folders or candidates):
         if not any(is_within(folder, chosen_folder) for chosen_folder in chosen):
             chosen.append(folder)

@@ -71,15 +71,15 @@ class Variables:
         head = _NAME_AND_OPERATOR.match(text, offset)
         if head is None or depth > limits.MAX_DEPTH or (head[1] and head[3]):
             raise BadSubstitution("a ${ does not start a valid Flux variable; write $${ to escape it")
-        length, name, operator = head.groups()
+        length, name, operator = head.groups()  # `length` is the "#" of ${#NAME}
         arguments: list[str | None] = []
         offset = head.end()
-        if operator[:1] == "/" or operator == ":":
+        if operator[:1] == "/" or operator == ":":  # two arguments: ${NAME/OLD/NEW}, ${NAME:START:LENGTH}
             first, offset = self._parse_argument(
                 text, offset, depth, "/" if operator != ":" else ":}", operator
             )
             arguments.append(first)
-            offset += text[offset] != "}"
+            offset += text[offset] != "}"  # skip the separator
         last, offset = self._parse_argument(text, offset, depth, "}", operator)
         arguments.append(last)
         if operator not in _DEFAULT_VALUE_OPERATORS and name not in self.known and name not in self.hidden:
@@ -95,6 +95,7 @@ class Variables:
     def _parse_argument(
         self, text: str, offset: int, depth: int, terminators: str, operator: str
     ) -> tuple[str | None, int]:
+        """Expand an argument up to a terminator, skipping escapes. Return it (None if unknown) and its end offset."""
         parts: list[str | None] = []
         while offset < len(text) and text[offset] not in terminators:
             if text.startswith("${", offset):

@@ -81,6 +81,11 @@ def _without_schemas(text: str) -> str:
 
 
 def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C901, PLR0912, PLR0915 - one loop, for speed
+    """Yield the line and value of each document. `container` is the open mapping or list, and `key` its pending key.
+
+    `stack` saves the state of the enclosing containers. For the limits, `count` is the number of values with aliases
+    expanded, `aliased_count` the part from aliases, and `deepest` the greatest depth reached in `container`.
+    """
     anchors: dict[str, tuple[Any, int, int]] = {}  # (value, number of nested values, nesting depth)
     stack: list[tuple[Any, ...]] = []
     container: Any = None
@@ -137,7 +142,7 @@ def _build_documents(next_event: Any) -> Iterator[tuple[int, Any]]:  # noqa: C90
             continue
         if count > limits.MAX_VALUES:
             raise _limit_error(f"it is above the limit of {limits.MAX_VALUES:,} values", event)
-        if container is None:
+        if container is None:  # `value` is complete: it is a document, a list item, a key or a mapping value
             if value is not None:
                 yield line, value
         elif isinstance(container, Seq):

@@ -34,7 +34,11 @@ def omit_needs(graph: Needs, omitted: Collection[Need]) -> dict[Step, tuple[Need
 
 
 def find_deadlocks(graph: Needs) -> Iterator[Deadlock]:
-    """Yield each deadlock, including those behind another one. Proven deadlocks come first."""
+    """Yield each deadlock, including those behind another one. Proven deadlocks come first.
+
+    Needs are cut until no cycle remains. Each cut is then restored alone, as if the other cycles were fixed, to find
+    its cycle and its edit. The edits for proven cycles accumulate, so that they can all be applied together.
+    """
     uncertain = {need for needs in graph.values() for need in needs if not need.certain}
     cuts = list(_cut_cycles(omit_needs(graph, uncertain)))
     omitted = {need for _, needs in cuts for need in needs}
@@ -43,9 +47,8 @@ def find_deadlocks(graph: Needs) -> Iterator[Deadlock]:
         return
     omitted = {need for _, needs in cuts for need in needs}
     reported: set[Need] = set()
-    # Restore one cut at a time, so that each cycle and each edit is evaluated as if the others were fixed.
     acyclic = omit_needs(graph, omitted | uncertain)
-    edited, history = dict(acyclic), list[tuple[str, Needs]]()
+    edited, history = dict(acyclic), list[tuple[str, Needs]]()  # history: (advice, graph after that edit)
     for step, needs in cuts:
         single_cycle_graph = {**acyclic, step: (*acyclic[step], *needs)}
         if not needs[0].certain:
@@ -76,7 +79,7 @@ def _cut_cycles(graph: Needs) -> Iterator[tuple[Step, tuple[Need, ...]]]:
     while blocked := find_blocked(remaining):
         path: dict[Step, Need] = {}
         step = next(step for step in remaining if step in blocked)
-        while step not in path:
+        while step not in path:  # follow unmet needs until a step repeats
             path[step] = next(need for need in remaining[step] if blocked.issuperset(need.options))
             step = path[step].options[0]
         cycle = list(path.items())[list(path).index(step) :]
@@ -91,7 +94,7 @@ def _cut_cycles(graph: Needs) -> Iterator[tuple[Step, tuple[Need, ...]]]:
 
 
 def _rank_link(link: tuple[Step, Need]) -> tuple[bool, int, bool, str]:
-    """Sort the links of a cycle so that the least obvious one comes first."""
+    """Rank the link to cut and report first: an uncertain one, then the least obvious type, then one across stages."""
     step, need = link
     links = (Link.ADMISSION, Link.REFERENCE, Link.HEALTH_CHECK, Link.DEPENDS_ON, Link.WAITS_FOR)
     rank = links.index(need.link) if need.link in links else len(links)

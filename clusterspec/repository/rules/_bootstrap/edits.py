@@ -52,6 +52,7 @@ def find_smallest_edit(graph: Needs, chain: Chain) -> Edit | None:
 
 
 def _list_removals(graph: Needs, chain: Chain) -> Iterator[Edit]:
+    """Yield the edits that drop a need: a dependsOn entry, a health check, `wait`, or a Namespace from a chart."""
     for step, need in chain:
         others = {step: tuple(other for other in graph[step] if other is not need)}
         if need.link is Link.DEPENDS_ON and step.stage:
@@ -77,12 +78,12 @@ def _list_removals(graph: Needs, chain: Chain) -> Iterator[Edit]:
 
 
 def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
-    """Yield the edits that move a provider before the objects that need it, or those objects after it."""
+    """Yield the edits that move a provider before the objects that need it (its "users"), or the users after it."""
     providers = [need.member for _, need in chain if need.link is Link.APPLIED_BY and need.member]
     for step, need in chain:
         if not (user := need.member) or need.link is Link.APPLIED_BY:
             continue
-        is_shared = need.link is Link.ADMISSION
+        is_shared = need.link is Link.ADMISSION  # all of a step's users of one CRD or Namespace move together
         users = list(
             dict.fromkeys(
                 other.member
@@ -91,17 +92,17 @@ def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
                 if other.member
             )
         )
-        if step is user.stage.application:
+        if step is user.stage.application:  # Argo CD's dry run is blocked
             yield from _propose_skip_dry_run(graph, step, users, providers)
             continue
         for provider in (
             member for member in providers if member.stage.application is user.stage.application
         ):
             if provider.stage is not user.stage:
-                earlier = _add_requirements(graph, provider)
+                moved = _with_requirements(graph, provider)
                 # An ordinary object would have to become a hook, which Argo CD recreates in every sync.
                 if user.stage.wave[0] == "Sync":
-                    yield from _propose_move(graph, earlier, user.stage)
+                    yield from _propose_move(graph, moved, user.stage)
                 yield from _propose_move(graph, users, provider.stage)
             if user.stage.is_flux:
                 yield from _propose_split(graph, users, provider.stage)
@@ -109,7 +110,7 @@ def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
             yield from _propose_split(graph, users, None)
 
 
-def _add_requirements(graph: Needs, provider: Member) -> list[Member]:
+def _with_requirements(graph: Needs, provider: Member) -> list[Member]:
     """Return an object and the objects of its stage that it needs, such as the store of an ExternalSecret."""
     by_step = {
         step: member
@@ -125,6 +126,7 @@ def _add_requirements(graph: Needs, provider: Member) -> list[Member]:
 
 
 def _propose_move(graph: Needs, members: list[Member], stage: Stage, description: str = "") -> Iterator[Edit]:
+    """Yield the edit that moves objects of one stage to ``stage``. Only a new stage has a ``description``."""
     source = members[0].stage
     # A chart is not one manifest, and a Kustomization keeps its place so that its dependents find it.
     if any(

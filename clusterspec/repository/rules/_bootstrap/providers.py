@@ -26,7 +26,7 @@ _EMBEDDING_KINDS = ("ResourceSet", "Object")
 
 
 class Providers:
-    """An index of the steps that create each object in one cluster."""
+    """An index of the steps that create each object in one cluster. A Service name that ends in "*" is a prefix."""
 
     def __init__(
         self, repo: Repository, stages: Sequence[Stage], unread: Iterable[tuple[UnreadFile, Step]]
@@ -35,10 +35,10 @@ class Providers:
         self._members = [member for stage in stages for member in stage.members]
         self._existing = ExistingObjects(repo, [member.object for member in self._members])
         self._unread = list(unread)
-        self._known: dict[Target, list[tuple[Step, Member]]] = defaultdict(list)
-        self._copied: dict[str, list[Step]] = defaultdict(list)
-        self._possible: dict[Target, list[Step]] = {}
-        self._consumers: dict[Target, list[Step]] = defaultdict(list)
+        self._known: dict[Target, list[tuple[Step, Member]]] = defaultdict(list)  # the known providers
+        self._copied: dict[str, list[Step]] = defaultdict(list)  # by name; copied to other namespaces
+        self._possible: dict[Target, list[Step]] = {}  # the steps that may also provide a target
+        self._consumers: dict[Target, list[Step]] = defaultdict(list)  # the workloads that use each PVC
         self.charts = [(release, member) for member in self._members for release in member.releases]
         # Charts that no stage is known to install, such as the helmCharts of a kustomization.
         placed = {id(release) for release, _ in self.charts}
@@ -100,7 +100,11 @@ class Providers:
     def build_need(
         self, user: str, reference: Reference, member: Member | None = None, kind: str = ""
     ) -> Need | None:
-        """Return the need for a reference, or None if it cannot block. ``kind`` selects the CRD of an API group."""
+        """Return the need for a reference, or None if it cannot block. ``kind`` selects the CRD of an API group.
+
+        It cannot block if the target has no known provider, or may exist independently of the simulation. ``user`` is
+        the subject of the need's text, and ``member`` the object that has the reference.
+        """
         target = reference.target
         known = self._find_known(target, kind)
         if not known or self._existing.has(target):

@@ -31,8 +31,7 @@ ORDER_LINKS = (Link.SEQUENCE, Link.DEPENDS_ON, Link.APPLIED_BY, Link.WAITS_FOR, 
 class Retry:
     """A need that is met eventually, but perhaps only after a failure.
 
-    ``provider`` is the stage that meets the need. ``can_depend`` means that ``stage`` can depend on it without a
-    deadlock.
+    ``provider`` is the stage that meets the need. With ``can_depend``, ``stage`` can safely depend on it.
     """
 
     stage: Stage
@@ -100,6 +99,7 @@ class Simulation:
                 yield Retry(stage, need, provider, can_depend)
 
     def _is_ordered(self, step: Step, stage: Stage, need: Need) -> bool:
+        """Whether a need requires no retry: its provider is in the same stage, or the declared order puts it first."""
         earlier = self._find_earlier_steps(stage.started)
         for option in need.options:
             if option.stage in (stage, None) or option in earlier:

@@ -1,4 +1,8 @@
-"""The graph of a bootstrap: a step happens once each of its needs is met by at least one other step."""
+"""The graph of a bootstrap: a step happens once each of its needs is met by at least one other step.
+
+The steps of a ``Stage`` are ``started``, ``applied`` and ``ready``. Those of each object in it (a ``Member``) are
+``exists``, ``installed`` and ``ready``. Steps that can never happen indicate a deadlock.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +19,7 @@ CRD = "CustomResourceDefinition"
 
 
 class Target(NamedTuple):
-    """Something that an object needs. For CRDs, ``name`` is the API group."""
+    """Something that an object needs. For CRDs, ``name`` is the API group, and ``namespace`` the kind or empty."""
 
     kind: str
     namespace: str
@@ -31,12 +35,12 @@ class Link(Enum):
     """The reason for a need."""
 
     SEQUENCE = auto()  # the previous step of the same object, or the previous sync wave
-    DEPENDS_ON = auto()
-    APPLIED_BY = auto()
-    WAITS_FOR = auto()
-    HEALTH_CHECK = auto()
+    DEPENDS_ON = auto()  # a dependsOn entry
+    APPLIED_BY = auto()  # an object exists once its stage applies it
+    WAITS_FOR = auto()  # a stage or Application waits for one of its objects
+    HEALTH_CHECK = auto()  # a healthChecks entry
     ADMISSION = auto()  # a CRD or Namespace, without which the API server rejects an object
-    REFERENCE = auto()
+    REFERENCE = auto()  # an object uses another, such as a Secret
 
 
 @dataclass(eq=False, slots=True)
