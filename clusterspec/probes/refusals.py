@@ -104,7 +104,6 @@ class Attempt:
 _ledgers: list[Ledger | None] = [None]
 """A stack of ledgers. All threads of this process use the last one."""
 _refusal_messages: list[str] = []
-"""A message for each refusal that this process has encountered."""
 
 
 @contextmanager
@@ -162,9 +161,9 @@ def track_attempt(credential: Credential) -> Generator[Attempt]:
     with (ledger.run / name).open("a+", encoding="utf-8") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         file.seek(0)
-        state = file.read()
+        state = file.read()  # "" before the first result, then `_ACCEPTED` or a `Refusal` as JSON
         if state == _ACCEPTED:
-            fcntl.flock(file, fcntl.LOCK_UN)
+            fcntl.flock(file, fcntl.LOCK_UN)  # an accepted credential may be used concurrently
         elif state:
             _refusal_messages.append(_describe_refusal(credential))
             yield Attempt(earlier=Refusal(**json.loads(state)))
@@ -202,7 +201,7 @@ def try_default_password(server: str, account: str, published: str, works: Calla
         return False
     try:
         ledger.lasting.mkdir(parents=True, exist_ok=True)
-        file.write_text("", encoding="utf-8")
+        file.write_text("", encoding="utf-8")  # check that a refusal could be recorded
     except OSError as error:
         reason = f"no password was tried, because the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
         raise CannotObserve(f"the default passwords at {server}", "this machine", reason) from None

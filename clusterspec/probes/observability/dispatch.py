@@ -112,6 +112,7 @@ def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator
 def _build_findings(
     blocked_alerts: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
 ) -> list[Finding]:
+    """`blocked_alerts` maps (obstacle, whether its finding is only a warning) to the names of the blocked alerts."""
     findings = list[Finding]()
     for (obstacle, is_warning), names in blocked_alerts.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
@@ -173,14 +174,14 @@ class _Way:
         )
 
     def examples(self, rule: rules.AlertingRule) -> list[Labels]:
-        """Return sample label sets for the rule's current series, with the labels that affect delivery."""
+        """Return the labels that the rule's alerts would have if its current series fired, as far as delivery needs."""
         inherited = sorted(self._list_relevant_labels() - (rule.labels.keys() - rule.external))
         label_sets = list[Labels]()
         if inherited:
             expression = (
                 f"count by ({', '.join(inherited)}) (\n{promql.without_thresholds(rule.expression)}\n)"
             )
-            # Without a threshold a join may meet two series where it expects one.
+            # Without its threshold, a join may match two series and fail. Only the rule's own labels are then used.
             with contextlib.suppress(Failed):
                 label_sets = [sample.labels for sample in prometheus.query(self.metrics, expression)]
         label_sets = [

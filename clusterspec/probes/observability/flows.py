@@ -77,7 +77,7 @@ def check_series(
         if is_pod_ready(pod)
     }
     for name in history.names:
-        kind, _, subject = name.partition(" ")
+        kind, _, subject = name.partition(" ")  # see `_read_series_at`
         if kind == "job":
             yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
         elif kind == "pod" and subject in ready and (change := history.count(name).detect_collapse(1)):
@@ -90,8 +90,8 @@ def check_series(
             )
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
-            is_moved = any(other.startswith(f"metric {metric} ") for other in history.present)
-            is_lost = metric in alerts_by_metric and f"job {job}" in history.present and not is_moved
+            in_other_job = any(other.startswith(f"metric {metric} ") for other in history.present)
+            is_lost = metric in alerts_by_metric and f"job {job}" in history.present and not in_other_job
             # If a target still declares the metric, the metric is merely empty, not lost.
             if (
                 is_lost
@@ -107,6 +107,7 @@ def check_series(
 
 
 def _read_series_at(server: Server, metrics: Collection[str], at: float) -> VolumeReading:
+    """Return the flows "job JOB" (series of its largest target), "pod NAMESPACE/NAME" and "metric NAME JOB" (1)."""
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}

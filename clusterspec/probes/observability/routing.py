@@ -126,19 +126,19 @@ def possible_receivers(
 def _match_possible_routes(
     route: JsonObject, values: Mapping[str, Collection[str]], inherited: str, depends_on: frozenset[str]
 ) -> Iterator[tuple[str, frozenset[str]]]:
-    """Resolve the possible receivers below a route that the alert has matched."""
-    receiver, is_taken = route.get("receiver") or inherited, False
+    """Yield each receiver below a matched route, with the uncertain labels that decide whether it is reached."""
+    receiver, has_certain_match = route.get("receiver") or inherited, False
     for child in get_list(route, "routes"):
         outcomes = [(matcher.label, _outcomes(matcher, values)) for matcher in parse_matchers(child)]
-        if any(True not in possible for _, possible in outcomes):
+        if any(True not in possible for _, possible in outcomes):  # the child cannot match
             continue
         uncertain_labels = frozenset(label for label, possible in outcomes if False in possible)
         yield from _match_possible_routes(child, values, receiver, depends_on | uncertain_labels)
         if not uncertain_labels and not child.get("continue"):
             return
-        is_taken = is_taken or not uncertain_labels
-        depends_on |= uncertain_labels
-    if not is_taken:
+        has_certain_match = has_certain_match or not uncertain_labels
+        depends_on |= uncertain_labels  # they may also decide whether the later routes are reached
+    if not has_certain_match:
         yield receiver, depends_on
 
 

@@ -135,7 +135,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
         list_exposing_targets(server, _NODE_EXPORTER_METRIC),
         list_stored_series(server, HOST_METRICS, _NODE_LABELS),
     )
-    lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()
+    lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()  # nodes by (monitor, absent metrics)
     for target in (
         target for target in targets if target.identity in exporters and target.job not in empty_jobs
     ):
@@ -149,7 +149,7 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
             f"the scrape targets are up, but Prometheus has no {', '.join(absent)} for {', '.join(names)}"
         )
         if any(list_exposing_targets(server, metric) >= exporters for metric in absent):
-            yield Finding.of(SERIES_DROPPED, monitor, message)
+            yield Finding.of(SERIES_DROPPED, monitor, message)  # all exporters offer it, yet it is not stored
         else:
             yield Finding.of(SERIES_MISSING, monitor, message)
 
@@ -162,7 +162,7 @@ def find_unreadable_series(server: Server) -> Iterator[Finding]:
     present = list_stored_series(
         server, {selector.metric for selector in alerts_by_selector}, ("job", "instance")
     )
-    stored_series = dict[str, set[tuple[str, str]]]()
+    stored_series = dict[str, set[tuple[str, str]]]()  # the (job, instance) pairs of each metric
     for labels in present:
         stored_series.setdefault(labels["__name__"], set()).add(
             (labels.get("job", ""), labels.get("instance", ""))
@@ -206,7 +206,7 @@ def _find_dropped(
         metric, stored_labels = selector.metric, stored_series.get(selector.metric, set())
         # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
         jobs = {selector.job} if selector.job else {job for job, _ in stored_labels}
-        for group in targets_by_labels.values():
+        for group in targets_by_labels.values():  # the steps treat all targets of a group alike
             lacking = [
                 target
                 for target in group

@@ -143,12 +143,13 @@ class Stranger:
         return replace(entrance, cookies=tuple(sorted(cookies)))
 
     def _follow(self, walker: LoginSession, url: str, clicks: int, visited: set[str]) -> Entrance:
+        """Look for a login in a URL's redirects, then behind its page's login links, at most `clicks` links deep."""
         response, portal = self._follow_redirects(walker, url)
         if isinstance(response, NetworkFailure):
             return Entrance(url, response, portal)
         if is_authorization_request(get_redirect_target(response)):
             return Entrance(url, response, get_redirect_target(response))
-        if get_redirect_target(response) or is_outage(response):
+        if get_redirect_target(response) or is_outage(response):  # no page to search for links
             return Entrance(url, response, portal)
         page = offers.parse_outline(response.text, response.url)
         entrance = Entrance(url, response, portal, needs_browser=_needs_browser(page, response.host))
@@ -162,11 +163,11 @@ class Stranger:
             linked_entrance = self._follow(walker, offer.url, clicks - 1, visited)
             if linked_entrance.login:
                 return replace(entrance, login=linked_entrance.login, dead_end=None)
-            to_provider = offers.rank_login_control(offer.label, offer.url) == offers.SINGLE_SIGN_ON
+            is_sso_link = offers.rank_login_control(offer.label, offer.url) == offers.SINGLE_SIGN_ON
             entrance = replace(
                 entrance,
                 dead_end=entrance.dead_end
-                or (linked_entrance.outage if to_provider else linked_entrance.dead_end),
+                or (linked_entrance.outage if is_sso_link else linked_entrance.dead_end),
                 needs_browser=entrance.needs_browser or linked_entrance.needs_browser,
             )
         return entrance

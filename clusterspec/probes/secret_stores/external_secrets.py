@@ -19,7 +19,6 @@ if TYPE_CHECKING:
 
 GROUP = "external-secrets.io"
 _DEFAULT_REFRESH_INTERVAL = timedelta(hours=1)
-"""The operator's default refresh interval."""
 _VALUE_CHANGING_OPTIONS = ("decodingStrategy", "metadataPolicy", "version")
 _SINGLE_VALUE_TEMPLATE = re.compile(
     r'\{\{-?\s*(?:\.(\w+)|index\s+\.\s+"([^"]+)")\s*(?:\|\s*toString\s*)?-?\}\}'
@@ -222,12 +221,14 @@ def _list_sources(spec: JsonObject) -> Iterator[Source]:
 def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterator[Source]:
     """Yield the origin of each key of the Secret. A templated key counts only if it is just `{{ .value }}`."""
     sources, texts = list(_list_sources(spec)), get_mapping(template, "data")
+    # Fetched keys reach the Secret unchanged without a template, or if a merged template does not overwrite them.
     if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
         yield from (source for source in sources if not texts or (source.key and source.key not in texts))
     secret_keys = {entry.get("secretKey") for entry in get_list(spec, "data")}
     for key, text in texts.items():
         match = _SINGLE_VALUE_TEMPLATE.fullmatch(str(text))
         name = str(match[1] or match[2]) if match else ""
+        # The variable is a key of `data`, or else a property that the only `dataFrom` entry extracts.
         if name and (name in secret_keys or len(get_list(spec, "dataFrom")) == 1):
             wanted = (source for source in sources if source.key == (name if name in secret_keys else ""))
             yield from (Source(key, source.path, source.property or name) for source in wanted)

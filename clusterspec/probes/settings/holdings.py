@@ -74,7 +74,7 @@ ADDRESS_CHANGED = Rule(
 TRACKED_OBJECTS_KEY = "the objects"
 """The name under which this module's data is stored in the file of accepted settings."""
 GUARDED, GUARDED_BY = "guarded", "guarded by"
-"""Keys tracked for an Ingress or route: each path's restriction ("login at HOST/PATH") and its source."""
+"""Keys that `websites.baseline` adds to a route: each restriction ("login at HOST/PATH"), and what enforces it."""
 NOT_LISTED = "(not listed)"
 """A placeholder object whose "kinds" key lists the kinds that the user may not list."""
 _KINDS = ("PersistentVolumeClaim", "CronJob", "Ingress", "Deployment", "StatefulSet", "DaemonSet", "Service")
@@ -86,7 +86,7 @@ _GUARD_ANNOTATIONS = {
     "allowlist-source-range",
 }
 """Ingress annotations that restrict access."""
-_ANY_TAINT = "(any)"
+_ANY_TAINT = "(any)"  # a toleration without a key, which covers every taint
 _RULE_AND_MESSAGE_BY_FIELD = {
     "volume": (
         VOLUME_REPLACED,
@@ -208,6 +208,7 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
             new is None and not lost_guards and _has_moved(old, current_routes, current_guards)
         ):
             continue
+        # If a guard annotation was removed, the loop over the fields below reports that cause instead.
         if lost_guards and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
             evidence = (
                 (f"access was previously restricted by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
@@ -226,7 +227,7 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
             findings.append(
                 Finding.of(DELETED, subject, "it no longer exists", *evidence, remediation=advice)
             )
-        if new is not None and old.get("cluster") == new.get("cluster"):
+        if new is not None and old.get("cluster") == new.get("cluster"):  # the UID changes with a rebuild
             for key, (rule, template) in _RULE_AND_MESSAGE_BY_FIELD.items():
                 # A route may move to another Ingress.
                 remaining_values = current_routes if key == "routes" else _split_values(new, key)
