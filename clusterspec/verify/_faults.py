@@ -23,7 +23,6 @@ class AttributedEntry(DigestEntry):
         commits: The ids of the commits that may have made the changes.
         is_on_path: Whether the failing object is known to depend on the changes.
         is_carried: Whether the problem is from before the current change.
-
     """
 
     original_values: OriginalValues | None = None
@@ -49,6 +48,7 @@ def _is_unconfirmed(cause: Cause) -> bool:
 
 
 def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
+    """Whether one change explains both problems, judging by the changed objects and commits behind each."""
     if VOLUME_DELETED.reason in {first.reason, other.reason}:
         return False
     if first.objects.isdisjoint(other.objects):
@@ -58,16 +58,17 @@ def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
             and len(first.commits) == 1
             and first.commits == other.commits
         )
-    is_vague = _is_unconfirmed(other.cause) or not other.is_on_path
-    if is_vague and not set(first.commits).isdisjoint(other.commits):
+    is_other_uncertain = _is_unconfirmed(other.cause) or not other.is_on_path
+    if is_other_uncertain and not set(first.commits).isdisjoint(other.commits):
         return True
-    # With several candidates, two confirmed problems may each have their own cause.
-    is_one_change = len(first.commits) == 1 or len(first.objects | other.objects) == 1 or is_vague
+    # With several candidate commits, two confirmed problems may each have their own cause.
+    is_one_change = len(first.commits) == 1 or len(first.objects | other.objects) == 1 or is_other_uncertain
     is_same_symptom = first.reason == other.reason and first.objects == other.objects
     return set(first.commits) == set(other.commits) and (is_one_change or is_same_symptom)
 
 
 def _rank(entry: AttributedEntry) -> tuple[bool, ...]:
+    """Sort first the entry that should head its group: confirmed, traced to an object, carried over, an outage."""
     cause = entry.cause
     return cause.suspect, not cause.object, cause.blamed, not entry.is_carried, not cause.affects
 

@@ -1,7 +1,7 @@
 """Tracks changed objects across verifications, until each is exercised by a test, reverted or accepted.
 
-A record holds the object's state before each of its open edits. `Series.rewind` puts those states back into the
-baseline, so that scenario selection, coverage and attribution treat the edits as part of the current change.
+Until then, the object's record is "open" and holds its state before each edit. `Series.rewind` puts those states back
+into the baseline, so that scenario selection, coverage and attribution treat the edits as part of the current change.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ _MAX_AGE = timedelta(days=30)
 """An object that has been in use for this long without a problem counts as accepted."""
 _ABSENT = "(absent)"
 _EXISTENCE = ""
-"""The key in `OriginalValues` for an object that was added or removed."""
+"""A pseudo field path in `OriginalValues`. Its value is `_ABSENT` if the change added the object, or else empty."""
 
 OriginalValues = Mapping[str, Mapping[str, str]]
 """For each object, the values that a change has replaced, by field path."""
@@ -35,10 +35,10 @@ class Edit:
     """One verified change to an object.
 
     Attributes:
-        baseline: The id of the baseline run of the verification that saw the edit.
+        baseline: The id of the baseline run of the verification that saw the edit. Run ids sort by time.
         run: The id of the first run of that verification.
         taken: The time at which the baseline run read the cluster.
-        key: The digest key of `state`.
+        key: Identifies the key of the digests in `state`. States with different keys cannot be compared.
         name: The object's name before the edit, which differs for a generated ConfigMap.
         state: The object before the edit; None if it did not exist.
         applier: The Kustomization or Application that applied the edit, if any.
@@ -64,9 +64,8 @@ class ObjectRecord:
     Attributes:
         object: The object, without the hash suffix of a generated name.
         edits: Its edits, oldest first.
-        is_dormant: Whether the last verification found that no pod or Job had started with the new version.
-        profile: The profile whose affected scenarios have all run since the last edit; "" if there is none.
-
+        is_dormant: Whether the change had not taken effect at the last verification: no pod or Job had started with it.
+        profile: The `--profile` under which all scenarios that the last edit affects have run; "" if there is none.
     """
 
     object: Ref
@@ -169,7 +168,7 @@ def find_edit(record: ObjectRecord, values: Mapping[str, str]) -> Edit:
 
 
 def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalValues) -> bool:
-    """Whether a field whose original value was replaced is the same in both fingerprints."""
+    """Whether any of these fields already differed from its original value `before`, and is unchanged `now`."""
 
     def read_fields(fingerprint: Fingerprint, name: str) -> Mapping[str, str]:
         ref = _find_generation(fingerprint, Ref.read(name))
@@ -214,7 +213,7 @@ class Series:
             }
 
     def _is_undone(self, record: ObjectRecord, original: Fingerprint, baseline: Fingerprint) -> bool:
-        """Whether a change that was never verified has restored an object. A Secret's values are not recorded."""
+        """Whether an object was already back in its original state in the baseline. This is unknown for a Secret."""
         ref = _find_generation(baseline, record.object)
         if record.object.kind == "Secret" or not (ref or baseline.lacks(record.object)):
             return False
@@ -229,7 +228,10 @@ class Series:
         return not commits._is_restored(difference, self._checkout)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 
     def rewind(self, is_open: Callable[[ObjectRecord, Edit], bool] = lambda *_: True) -> Fingerprint | None:
-        """Return the baseline with each recorded object restored to its state before the first edit that `is_open`."""
+        """Return the baseline as it would be without the recorded edits.
+
+        Each object is restored to its state before the oldest edit that `is_open` selects.
+        """
         edits = {
             identity: edit
             for identity, record in self.records.items()
@@ -239,6 +241,7 @@ class Series:
             return self._before
         objects = {ref: state for ref, state in self._before.objects.items() if identify(ref) not in edits}
         objects |= {edit.name: edit.state for edit in edits.values() if edit.state}
+        # Also restore each applier's revisions, one per source. Its oldest edit comes last, and so wins in the dict.
         newest_first = sorted(edits.values(), key=lambda edit: edit.baseline, reverse=True)
         oldest_revisions = {edit.applier: iter(edit.revisions) for edit in newest_first if edit.revisions}
         revisions = tuple(
@@ -269,7 +272,7 @@ class Series:
 
     @cached_property
     def activated(self) -> set[Ref]:
-        """The objects whose earlier change may have taken effect only after the last verification."""
+        """The dormant objects whose change may have taken effect by now, because no workload still has old pods."""
         dormant = [identity for identity in self.differences if self.records[identity].is_dormant]
         if not dormant or self._snapshot is None:
             return set(dormant)
@@ -305,25 +308,27 @@ class Series:
     def _iter_open_records(
         self, before: Fingerprint, differences: Sequence[Difference], outcome: Outcome
     ) -> Iterator[ObjectRecord]:
+        """Yield a record for each object that is still changed, unless it was exercised and caused no finding."""
         changed = {identify(change.object): change for change in differences if changes_behaviour(change)}
-        coverage_by_object = {identify(entry.object): entry for entry in outcome.coverage}
+        coverage_by_object = {identify(coverage.object): coverage for coverage in outcome.coverage}
         for identity in dict.fromkeys((*self._stored, *changed)):
-            record, change, entry = (
+            record, change, coverage = (
                 self.records.get(identity),
                 changed.get(identity),
                 coverage_by_object.get(identity),
             )
             if not (_find_generation(self._now, identity) or self._now.lacks(identity) or change):
                 yield self._stored[identity]  # This run did not read the object.
-            elif entry and (identity in self.differences if record else change and not is_derived(change)):
+            elif coverage and (identity in self.differences if record else change and not is_derived(change)):
                 edits = record.edits if record else ()
                 if change:
                     edits = (*edits, self._make_edit(before, change, outcome))
-                if identity in {*outcome.blamed, *outcome.warned} or not _is_exercised(entry, outcome):
+                if identity in {*outcome.blamed, *outcome.warned} or not _is_exercised(coverage, outcome):
                     completed_profile = "" if identity in outcome.blamed else outcome.profile
                     profile = _choose_profile(record if change is None else None, completed_profile)
+                    # Keep the first edit, which holds the original state, and the latest ones.
                     yield ObjectRecord(
-                        identity, (*edits[:1], *edits[1:][-_MAX_EDITS:]), entry.is_dormant, profile
+                        identity, (*edits[:1], *edits[1:][-_MAX_EDITS:]), coverage.is_dormant, profile
                     )
 
     def _make_edit(self, before: Fingerprint, change: Difference, outcome: Outcome) -> Edit:
@@ -355,5 +360,6 @@ def _is_exercised(entry: ObjectCoverage, outcome: Outcome) -> bool:
 
 
 def _choose_profile(unchanged_record: ObjectRecord | None, completed_profile: str) -> str:
+    """Return the latest completed profile. "conformance" includes the others, so it stays until the next edit."""
     earlier_profile = unchanged_record.profile if unchanged_record else ""
     return earlier_profile if earlier_profile == "conformance" or not completed_profile else completed_profile

@@ -119,6 +119,7 @@ def _iter_repairs(
     problems: Sequence[AttributedEntry],
     resolved_causes: Sequence[Cause],
 ) -> Iterator[Difference]:
+    """Yield the parts of the current change that have fixed an earlier problem, or may be an attempt to."""
     before, now, state = comparison.before, comparison.now, comparison.state
     if before is None or comparison.earlier is None:
         return
@@ -139,15 +140,16 @@ def _iter_repairs(
         ):
             continue
         blamed = list_blamed_objects(problem)
-        related = [change for change in comparison.differences if identify(change.object) in blamed]
+        blamed_edits = [change for change in comparison.differences if identify(change.object) in blamed]
         is_observed = problem.cause.warning or any(
             problem.matches(scenario, entry.cause)
             for entry in problems
             for scenario in entry.scenarios or ("",)
         )
+        # If the problem is gone although no blamed object was edited, credit its dependencies or else every change.
         yield from (
-            related
-            if is_observed or related
+            blamed_edits
+            if is_observed or blamed_edits
             else origin.find_changes(before, now, problem.cause) or comparison.differences
         )
     # If an edit's verification failed, the failure may have hidden another problem, which this change may fix.

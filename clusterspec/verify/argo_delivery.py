@@ -98,7 +98,8 @@ def _list_commits(application: argocd.Application, source: argocd.Source) -> tup
 class _Branches:
     """Determines which tracked branches contain the change, whether or not Argo CD has fetched it yet.
 
-    `is_fetched` is true if at least one Argo CD or Flux source reports the commit.
+    The change's repository is recognized by its commits; if nothing identifies it, any repository that cannot be ruled
+    out counts. `is_fetched` is true if at least one Argo CD or Flux source reports the commit.
     """
 
     def __init__(
@@ -153,9 +154,11 @@ class _Branches:
         if branch in self._branches_with_commit or any(map(self.wanted, tips)):
             return True
         if not self.is_fetched:
+            # Assume any branch, unless the checkout shows the commit on another tracked branch.
             return not any(
                 self.wanted(tip) for other in self._tracked_branches for tip in self._get_remote_tips(other)
             )
+        # One source may call the default branch HEAD, and another one by its name.
         if branch == argocd.DEFAULT_BRANCH:
             return any(map(self._is_default, self._branches_with_commit))
         return argocd.DEFAULT_BRANCH in self._branches_with_commit and self._is_default(branch)
@@ -212,7 +215,7 @@ def _evaluate_application(ref: Ref, application: argocd.Application, branches: _
 
 
 def _has_compared(application: argocd.Application, source: argocd.Source, branches: _Branches) -> bool:
-    """Whether an Application's status reflects the target revision."""
+    """Whether an Application has processed the commit. A comparison error names no commit, so its time decides."""
     if any(map(branches.wanted, _list_commits(application, source))):
         return True
     if not (error := application.comparison_error):

@@ -1,6 +1,7 @@
 """Infers whether an Argo CD ApplicationSet has processed a Git change, for ``clusterspec verify``.
 
-An ApplicationSet reports no revision, so its generated Applications are examined instead.
+An ApplicationSet reports no revision, so its generated Applications are examined instead. Each folder or file that a
+Git generator matches (a "generator path") yields an Application, which must be created, updated or deleted with it.
 """
 
 from __future__ import annotations

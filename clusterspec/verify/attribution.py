@@ -1,7 +1,7 @@
 """Finds the object change and the Git commit behind a new problem that ``clusterspec verify`` reports.
 
-The search begins with the objects that the failing object depends on. It then widens to the dependencies of the
-affected websites and scenarios, and finally to all changes.
+The search begins with the objects that the failing object depends on (its "path"). It then widens to the paths of the
+affected websites and scenarios, then to all changed objects, and finally to the commits that the cluster has applied.
 """
 
 from __future__ import annotations
@@ -67,7 +67,8 @@ class Attribution:
                 entry, _add_review_advice(cause, entry, finding_origin.changes), before, finding_origin
             )
             return replace(attributed, is_on_path=True)
-        # The revert or the repair of an earlier change is on the path, but has probably only uncovered the problem.
+        # The path has no change, or only the revert or repair of an earlier change, which has probably just uncovered
+        # the problem. All changed objects are therefore candidates.
         repair_origin = finding_origin or (
             origin.FindingOrigin() if before is baseline else self._trace(baseline, entry)
         )
@@ -124,10 +125,10 @@ class Attribution:
         if not series.records:
             return self.comparison.before
         reverted = _undoing.find_reverted_edits(self.comparison, self.checkout)
-        last_clear = self._find_last_clear_run(entry)
+        last_clear_run = self._find_last_clear_run(entry)
         return series.rewind(
             lambda record, edit: (
-                edit.run > last_clear or edit in reverted or record.object in series.activated
+                edit.run > last_clear_run or edit in reverted or record.object in series.activated
             )
         )
 
@@ -144,14 +145,15 @@ class Attribution:
         )
         for run in runs:
             failures = [failure for result in run.scenarios for failure in unresolved.list_failures(result)]
-            is_hidden = any(
+            # Another failure of the same host or object may have masked this one.
+            is_masked = any(
                 not (
                     hosts.isdisjoint((*failure.affects, *failure.hosts))
                     and subjects.isdisjoint((failure.object, *failure.effects))
                 )
                 for failure in failures
             )
-            for result in () if is_hidden or not unresolved.is_in_run_scope(run, cause) else run.scenarios:
+            for result in () if is_masked or not unresolved.is_in_run_scope(run, cause) else run.scenarios:
                 # A check covers many objects, whereas a journey ends at its first failure.
                 is_check = (
                     self.comparison.has_snapshot_check([result.id]) or result.id in promises.HOST_SCENARIOS

@@ -75,6 +75,7 @@ class Baseline:
             return next(
                 (candidate for candidate in candidates if not _includes_commit(candidate, target)), None
             )
+        # Walk back through the runs that saw the current objects: verifications (`COMPARED_WITH`) and plain checks.
         newest_check: BaselineRun | None = None
         for candidate in candidates:
             if not _is_same(candidate.fingerprint, now):

@@ -1,4 +1,9 @@
-"""Adds data losses and the unresolved problems of earlier verifications to a verdict, and saves the state file."""
+"""Adds data losses and the unresolved problems of earlier verifications to a verdict, and saves the state file.
+
+Each observed problem is matched with the open problems in the state file. An open problem keeps its original
+attribution, and is "carried" if it predates the current change. One that was not observed is closed only if a later
+result or a revert shows that it is gone. Verifications with the same baseline concern the same change.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +47,7 @@ _REPORTED_ONCE = frozenset({LOGIN_ADDED.reason, NEW_ERROR_LOGGED.reason, UNPUBLI
 _RECENT_RUNS = 4
 
 _TrackedEntry = tuple[AttributedEntry | None, OpenProblem | None]
-"""An entry to report, and its record for the next verification."""
+"""An entry to report (None to show nothing), and its record for the next verification (None to keep nothing)."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +59,6 @@ class CarryOver:
         allowed_losses: The PVCs, as "namespace/name", whose data the user intends to delete.
         first_run: The id of this verification's first run; by default, that of the newest run.
         accepts_changes: Whether to close the records and warnings of all changes that have no open problem.
-
     """
 
     observation: ClusterObservation
@@ -220,6 +224,7 @@ class CarryOver:
             or not self._is_reverted(open_problem)
         ):
             return False
+        # The revert may be part of the baseline, or else of the current change.
         if _undoing.is_reverted(open_problem, comparison.before, self.checkout):
             return bool(entry.cause.change) and self._is_introduced(entry)
         if _records.keeps_changed_value(comparison.before, comparison.now, open_problem.original_values):
@@ -238,7 +243,7 @@ class CarryOver:
         return all(comparison.is_introduced(scenario, entry.cause) for scenario in entry.scenarios)
 
     def _track_new_problem(self, entry: AttributedEntry, newest_run: str) -> _TrackedEntry:
-        """Attribute a problem to the change that introduced it. Its record is None if it may predate all changes."""
+        """Attribute a problem that the state file lacks: to an unverified earlier change, or else to this change."""
         comparison, cause = self.observation.comparison, entry.cause
         earlier, before = comparison.earlier, comparison.before
         if earlier is None:
@@ -270,18 +275,18 @@ class CarryOver:
             or not entry.objects.isdisjoint(comparison.series.records)
             or any(map(unresolved.affects_behaviour, comparison.differences))
         ):
-            return entry, None
+            return entry, None  # It was never checked before and nothing relevant changed, so it may be old.
         return entry, _make_record(entry, self._baseline_id, newest_run)
 
     def _carry_over(self, entry: AttributedEntry, open_problem: OpenProblem) -> AttributedEntry:
         """Return an observed problem with the change, commit and revert command stored for its open problem."""
         comparison, original_cause = self.observation.comparison, open_problem.cause
-        is_repeated, change, revert = (
+        is_same_change, change, revert = (
             open_problem.baseline == self._baseline_id,
             original_cause.change,
             original_cause.revert,
         )
-        if not is_repeated or (open_problem.is_older and not change.startswith(_EDITED)):
+        if not is_same_change or (open_problem.is_older and not change.startswith(_EDITED)):
             is_reverted = self._is_reverted(open_problem)
             edits = (
                 origin.find_changes(comparison.before, comparison.now, entry.cause)
@@ -304,7 +309,7 @@ class CarryOver:
             original_values={name: {} for name in _undoing.list_blamed_objects(open_problem)},
             commits=open_problem.commits or tuple(filter(None, [original_cause.commit])),
             is_on_path=open_problem.is_on_path,
-            is_carried=open_problem.is_older or not is_repeated,
+            is_carried=open_problem.is_older or not is_same_change,
         )
 
     def _has_further_edits(self, problem: OpenProblem) -> bool:

@@ -1,6 +1,7 @@
 """Separates the findings that a change caused from pre-existing and unrelated ones.
 
-A snapshot check is a scenario that only evaluates health rules on the listed objects.
+The baseline is the last run before the change, and a fingerprint summarizes the cluster's objects at one time. A
+snapshot check is a scenario that only evaluates health rules on the listed objects.
 """
 
 from __future__ import annotations
@@ -28,7 +29,12 @@ from clusterspec.verify.state_file import VerificationState
 from clusterspec.websites import promises
 
 Age = Literal["new", "still there", "older"]
-""""new": caused by this change or unresolved. "still there": also in the baseline. "older": neither."""
+"""How a finding relates to the change. Only "new" findings can fail the verification.
+
+* "new": This change caused it, or it is left over from another change (`Comparison.is_unresolved`).
+* "still there": The baseline has it too.
+* "older": The baseline lacks it, but the change did not cause it. It is reported as unrelated.
+"""
 _SNAPSHOT_SCENARIOS = frozenset(subject.id for subject in SCENARIOS.values())
 _CLOCK_SKEW = timedelta(seconds=30)
 """The tolerated clock skew between the nodes and the API server."""
@@ -43,10 +49,9 @@ class Comparison:
     Attributes:
         earlier: The baseline run, if any.
         before: The fingerprint of the baseline run, if known.
-        repeated: The baseline's results, if this run repeats its scenarios. Those that passed then must pass now.
-        state: The open problems and records from the state file.
-        series: The changed objects of earlier verifications that are still open.
-
+        repeated: The baseline's results if this run repeats its scenarios, as `nightly --gate` does; otherwise None.
+        state: The state file, which lists the problems that earlier verifications reported and that are still open.
+        series: The objects that earlier changes edited, and that have not been exercised, reverted or accepted.
     """
 
     def __init__(
@@ -79,7 +84,7 @@ class Comparison:
 
     @cached_property
     def must_pass(self) -> Mapping[str, str]:
-        """The names of the repeated scenarios that have passed, by their ids."""
+        """The names of the repeated scenarios that passed in the baseline and so must pass again, by their ids."""
         results = self.repeated.results if self.repeated else ()
         return {
             result.scenario.id: result.scenario.name for result in results if result.verdict is Verdict.PASS
@@ -128,7 +133,11 @@ class Comparison:
         return self._compare_with_baseline(scenario, cause) == "new"
 
     def is_unresolved(self, scenario: str, cause: Cause) -> bool:
-        """Whether a problem came with a failed or unverified change, or is on an object that was edited."""
+        """Whether a finding counts as "new" even if it predates this change.
+
+        That is so if an earlier verification reported it, if this change edited its object, or if it stems from an
+        earlier change that has only now taken effect or was never verified.
+        """
         if cause.warning and not (scenario == promises.STILL_SERVED and cause.since):
             return False
         if any(problem.matches(scenario, cause) for problem in self.state.problems):
@@ -139,10 +148,10 @@ class Comparison:
         if self.before and not cause.warning and unresolved.is_edited(self.before, self.now, cause):
             return True
         return (
-            not cause.warning and self._follows_open_change(cause, self.series.activated)
+            not cause.warning and self._began_after_earlier_edit(cause, self.series.activated)
         ) or self.find_unverified_change(scenario, cause) is not None
 
-    def _follows_open_change(self, cause: Cause, objects: Collection[Ref]) -> bool:
+    def _began_after_earlier_edit(self, cause: Cause, objects: Collection[Ref]) -> bool:
         """Whether a problem depends on one of these objects, and began after an earlier change to it."""
         began = text.parse_utc_time(cause.since)
         original = self.series.rewind(lambda record, _: record.object in objects) if objects else None
@@ -161,6 +170,7 @@ class Comparison:
         )
 
     def _compare_with_baseline(self, scenario: str, cause: Cause) -> Age:
+        """Compare a finding with the baseline. If the baseline lacks it, it is new unless shown to be unrelated."""
         # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
@@ -175,7 +185,8 @@ class Comparison:
             return "new" if is_on_a_changed_path and not self._began_before_the_change(cause) else "older"
         # A scenario may run for the first time since an earlier change, whereas the baseline had every snapshot check.
         if is_on_a_changed_path or (
-            scenario not in _SNAPSHOT_SCENARIOS and self._follows_open_change(cause, self.series.differences)
+            scenario not in _SNAPSHOT_SCENARIOS
+            and self._began_after_earlier_edit(cause, self.series.differences)
         ):
             return "new"
         # The dry run covers the whole cluster, so it also finds old rejections far from the change.

@@ -54,6 +54,7 @@ def review_data(
     volumes, allowed_losses = [*_list_bindings(comparison.now)], [*comparison.state.allowed_losses]
     risks: list[data_risks.DataRisk] = []
     notes: list[str] = []
+    # `volumes` also keeps PVCs that were not read, and lost volumes, so that the next verification checks them.
     for name, volume in _list_expected_volumes(comparison):
         pvc = Ref.read(name)
         finding = data_risks.check_volume(snapshot, pvc, volume)

@@ -59,7 +59,7 @@ def find_edit(
     ):
         return Edit(keys, frozenset(declaring_files))
     if declaring_files and ref.kind in _GENERATORS:
-        return Edit()
+        return Edit()  # Git declares the data of this ConfigMap or Secret, and shows no edit.
     differences = change.comparison.differences if change.comparison else ()
     own_differences = (
         difference

@@ -165,7 +165,9 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, config: EditedConfig, *, i
     """Whether a Kustomization has used the new values of its substitution variables.
 
     A commit triggers all Kustomizations at once, so one may read a ConfigMap just before another updates it.
-    ``is_only_cause`` is true if the Kustomization's spec is unchanged, and all edited variables have one applier.
+    Flux does not report which values it read, so any sign of a reconciliation after the write counts. The write lies
+    between ``earliest`` and ``latest``. ``is_only_cause`` is true if the Kustomization's spec is unchanged, and all
+    edited variables have one applier.
     """
     snapshot = inputs.snapshot
     kustomization = flux.Kustomization(snapshot.get(ref))
@@ -187,6 +189,7 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, config: EditedConfig, *, i
             created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == config.applier
         )
         or (
+            # It has changed its objects although none of its files changed.
             inputs.contents[ref].files == NO_FILES
             and is_after_write(flux.last_change_time(kustomization.item), is_caused_by_write=is_only_cause)
         )

@@ -99,7 +99,7 @@ class SourceProgress:
         ]
 
     def classify_source(self, root: Ref) -> SourceCommitState:
-        """Return how a root source relates to the commit."""
+        """Return how a root source relates to the commit, from the checkout and the sources that have the commit."""
         source, history = self._sources.get(str(root)), self._change.history
         if source is None or self._wanted is None:
             return "foreign"

@@ -81,6 +81,7 @@ def find_unreleased(
 
 
 def _has_new_values_digest(inputs: ChangedInputs, ref: Ref) -> bool | None:
+    """Whether a HelmRelease has attempted other values than in the baseline; None if that is unknown."""
     comparison = inputs.change.comparison
     if not (comparison and comparison.before and comparison.before.key == comparison.now.key):
         return None

@@ -67,7 +67,12 @@ def is_in_run_scope(run: Run, cause: Cause) -> bool:
 def find_unverified_change(
     earlier: BaselineRun, now: Fingerprint, scenario: str, cause: Cause, last_settled: str
 ) -> tuple[Fingerprint, Fingerprint] | None:
-    """Return the states before and after the unverified change that caused a problem or edited its object."""
+    """Return the states before and after the unverified change that caused a problem or edited its object.
+
+    Earlier runs are searched, newest first, for the first failure and the passing runs shortly before it. The search
+    stops at the last settled verification. If no dependency changed between those runs, an edit of the failing object
+    after the first failure counts.
+    """
     problem = OpenProblem(cause, (scenario,))
     first_failure: Path | None = None
     began, was_problem = text.parse_utc_time(cause.since), not cause.warning

@@ -52,7 +52,6 @@ class Verification(Digest):
         carried: how many of the problems, which come last, are from before this change.
         constant_gaps: the gaps that have nothing to do with this change.
         completed_profile: the profile whose affected scenarios have all run; "" if there is none.
-
     """
 
     revision: str = ""
@@ -166,7 +165,6 @@ class Evidence:
         starts: Returns the objects that a scenario directly depends on.
         left_out: The scenarios that the change affects but that were not run.
         scenario_advice: How to run the scenarios that the options exclude; "" if they exclude none.
-
     """
 
     look: ClusterObservation
@@ -254,6 +252,7 @@ def compare(
         entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
     unobserved = [entry for digest in digests for entry in digest.unobserved]
+    # These may be regressions, but the results before or after the change are too incomplete to tell.
     undecided = (
         *(entry for entry in unobserved if _casts_doubt_on_change(comparison, entry)),
         *(entry for entry in new_entries if entry not in new_problems),
@@ -323,6 +322,7 @@ def _deduplicate_entries(entries: Iterable[DigestEntry]) -> list[DigestEntry]:
 
 
 def _classify_age(comparison: Comparison, entry: DigestEntry) -> Age:
+    """Classify a finding by its confirmed cause, or else by its scenarios' earlier verdicts."""
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
     if (

@@ -1,7 +1,7 @@
 """Waits until the cluster has settled after a change, or until the change cannot succeed.
 
-This is the waiting loop of ``clusterspec verify``. The cluster has settled when no GitOps sync or rollout is in
-progress.
+This is the waiting loop of ``clusterspec verify``. The cluster has settled when no GitOps sync (a "delivery") or
+rollout is in progress. A cheap poll runs every second, and a full snapshot (an "observation") decides the outcome.
 """
 
 from __future__ import annotations
@@ -77,7 +77,6 @@ class ClusterObservation:
         pending: the objects that are still in progress.
         stuck: the objects that will not finish because they have failed.
         is_final: nothing is pending, or there is a new problem that waiting cannot resolve.
-
     """
 
     snapshot: Snapshot
@@ -183,8 +182,10 @@ class SettleWatcher:
         snapshot_age = now - (self._observed_at if observation else self._fetched_at)
         was_final = bool(observation and observation.is_final)
         # A full snapshot is slow, so postpone it until its result could be the verdict.
-        is_due = snapshot_age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
-        if not is_due and snapshot_age < _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS):
+        may_be_verdict = snapshot_age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
+        if not may_be_verdict and snapshot_age < _SNAPSHOT_INTERVAL_SECONDS + (
+            0 if in_progress else HOLD_SECONDS
+        ):
             deliveries = (
                 self._list_deliveries(polled, observation.stuck if observation else ()) if in_progress else ()
             )
@@ -278,6 +279,7 @@ class SettleWatcher:
         }
 
     def _take_observation(self, unfetched: Pending) -> ClusterObservation:
+        """Evaluate a full snapshot. A permanent new problem ends the wait early; other failures get time to recover."""
         snapshot, fingerprint = self._cluster.take()
         comparison = self._compare(snapshot, fingerprint)
         self._update_change(snapshot, comparison)
