@@ -200,6 +200,7 @@ def is_idle(snapshot: Snapshot, path: Path) -> bool:
 
 
 def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResult) -> Iterator[HostResult]:
+    """Blame the first that applies: a broken object, the pod, the Service's port, a suspect, or else the route."""
     snapshot, path = survey.snapshot, failure.path
     if causes := requests.find_object_causes(snapshot, failure):
         yield from causes
@@ -262,25 +263,29 @@ def _has_status(page: PageResult, status: int) -> bool:
 
 
 def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: Page) -> Iterator[HostResult]:
-    """Report a response that comes from a server other than the application, such as a default backend."""
+    """Report a response that comes from a server other than the application, such as a default backend.
+
+    A response that resembles the pod's direct response passes. Otherwise, a broken object on the path is the cause, or
+    else the route. That is certain only if the pod responded, and the proxy returned a default page or its own error.
+    """
     snapshot, host, path, response = survey.snapshot, failure.host, failure.path, page.response
-    is_refusal = response.status >= HTTPStatus.BAD_REQUEST
+    is_error = response.status >= HTTPStatus.BAD_REQUEST
     if gateways.check_route_accepted(snapshot, host, path.route):
         yield from requests.find_object_causes(snapshot, failure)
         return
-    if not path.backends or (page.redirects and not is_refusal):
+    if not path.backends or (page.redirects and not is_error):
         return
     pod = survey.pod(failure.endpoint, path)
     pod_response = _request_from_pod(pod, page) if pod and not path.rewrites else None
     if pod_response and is_similar_page(pod_response, response):
         return
-    is_suspicious = looks_like_a_proxy(response) or _is_served_by_unrelated_host(survey, host, response)
-    if (is_refusal or is_suspicious) and (causes := requests.find_object_causes(snapshot, failure)):
+    may_be_default_page = looks_like_a_proxy(response) or _is_served_by_unrelated_host(survey, host, response)
+    if (is_error or may_be_default_page) and (causes := requests.find_object_causes(snapshot, failure)):
         yield from causes
     elif pod is None or pod_response is None:
         # Two instances of one application have the same page too.
         is_default = looks_like_a_proxy(response) or (
-            is_suspicious and response.status == HTTPStatus.NOT_FOUND
+            may_be_default_page and response.status == HTTPStatus.NOT_FOUND
         )
         if is_default and not path.rewrites and path.sample == "/":
             message = (
@@ -291,8 +296,8 @@ def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: 
     elif response.status in _REFUSALS:
         yield HostNotChecked(host.name, "a proxy or firewall in front of the application rejects this client")
     elif (
-        is_suspicious
-        or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
+        may_be_default_page
+        or (is_error and pod_response.status < HTTPStatus.BAD_REQUEST)
         or _is_static(pod, pod_response)
     ):
         pod_result = (
@@ -300,7 +305,7 @@ def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: 
         )
         message = f"{failure.url} returns {failure.seen}, but the backend pod returns {pod_result}"
         rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
-        is_certain = is_suspicious or (is_refusal and pod_response.status < HTTPStatus.BAD_REQUEST)
+        is_certain = may_be_default_page or (is_error and pod_response.status < HTTPStatus.BAD_REQUEST)
         yield attach_request_path(
             Finding.of(
                 rule,
@@ -321,6 +326,7 @@ def _request_from_pod(pod: BackendPod, page: PageResult) -> Response | None:
 
 
 def _is_static(pod: BackendPod, pod_response: Response) -> bool:
+    """Whether the pod returns the same page twice, so that dynamic content cannot explain a difference."""
     retry = pod.ask("/") if pod_response.status == HTTPStatus.OK else None
     return retry is not None and retry.body == pod_response.body
 

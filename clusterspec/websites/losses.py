@@ -1,6 +1,7 @@
 """Check that everything that was served in the previous run is still served.
 
-A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
+Each run stores a `Served` entry for each `part` of a URL: the page, its assets ("files"), its login and its OIDC
+callback. A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
 """
 
 from __future__ import annotations
@@ -38,6 +39,10 @@ _WORSE_STATES: Mapping[State, Collection[State]] = {
     "login": ("refused", "answers", "missing", "fails"),
     "answers": ("missing", "fails"),
 }
+"""For each working state, the states that are a regression from it.
+
+"open" means served without a login, and "answers" an error from the application itself. "unclear" never counts.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,26 +121,27 @@ class _HostComparison:
 
     def compare(self) -> ServedComparison:
         taken = self._survey.snapshot.taken
-        baseline, findings = dict(self._current_entries), list[Finding]()
+        next_baseline, findings = dict(self._current_entries), list[Finding]()
         for key, previous in self._previous_entries.items():
-            latest, since = self._current_entries.get(key), text.parse_utc_time(previous.lost)
+            latest, lost_at = self._current_entries.get(key), text.parse_utc_time(previous.lost)
             finding = self._find_regression(previous, latest) if latest else None
             if (
                 latest is None
                 and previous.part != "page"
                 and (previous.host, previous.path, "page") in self._current_entries
             ):
-                baseline[key] = previous
+                next_baseline[key] = previous  # Only the page was observed, not this part of it.
             elif finding and finding.warning:
-                findings.append(finding)
-            elif finding and (since is None or taken - since < _WARNING_PERIOD):
+                findings.append(finding)  # Reported once: the new state becomes the baseline.
+            elif finding and (lost_at is None or taken - lost_at < _WARNING_PERIOD):
+                # A regression fails one run, and then warns. The working state stays the baseline, marked as `lost`.
                 findings.append(
-                    replace(finding, level="warning", affects=(), since=previous.lost) if since else finding
+                    replace(finding, level="warning", affects=(), since=previous.lost) if lost_at else finding
                 )
-                baseline[key] = replace(previous, lost=previous.lost or text.format_timestamp(taken))
+                next_baseline[key] = replace(previous, lost=previous.lost or text.format_timestamp(taken))
         retained = (
             entry
-            for entry in baseline.values()
+            for entry in next_baseline.values()
             if entry.lost or entry.part != "page" or entry.path in self._routed_paths
         )
         return ServedComparison(

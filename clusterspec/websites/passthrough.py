@@ -99,6 +99,7 @@ def check_encoded_paths(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[
     control_response = exchange.send_request(target.endpoint, f"{target.probe_path}-a")
 
     def try_encoding(code: str) -> Response | NetworkFailure | None:
+        """Return the response to a path with this code if it was rejected, or else None."""
         response = exchange.send_request(target.endpoint, f"{target.probe_path}{code}a")
         is_usual = _get_status(response) in {_get_status(control_response), HTTPStatus.OK, *_RATE_LIMITS}
         return None if is_usual else response
@@ -110,6 +111,7 @@ def check_encoded_paths(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[
     refused = {code: response for code, response in responses.items() if response}
     pod = survey.pod(target.endpoint, target.path) if refused else None
     pod_responses = {code: pod.ask(f"{target.probe_path}{code}a") for code in refused} if pod else {}
+    # If the pod rejects an encoding in the same way, the proxy is not at fault.
     refused = {
         code: response
         for code, response in refused.items()
@@ -294,7 +296,7 @@ def check_websockets(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[Hos
 
 
 def _test_websocket(survey: WebsiteSurvey, target: _TestTarget, path: str) -> HostResult | None:
-    """Test a WebSocket at one path. Without a pod to compare, only success at the route's own path counts."""
+    """Test a WebSocket at a path where the pod accepts one. Without a pod, only success at the route's path counts."""
     upgrade = {
         "Connection": "Upgrade",
         "Upgrade": "websocket",

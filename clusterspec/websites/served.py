@@ -19,8 +19,9 @@ from clusterspec.websites.browser import PageResult, has_internal_redirect
 State = Literal["open", "login", "refused", "answers", "missing", "fails", "unclear"]
 """The state of a URL.
 
-"open" means served without a login, "refused" HTTP 403, "missing" HTTP 404, and "answers" an application error, such
-as for a missing parameter.
+"open": served without a login. "login": HTTP 401 or a redirect to a login. "refused": HTTP 403. "missing": HTTP 404.
+"answers": an application error, such as for a missing parameter. "fails": no response, a broken redirect, or HTTP 502
+and above. "unclear": a result that proves nothing, such as HTTP 429.
 """
 UrlAspect = Literal["page", "files", "login", "callback"]
 """The checked aspect of a URL. "files" means the page's scripts and style sheets, "callback" its OIDC callback."""
@@ -44,7 +45,6 @@ class Served:
         services: The route's backend Services.
         title: A digest of the page title; "" if there is none.
         lost: The time, in ISO 8601, at which a run no longer observed this state; "" if the state still holds.
-
     """
 
     host: str
