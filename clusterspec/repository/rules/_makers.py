@@ -53,7 +53,7 @@ class Creator:
     Attributes:
         sort: The type of creator: CHART, OPERATOR, UNREAD or BY_HAND.
         said: The description of the creator in messages.
-        named: Whether the creator is linked to the object's specific name.
+        named: Whether the creator mentions or implies the object's name, rather than only being able to create it.
         certain: Whether the manifests explicitly request the object.
     """
 
@@ -72,6 +72,7 @@ class CreatorFinder:
 
     def find_creators(self, target: Ref) -> Iterator[Creator]:
         """Yield the possible creators of an object lazily, because the later lookups are expensive."""
+        # An object that only uses the target also mentions its name, which is then no sign of creating it.
         referrer_ids = {
             id(self._rendered.users.get(ref))
             for ref, reference in self._rendered.references.to.get(target, ())
@@ -106,6 +107,7 @@ class CreatorFinder:
                 yield Creator(OPERATOR, str(obj), named=False)
 
     def _find_charts(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
+        """Yield the unrendered Helm releases that suggest the target's name, or could create it in its namespace."""
         for release in self._unrendered_releases:
             is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
             # Another release may mention the name only to use the object, but the values do not show which.

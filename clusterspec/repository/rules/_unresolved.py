@@ -1,7 +1,7 @@
 """Classify each unresolved reference as a violation, or as impossible to check from the repository.
 
-If a chart, an operator or something else may create the missing object, the result is ``Undetermined`` rather than a
-``Violation``.
+A missing key or port, or a typo in a name, is a ``Violation``. So is any other missing object that the repository
+should define, unless a chart, an operator or a person may create it: then the result is ``Undetermined``.
 """
 
 from __future__ import annotations
@@ -242,6 +242,7 @@ class ReferenceChecker:
     def _find_creator(self, gap: UnresolvedReference) -> Creator | None:
         """Return a plausible creator of the missing object, or None if the reference should count as broken."""
         target = gap.target
+        # If the change removed the object or redirected the reference, only a creator linked to the name counts.
         was_defined = self._was_defined(target)
         creator = next(
             (creator for creator in self._finder.find_creators(target) if creator.named or not was_defined),
@@ -294,6 +295,7 @@ class ReferenceChecker:
         )
 
     def _may_be_created_manually(self, gap: UnresolvedReference) -> bool:
+        """Whether the target may be created by hand, because the repository does not seem to manage such objects."""
         target, snapshot, repo = gap.target, self._rendered.snapshot, self._repo
         has_same_kind_in_namespace = bool(snapshot.of(target.kind, target.namespace))
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):

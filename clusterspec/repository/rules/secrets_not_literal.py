@@ -1,4 +1,8 @@
-"""Repository rule: manifests contain no literal secrets."""
+"""Repository rule: manifests contain no literal secrets.
+
+A value is reported if it is in a Secret or its key suggests a secret, unless it looks like a reference, a name or a
+sample. Likely placeholders are only minor violations. `cause` holds hashes of the secrets until `_group_by_file` runs.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,7 @@ NON_SECRET_KEY = re.compile(
     re.IGNORECASE,
 )
 """Secret keys whose values are not confidential."""
-# ALEXA_SKILL_ID    tenantId    volumeHandle
+# Keys that hold an identifier, such as ALEXA_SKILL_ID, tenantId or volumeHandle.
 _IDENTIFIER_KEY = re.compile(
     r"(?:^|[_.-])(?i:u?u?id|gu?id|arn)$|[a-z](?:I[dD]|Arn|ARN)$|(?i:handle|identifier)$"
 )
