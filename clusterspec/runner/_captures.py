@@ -37,7 +37,7 @@ _READ_TEXT_SCRIPT = """([fields, covered]) => {
     walk(document);
     return [read.join("\\n"), markup.join("\\n"), needsMask];
 }"""
-"""JavaScript that returns the text and the markup of a page, including shadow DOM trees and form fields."""
+"""Returns a frame's text, its markup, and whether a visible secret field is filled. Shadow DOM trees are included."""
 _TOTP_URI = re.compile(r"otpauth(?::|%3A)\S{1,300}?secret(?:=|%3D)[A-Za-z2-7]{16}")
 _TIMEOUT_MS = 5000.0
 _JPEG_QUALITY = 30

@@ -1,4 +1,8 @@
-"""Lints the use of library steps before anything runs, and prevents retries of scenarios that can write."""
+"""Lints the use of library steps before anything runs, and prevents retries of scenarios that can write.
+
+A step is recognized by the named groups of its pattern: "body_format" marks a step that sends an HTTP request,
+"response_part" one that reads the response, and "save_as" one that saves a value.
+"""
 
 from __future__ import annotations
 
