@@ -21,7 +21,10 @@ _STAGES = ("LoginNotStarted", "LoginPageNotShown", "CodeNotIssued", _NOT_COMPLET
 
 
 def rank_login_failure(cause: Cause | None) -> int | None:
-    """Return a lower number for a cause that says more about a broken login, and None for other causes."""
+    """Rank a cause by how much it says about a broken login, lowest first; None for a suspect or an unrelated cause.
+
+    0: nobody can sign in. 1: the login shows an error. From 2: only the failed step is known, in order of `_STAGES`.
+    """
     if cause is None or cause.suspect:
         return None
     if cause.blamed:
@@ -30,16 +33,16 @@ def rank_login_failure(cause: Cause | None) -> int | None:
 
 
 class LoginMatcher:
-    """Compares login failures. ``settings`` is the flattened inventory."""
+    """Compares login failures. ``settings``, the flattened inventory, maps hosts and client IDs to applications."""
 
     def __init__(self, settings: Mapping[str, str]) -> None:
-        self._parties: dict[tuple[str, str], set[str]] = {}
+        self._parties_by_alias: dict[tuple[str, str], set[str]] = {}
         for key, value in settings.items():
             if match := re.fullmatch(r"relying_parties\.(.+)\.(client_id|redirect_uri)", key):
                 party = match[1].lower()
                 alias = ("Client", value) if match[2] == "client_id" else ("Host", _parse_host(value))
                 for name in (alias, ("Application", party), ("Client", party)):
-                    self._parties.setdefault(name, set()).add(party)
+                    self._parties_by_alias.setdefault(name, set()).add(party)
 
     def explains(
         self, cause: Cause, scenarios: Sequence[Scenario], other: Cause, others: Sequence[Scenario]
@@ -68,7 +71,8 @@ class LoginMatcher:
         """Return the applications whose login has failed, or an empty set if any is unknown."""
         subject = Ref.read(cause.object)
         if subject.kind == "IdentityProvider" and not cause.affects:
-            known_parties = {party for parties in self._parties.values() for party in parties}
+            # Only the provider is known, so the title of each scenario must name exactly one application.
+            known_parties = {party for parties in self._parties_by_alias.values() for party in parties}
             parties_per_scenario = [
                 known_parties.intersection(re.findall(r"[\w-]+", scenario.name.lower()))
                 for scenario in scenarios
@@ -84,7 +88,7 @@ class LoginMatcher:
 
     def _resolve_application(self, kind: str, name: str) -> str:
         # A browser login names the application by its host.
-        parties = self._parties.get((kind, name)) or self._parties.get(("Host", name))
+        parties = self._parties_by_alias.get((kind, name)) or self._parties_by_alias.get(("Host", name))
         if parties:
             return next(iter(parties)) if len(parties) == 1 else ""
         return f"Host {name}" if kind in {"Host", "Application"} else f"{kind} {name}"

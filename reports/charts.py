@@ -15,15 +15,13 @@ from clusterspec.reports.model import RED, Run, Scenario, Verdict
 from clusterspec.reports.past import PastRun
 
 MAX_RUNS = 90
-"""Maximum number of runs in a chart."""
 MIN_WIDTH = 30
 """Minimum chart width, in runs. A shorter history is right-aligned."""
 HEIGHT = 10
 """Height of a strip. Failed runs fill it and passed runs are lower, so they differ without colour."""
 _BAR_TOP_BY_VERDICT = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
 _NEUTRAL_BAR_TOP = 8.0
-_MAX_CHARTS = 6
-"""Maximum number of charts in one group."""
+_MAX_CHARTS = 6  # per group
 _SEVERITY = (
     Verdict.FAIL,
     Verdict.UNKNOWN,
@@ -91,13 +89,9 @@ def find_worst_verdicts(run: PastRun) -> dict[str, Verdict]:
 
 @dataclass(frozen=True, slots=True)
 class ScenarioHistory:
-    """The history of one scenario.
+    """The history of one scenario. ``tendency`` says whether it has regressed or is flapping.
 
-    Attributes:
-        tendency: Whether the scenario has regressed or is flapping.
-        reds: The number of consecutive failed runs up to the latest run.
-        since: The start time of the first of those runs, or "".
-
+    ``reds`` counts the consecutive failed runs up to the latest run, and ``since`` is when the first began, or "".
     """
 
     strip: VerdictStrip
@@ -195,6 +189,7 @@ def draw_duration_charts(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, l
     )
     passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
     slowest = sorted(passed, key=lambda scenario: -scenario.seconds)[:_MAX_CHARTS]
+    # Each wait is (scenario, label, seconds waited, timeout or 0).
     waits = [(scenario, *measure) for scenario in passed for measure in results.iter_wait_times(scenario)]
     waits_with_timeout = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
     waits_without_timeout = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])

@@ -252,13 +252,14 @@ def _make_entry(root: RootCause) -> DigestEntry:
 
 
 def _is_problem(entry: DigestEntry) -> bool:
+    """Return whether an entry has a confirmed cause or a failed scenario. Any other entry is "unobserved"."""
     results = entry.root.results if entry.root else ()
     confirmed = bool(entry.cause.object) and not entry.cause.suspect
     return confirmed or any(result.verdict is Verdict.FAIL for result in results)
 
 
 def _rank_severity(entry: DigestEntry) -> tuple[bool, ...]:
-    """Return a severity sort key. Ties keep their order, so causes that explain more scenarios come first."""
+    """Sort outages first, then known objects. Ties keep their order, which is by number of scenarios explained."""
     cause = entry.cause
     return not cause.affects, not cause.object, cause.blamed, cause.warning, cause.latent, cause.suspect
 
@@ -303,16 +304,16 @@ def group_unsupported(results: Sequence[ScenarioResult]) -> Iterator[NotJudged]:
         for result in results
         if result.verdict is Verdict.UNSUPPORTED and not result.scenario.not_judged
     ]
-    by_beginning: dict[str, list[tuple[str, str]]] = {}
+    by_prefix: dict[str, list[tuple[str, str]]] = {}
     for result in scenarios:
         reason = result.reason.removesuffix(".")
-        beginning, separator, noun = reason.partition(" no ")
-        by_beginning.setdefault(f"{beginning}{separator}", []).append((noun, result.scenario.id))
-    for beginning, group in sorted(by_beginning.items(), key=lambda item: -len(item[1])):
+        prefix, separator, noun = reason.partition(" no ")
+        by_prefix.setdefault(f"{prefix}{separator}", []).append((noun, result.scenario.id))
+    for prefix, group in sorted(by_prefix.items(), key=lambda item: -len(item[1])):
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
         noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
         ids = tuple(scenario for _, scenario in group)
-        yield NotJudged(len(ids), text.pluralize(len(ids), "scenario"), f"{beginning}{noun_list}", ids)
+        yield NotJudged(len(ids), text.pluralize(len(ids), "scenario"), f"{prefix}{noun_list}", ids)
 
 
 def _collect_accepted(judged: RunEvaluation) -> tuple[Cause, ...]:

@@ -5,7 +5,8 @@ or from a newer release.
 
 JSON values that many runs share are stored once in the ``texts`` table. Four columns of ``runs`` refer to it:
 ``specification`` (the list of scenarios), ``surroundings`` (component versions and inventory settings),
-``measures`` (the names of the durations in ``measured``) and ``findings``.
+``measures`` (the names of the durations in ``measured``) and ``findings``. The columns ``verdicts`` (one digit per
+scenario) and ``durations`` follow the order of ``specification``.
 """
 
 from __future__ import annotations

@@ -53,6 +53,7 @@ class TextSegment(NamedTuple):
 
 TextSegments = tuple[TextSegment, ...]
 Lookup = Callable[[str], str | None]
+"""Takes the name of a template's placeholder, and returns its value or None."""
 
 
 class PhraseFiller:
@@ -97,7 +98,7 @@ class PhraseFiller:
             original = _PLATFORM_STEP_PREFIX.sub("", original)
         local_values = {
             **self._nodes_of(scenario),
-            "wait": _format_common_limit(step),
+            "wait": _format_shared_timeout(step),
             "websites": self._websites(step),
         }
         example_row = scenario.id.partition("[")[2].removesuffix("]").lower()
@@ -112,6 +113,8 @@ class PhraseFiller:
         return "node.services" in self._settings if configured is None else configured == "true"
 
     def _lookup(self, local_values: Mapping[str, str | None], example_row: str = "") -> Lookup:
+        """Try the inventory, then `local_values`, then derived values. `<row>` in a key is the example row."""
+
         def value(name: str) -> str | None:
             if (setting := self._settings.get(name.replace("<row>", example_row))) is not None:
                 return _format_setting(setting)
@@ -256,7 +259,7 @@ def _hosts_in(fact: Any) -> Iterator[str]:
                 pass
 
 
-def _format_common_limit(step: Step) -> str | None:
+def _format_shared_timeout(step: Step) -> str | None:
     timeouts = list_timeouts(step)
     return timeouts[0] + " each" * (len(timeouts) > 1) if len({*timeouts}) == 1 else None
 

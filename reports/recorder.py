@@ -3,6 +3,9 @@
 There is one recorder for a run, in the process that owns the run (with pytest-xdist: the controller). Even if that
 process is killed, ``run.json`` is complete up to the last event; scenarios that did not finish are recorded as
 *not run* or *unknown*.
+
+Each scenario and each other field of the run (the "header") is redacted, encoded and scanned for secrets once, and
+then cached. A new secret changes the redactor's ``generation``, and the parts that may contain it are redacted again.
 """
 
 from __future__ import annotations
@@ -40,10 +43,7 @@ _UNREDACTED_FIELDS = frozenset({"path", "media_type"})
 
 
 class _CachedField(NamedTuple):
-    """A cached top-level field of the run, as it was last encoded to JSON and scanned for secrets.
-
-    `generation` is the redactor's counter at the time of the scan. The counter changes when a secret is registered.
-    """
+    """A header field, its JSON, and the redactor's generation when that JSON was scanned for secrets."""
 
     value: object
     encoded: bytes
@@ -356,12 +356,7 @@ class Recorder:
             self._add_problem(store.describe_write_error(problem))
 
     def _encode_header(self) -> Iterator[tuple[str, bytes]]:
-        """Yield the name and JSON of each run field except `scenarios`, cached until it or the secrets change.
-
-        Raises:
-            SecretFound: a field contains a secret.
-
-        """
+        """Yield the name and JSON of each header field. Raises SecretFound if a field contains a secret."""
         run, generation = replace(self._require_run(), phases=tuple(self._phases)), self.redactor.generation
         for name in (field.name for field in fields(run) if field.name != "scenarios"):
             value, cached = getattr(run, name), self._header_cache.get(name)

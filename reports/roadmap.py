@@ -44,6 +44,7 @@ _VERDICT_STYLES = {
     State.HOLDS: Verdict.PASS,
 }
 _PROGRESS = {State.FAILS: 0, State.NOT_COVERED: 1, State.PLANNED: 2, State.HOLDS: 3}
+"""Ranks a line's alternative scenario groups: the group whose lowest value is highest counts."""
 SHOWN_STATES = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
 LEFT_OUT = "not in this run"
 NOT_NEEDED = "not needed here"
@@ -147,7 +148,7 @@ def evaluate_line(
     *,
     conventions: bool,
 ) -> EvaluatedLine:
-    """Evaluate one line.
+    """Decide which of a line's scenarios count, and give the line the worst of their states.
 
     ``pinned`` holds the ids of scenarios that are pinned to run. ``conventions`` says whether platform-specific
     checks are enabled.
@@ -161,10 +162,10 @@ def evaluate_line(
     platform_checks = {name for name in roles.conventions if conventions or _was_tried(parts[name])}
     # These scenarios fail the run, so their line must not appear to hold.
     failing = {name for name, part in parts.items() if part.red or (name in pinned and _is_unsupported(part))}
+    passed_supporting = {name for name in roles.supporting if parts[name].state is State.HOLDS}
     # Without a requirement, unsupported scenarios count too, so that an untested line cannot hold.
-    passing = {name for name in roles.supporting if parts[name].state is State.HOLDS}
     counted_ids = (
-        requirements | platform_checks | failing | passing
+        requirements | platform_checks | failing | passed_supporting
         if requirements
         else failing | {*replace(roles, supporting=()).scenarios}
     )

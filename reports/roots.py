@@ -19,7 +19,11 @@ SUSPECT = "suspect"
 UNKNOWN = "unknown"
 _CAUSE = "cause"
 _Key = tuple[str, ...]
-"""The key by which scenarios are grouped under one root cause."""
+"""The key by which scenarios are grouped under one root cause.
+
+A diagnosed cause has (`_CAUSE`, reason, object), and a cause with only a name (`_CAUSE`, slug). Without a cause,
+the key is (scenario id,) for a failure, (title, "") for an impossible observation, and otherwise (reason,).
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,9 +92,9 @@ class RootCause:
 
     @property
     def command(self) -> str:
-        """The command that reproduces the failure."""
-        traced = self.cause is not None and self.cause.reason != self.cause.slug
-        return (self.incident.reproduce if self.incident and not traced else "") or self.again
+        """The known issue's reproduction command, if it has one and the cause is no more specific; else `again`."""
+        is_more_specific = self.cause is not None and self.cause.reason != self.cause.slug
+        return (self.incident.reproduce if self.incident and not is_more_specific else "") or self.again
 
 
 def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> tuple[RootCause, ...]:
@@ -110,6 +114,7 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
             _negative_tests.drop_provoked_suspects(result, run.scenarios) for result in failed_results
         ]
     groups, causes = _group_by_diagnosis(failed_results)
+    # A scenario without a diagnosis joins the first diagnosed group whose cause has the same name.
     key_of_name: dict[_Key, _Key] = {
         (_CAUSE, occurrences[0].name): key for key, occurrences in reversed(causes.items())
     }
@@ -156,7 +161,7 @@ def _explains_blame(root: RootCause, other: RootCause) -> bool:
 def _merge_explained(
     root_causes: Sequence[RootCause], explains: Callable[[RootCause, RootCause], bool]
 ) -> list[RootCause]:
-    """Merge each root into another root that explains it. Its scenarios become that root's consequences."""
+    """Make the scenarios of each root consequences of a root that explains it, at the earlier of both positions."""
     slots: list[RootCause | None] = list(root_causes)
     for index in range(len(slots)):
         other = slots[index]
@@ -192,7 +197,7 @@ def _merge_login_failures(
         if root.cause and (rank := _same_login.rank_login_failure(root.cause)) is not None
     ]
     merged = dict(enumerate(root_causes))
-    independent_failures: list[tuple[int, Cause, list[Scenario]]] = []
+    independent_failures: list[tuple[int, Cause, list[Scenario]]] = []  # the int is a key of `merged`
     for _, index, cause, scenarios in sorted(logins, key=lambda login: login[:2]):
         explaining_indexes = [
             failure[0]
@@ -214,8 +219,8 @@ def _merge_node_failures(root_causes: Sequence[RootCause], nodes: frozenset[str]
     """Merge the roots of a failure that occurs on every node into one."""
     roots_by_failure: dict[object, dict[str, RootCause]] = {}
     for root in root_causes:
-        if failure := same_failure.get_node_failure_key(root.cause):
-            roots_by_failure.setdefault(failure[1], {})[failure[0]] = root
+        if node_and_key := same_failure.get_node_failure_key(root.cause):
+            roots_by_failure.setdefault(node_and_key[1], {})[node_and_key[0]] = root
     merged = list(root_causes)
     for by_node in roots_by_failure.values():
         if len(nodes) > 1 and nodes <= by_node.keys():
@@ -288,6 +293,7 @@ def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[RootCau
 
 
 def _rank(root: RootCause) -> tuple[object, ...]:
+    """Sort traced causes first, then confirmed ones, then outages, then by the number of scenarios explained."""
     is_untraced = root.incident is None or bool(root.cause and root.cause.blamed)
     only_blamed = [result for result in root.results if _only_blames(result.scenario)]
     explained = len(root.results) - (0 if is_untraced else len(only_blamed))

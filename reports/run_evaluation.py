@@ -385,9 +385,10 @@ def _describe_streak(result: ScenarioResult, history: Sequence[PastRun]) -> str:
 
 
 def _collect_known_causes(run: Run, results: Sequence[ScenarioResult]) -> tuple[KnownCause, ...]:
-    """Return the known causes of red scenarios.
+    """Return the confirmed causes of red scenarios, followed by the candidates.
 
-    Confirmed causes come first, ordered by the number of scenarios for which each is the most certain cause.
+    Confirmed causes are ordered by the number of scenarios for which each is the most certain cause. The known issues
+    that could fail a scenario are candidates if it has no cause beyond what its failed step reported (`blamed`).
     """
     catalogue = {incident.slug: incident for incident in run.incidents}
     confirmed: dict[str, list[Scenario]] = {}

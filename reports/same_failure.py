@@ -27,10 +27,12 @@ def follows_from_tls(fault: Cause, cause: Cause | None, scenarios: Sequence[Scen
     if not hosts:
         return False
     if cause is None or cause.blamed:
+        # No other root cause is known, so compare the hosts at which the handshakes failed.
         return all(_failed_only_at(hosts, scenario) for scenario in scenarios)
     if cause.symptom != "tls":
         return False
     if not cause.affects:
+        # `cause` reports no outage, so compare the hostnames that it concerns, which may be wildcards.
         return any(name in {host, f"*.{_domain(host)}"} for name in cause.hosts for host in hosts)
     is_less_specific = cause.suspect or (
         cause_to_finding(cause).shallow and cause_to_finding(fault).conclusive

@@ -56,7 +56,7 @@ def _group_findings(findings: Sequence[Any]) -> list[Any]:
 
 
 def _read_entry(finding: JsonObject) -> DigestEntry:
-    # An entry without an object is never grouped.
+    # Suspects and existing groups must stay separate. `group_similar` never groups an entry without an object.
     stands_alone = finding.get("suspect") or "count" in finding
     cause = Cause(
         "" if stands_alone else str(finding.get("object", "")),
@@ -89,7 +89,7 @@ class _Trimmer:
         trimmed: JsonObject = {}
         for key, value in members.items():
             member_path = f"{path}.{key}" if path else key
-            if path == "reasons" and len(trimmed) >= self._max_items:
+            if path == "reasons" and len(trimmed) >= self._max_items:  # counts by reason, limited like a list
                 self.omitted[path] += 1
             elif key in _EXACT_KEYS and len(str(value)) > self._max_characters:
                 self.omitted[member_path] += 1

@@ -48,11 +48,11 @@ def classify_trend(reds: Sequence[bool]) -> FailureTrend:
     if len(reds) < RECENT_RUNS:
         return FailureTrend()
     recent, before = reds[-RECENT_RUNS:], reds[-RECENT_RUNS - EARLIER_RUNS : -RECENT_RUNS]
-    counts = sum(recent), len(recent), sum(before), len(before)
+    counts = sum(recent), len(recent), sum(before), len(before)  # reds, runs, earlier reds, earlier runs
     p_value = compute_fisher_p_value(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
     has_increased = counts[0] * len(before) > counts[2] * len(recent)
     all_flags = (*before, *recent)
-    onsets = sum(
+    failure_streaks = sum(
         failed and not failed_before
         for failed_before, failed in zip((False, *all_flags), all_flags, strict=False)
     )
@@ -60,14 +60,14 @@ def classify_trend(reds: Sequence[bool]) -> FailureTrend:
         REGRESSED
         if has_increased and p_value < SIGNIFICANCE_LEVEL
         else FLAPPING
-        if onsets > 1 and counts[0]
+        if failure_streaks > 1 and counts[0]
         else ""
     )
     return FailureTrend(kind, *counts, p_value)
 
 
 def compute_fisher_p_value(red: int, green: int, red_before: int, green_before: int) -> float:
-    """Return the two-sided p-value of Fisher's exact test."""
+    """Return the two-sided p-value of Fisher's exact test: how often chance splits the failures this unevenly."""
     runs, reds, total = red + green, red + red_before, red + green + red_before + green_before
 
     def ways(count: int) -> int:

@@ -95,7 +95,7 @@ class Outcome:
 
     @property
     def state(self) -> str:
-        """One of `STYLE_BY_STATE`."""
+        """A key of `STYLE_BY_STATE`. Plain "holds" means no known substitute, but a product that was not observed."""
         if self.line.red:
             return RED
         if self.line.state is not State.HOLDS:
@@ -240,9 +240,9 @@ def build_json_document(whole: CombinedRoadmap) -> dict[str, Any]:
 
 
 def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[Outcome]:
-    """Evaluate a line as it is defined in the roadmap that was saved with this place's runs.
+    """Yield a line's outcome in one place, if the roadmap saved with that place's runs has the line or it is red.
 
-    The newest definition of the line is evaluated too, but is used only if it makes the line red.
+    The place's own definition is used, because its runs may be older. The newest one counts only if it is red.
     """
     conventions = place.roadmap is None or place.roadmap.conventions
 
@@ -256,8 +256,8 @@ def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[O
     ]
     red = [candidate for candidate in (*local_lines, evaluate(newest)) if candidate.red]
     # If two lines have the same text, do not show one line's result for the other.
-    same = [candidate for candidate in local_lines if candidate.written == newest]
-    for line in (red or same or (local_lines if len(local_lines) == 1 else []))[:1]:
+    unchanged = [candidate for candidate in local_lines if candidate.written == newest]
+    for line in (red or unchanged or (local_lines if len(local_lines) == 1 else []))[:1]:
         sources = _newest_first(place.sources[part.id] for part in line.parts if part.counts and part.result)
         written = replace(line.written, parts=newest.parts, products=newest.products)
         environment = Environment.from_runs([source.run for source in sources])

@@ -136,6 +136,7 @@ def _check_logins(followed: LoginReplies) -> Iterator[Finding]:
 
 
 def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
+    """Check that a login URL is public and, for a website in `sign_in.websites`, exists at the right provider."""
     entrance = website.entrance
     if entrance.login and sign_in.is_internal(entrance) and (entrance.request or website.promised):
         yield Finding.of(
@@ -237,13 +238,13 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
             str(result),
             website.stranger.vantage,
         )
-    undecided = [
+    inconclusive = [
         str(result) for _, result in redirects if isinstance(result, ForeignRedirect) and result.undecided
     ]
-    if len(undecided) == len(redirects):
+    if len(inconclusive) == len(redirects):
         logins.end_without_logins(
             next(
-                iter(undecided),
+                iter(inconclusive),
                 "no login redirects to the authorization endpoint of an identity provider in the cluster",
             )
         )

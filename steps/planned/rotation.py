@@ -193,6 +193,7 @@ def change(
     """A handle on the database password in Vault: `make()` sets a new password and `remove()` restores the old one."""
     (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
     key = login.key
+    # Each is (mount, path, property). A source for exactly this key precedes one that copies all keys (key "").
     vault_fields = [
         (*store.place(source.path), source.property or key)
         for store in external_secrets.list_stores(api)
@@ -207,7 +208,7 @@ def change(
 
 @pytest.fixture
 def passwords(change: PasswordChange) -> list[Password]:
-    """The password history, starting with the current password in Vault."""
+    """The passwords used so far. The first is the current one in Vault, and the database must accept only that."""
     return [change.current()]
 
 

@@ -119,11 +119,8 @@ def _is_complete(secret: SecretDigests | None) -> bool:
 class Comparison:
     """The result of comparing Secrets with Vault. Secrets are identified as "NAMESPACE/NAME".
 
-    Attributes:
-        compared: The Secrets for which the comparison was conclusive. A difference is inconclusive if the value in
-            Vault was written after the Secret's last refresh.
-        from_vault: All Secrets that copy values from Vault unchanged.
-
+    `from_vault` has all Secrets that copy values from Vault unchanged, and `compared` those with a conclusive result.
+    A difference is inconclusive if the value in Vault was written after the Secret's last refresh.
     """
 
     compared: frozenset[str]
@@ -188,16 +185,16 @@ def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
                 f"{_get_target_name(secret)}: {difference}"
                 for difference in _find_differences(target, vault_secret, source, secret)
             ]
-            if differences and not _is_comparable(vault_secret, secret):
+            if differences and not _predates_last_refresh(vault_secret, secret):
                 inconclusive.add(_get_target_name(secret))
-            if _is_comparable(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
+            # A secret that Vault does not return always counts as a difference.
+            if _predates_last_refresh(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
                 differing += differences
     names = frozenset(map(_get_target_name, store_by_secret))
     return Comparison(names - inconclusive, tuple(differing), names)
 
 
-def _is_comparable(stored: KvSecret | NetworkFailure | None, secret: ExternalSecret) -> bool:
-    """Tell whether the version in Vault is older than the last refresh."""
+def _predates_last_refresh(stored: KvSecret | NetworkFailure | None, secret: ExternalSecret) -> bool:
     return isinstance(stored, KvSecret) and bool(
         secret.synced and stored.created and stored.created < secret.synced
     )
@@ -214,7 +211,7 @@ def _find_differences(
         yield f"{source.path} in Vault: {stored or 'does not exist'}"
     elif source.property in stored.digests or "." not in source.property:  # else a path into a nested value
         expected = {source.key: stored.digests.get(source.property, "")}
-        if not source.key:
+        if not source.key:  # All properties are copied, except those that another source sets by key.
             explicit_keys = {other.key for other in secret.sources}
             expected = {key: digest for key, digest in stored.digests.items() if key not in explicit_keys}
         actual = target.digests if target else {}

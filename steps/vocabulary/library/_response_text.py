@@ -1,4 +1,8 @@
-"""Apply a comparison to a part of an HTTP response, taking the decoded forms of its text into account."""
+"""Apply a comparison to a part of an HTTP response.
+
+A "reading" is a text with some of its escapes or markup decoded. A negative comparison must hold for every reading,
+so that `%6fk` does not pass `is not "ok"`. A positive one tolerates differences in typography.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +35,7 @@ def compare_part(
     if kind == "body":
         return _compare_body(response, actual, comparison)
     if comparison.holds(actual):
+        # The literal value passes, but an expected absence must also hold for the decoded text.
         if kind == "text matching" and comparison.verb == "does not exist":
             return _lacks_pattern(response, selector)
         return not (kind == "field" and selects_other_spelling(selector, response.json, actual, comparison))
@@ -44,6 +49,7 @@ def compare_part(
 
 
 def _compare_body(response: Response, actual: object, comparison: Comparison) -> bool:
+    """Compare the body. Finding a text settles `contains` and its negation; other results need the whole body."""
     operand = comparison.operand or ""
     if comparison.verb == "contains":
         if not (is_found := body_contains(response, operand)):

@@ -175,6 +175,7 @@ def check_access_denied(
 def _explain_no_denial(
     browser_sessions: BrowserSessions, session: BrowserSession, url: str, text: str, screen: Screen
 ) -> str:
+    """Return "" if the page denies access, or else the problem. `text` is the required message, if any."""
     window = session.window
     if text and window.status < HTTPStatus.INTERNAL_SERVER_ERROR:
         is_shown = elements.shows_text(window.page, text)

@@ -66,13 +66,9 @@ def pytest_bdd_before_scenario(request: pytest.FixtureRequest, scenario: Scenari
 
 @dataclass(slots=True)
 class BrowserSession:
-    """One user's window.
+    """One user's window. `match` is the element that `use_element` found last.
 
-    Attributes:
-        start_url: The URL at which the user signed in, or first opened a page.
-        opened_url: The URL that the user last opened.
-        match: The element that `use_element` found last.
-
+    `start_url` is where the user signed in or first opened a page, and `opened_url` is the URL last opened.
     """
 
     window: Window
@@ -100,6 +96,7 @@ class BrowserSessions:
     ) -> None:
         self._may_sign_out = may_sign_out
         self._users_by_opened_url: dict[str, set[str]] = {}
+        """The users who loaded each URL without an error status, keyed by the URL after redirects."""
         self._journey, self._windows, self._eventually, self._timeouts = (
             journey,
             windows,
@@ -109,6 +106,7 @@ class BrowserSessions:
         self._sessions: dict[str, BrowserSession] = {}
         self._tokens: dict[Window, PageTokens] = {}
         self._users_by_shown_url: dict[str, set[str]] = {}
+        """The users who were still at a URL that they had opened when they opened the next one."""
 
     def select_user(self, user: str | None) -> None:
         """Make a user the current one. A user without a base URL inherits the previous user's."""
@@ -196,6 +194,7 @@ class BrowserSessions:
         else:
             key = [name, strip_query(login.url).rstrip("/"), vantage.name, login.requires_form, login.button]
             window = self._windows.open_shared(name, vantage, json.dumps(key), require_login)
+        # A login URL such as /user/login is no base for later paths, so use the root of the site instead.
         base_url = (
             urljoin(login.url, "/") if offers.rank_login_control("", login.url) else strip_query(login.url)
         )
@@ -250,8 +249,8 @@ class BrowserSessions:
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
         base_url = self._journey.current.base_url.rstrip("/")
         base_path = urlsplit(base_url).path
-        is_repeated = base_path and url.startswith(f"{base_url}{base_path}/")
-        if is_repeated and isinstance(actual, PageCheck) and actual.status == HTTPStatus.NOT_FOUND:
+        repeats_base_path = base_path and url.startswith(f"{base_url}{base_path}/")
+        if repeats_base_path and isinstance(actual, PageCheck) and actual.status == HTTPStatus.NOT_FOUND:
             problem = f"a path is appended to the base URL, which already ends with {base_path}"
             actual, has_loaded = replace(actual, problem=problem), False
         self.require(window, UNEXPECTED_PAGE, url, f"{format_url(url)} loads", actual, holds=has_loaded)
@@ -288,7 +287,7 @@ class BrowserSessions:
 
         `is_met` is a faster check of the same condition, which saves reading the whole page when it holds.
         """
-        window, loading_at = session.window, time.monotonic()
+        window, last_loading_at = session.window, time.monotonic()
 
         def check_page() -> PageCheck:
             try:
@@ -308,10 +307,10 @@ class BrowserSessions:
             )
 
         def explain_missing_data(_check: PageCheck) -> str | None:
-            nonlocal loading_at
+            nonlocal last_loading_at
             if window.is_awaiting_content:
-                loading_at = time.monotonic()
-            is_quiet = time.monotonic() - loading_at >= deadlines.scale_timeout(_CLEANUP_QUIET_SECONDS)
+                last_loading_at = time.monotonic()
+            is_quiet = time.monotonic() - last_loading_at >= deadlines.scale_timeout(_CLEANUP_QUIET_SECONDS)
             return "the scenario has failed, so the data may never have been created" if is_quiet else None
 
         limit = self._journey.sentence.timeouts(within, _TIMEOUT)

@@ -107,12 +107,12 @@ class CleanupBlock:
         for arguments in (step.arguments for step in self.steps):
             if "header" not in arguments:  # Setting a user's header does not make that user the current one.
                 user = arguments.get("user") or user
-            if "body_format" in arguments:
+            if "body_format" in arguments:  # Only the step that sends a request has this group.
                 senders.add(user)
         return senders
 
     def __call__(self) -> None:
-        """Run the steps. Raises CleanupFailed with all failures."""
+        """Run the steps; dependent ones stop at the first that fails or is skipped. Raises CleanupFailed."""
         self.get_fixture("journey").restore_context(self.context)
         # Requests are independent of each other, but a click or a check relies on the step before it.
         are_independent = all(LIBRARY[step.parser] is send_request for step in self.steps)

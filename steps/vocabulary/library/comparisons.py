@@ -65,6 +65,7 @@ class Comparison:
         """Return whether a value meets the condition.
 
         None is a missing value. It only meets `does not exist`, so that a mistyped field does not pass `is not`.
+        In a list, one element must meet `matches`, but all must meet a bound, or `is` with a single value.
         A negative comparison of texts must also hold for every decoded form (reading) of the value.
         """
         if actual is None or self.verb in {"exists", "does not exist"}:
@@ -105,6 +106,7 @@ class Comparison:
         return None
 
     def _test(self, verb: str, actual: object) -> bool:
+        """Apply a positive verb. For a list or a mapping, `contains` requires an equal element or key."""
         text, operand = _normalize(actual), _normalize(self.operand or "")
         if verb == "is empty":
             return actual in ("", [], (), {})

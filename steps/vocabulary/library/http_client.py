@@ -86,6 +86,7 @@ class Exchange:
     response: Response = field(repr=False)
     final_url: str = field(repr=False)
     is_status_checked: bool = False
+    """Whether a step has accepted this status, which permits negative checks on an error response."""
     can_write: bool = False
     lacks_login: bool = False
     """Whether a named user sent the request with nothing that could identify them."""
@@ -101,7 +102,9 @@ class HttpClient:
         self._journey = journey
         self._last: Exchange | None = None
         self._jars = defaultdict[tuple[str, bool], RequestsCookieJar](RequestsCookieJar)
+        """Cookies by user, and by whether that user has a browser session."""
         self._header_origins: dict[tuple[str, str], str] = {}
+        """For a secret header written as plain text, by name and value: the only origin that may receive it."""
         self._requested_urls: set[str] = set()
 
     @property
@@ -223,6 +226,7 @@ class HttpClient:
         )
 
     def _expand_headers(self, request: Request, *, is_redirect: bool) -> Iterator[tuple[str, str]]:
+        """Yield the headers. A secret that the host may not receive is an error, but is dropped on a redirect."""
         journey, origin = self._journey, get_origin(request.url)
         for name, template in self._get_header_templates(request.actor).items():
             has_secret = self._has_secret(template)
@@ -231,7 +235,7 @@ class HttpClient:
             try:
                 value = journey.expand_text(template, destination=request.url).strip()
                 if is_secret_name(name) and not has_secret:
-                    # No hosts are configured for this value, so it stays with the first that receives it.
+                    # No hosts are configured for this value, so it stays with the first origin that receives it.
                     first_origin = self._header_origins.setdefault((name, value), origin)
                     require_allowed(f"the header {name}", request.url, [first_origin], "its first use")
                     sent.announce_secret(name, value.rpartition(" ")[2])

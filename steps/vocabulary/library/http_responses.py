@@ -141,15 +141,20 @@ def _is_intended(exchange: Exchange) -> bool:
 
 
 def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Comparison) -> ResponseCheck:
+    """Check one part of a response, and note in `exchange` whether the scenario has accepted its status.
+
+    A CSRF rejection looks like a denied permission but proves nothing about one. A check that would pass on it
+    raises CannotObserve, unless the scenario or the check is about CSRF.
+    """
     response = exchange.response
-    # A header or a saved value can supply the token for the next attempt.
+    # Headers and saved values (no operand) are exempt: they can supply the CSRF token for the next attempt.
     may_prove_denial = part.kind != "header" and comparison.operand is not None
-    is_rejected = may_prove_denial and not exchange.is_status_checked and is_csrf_rejection(response)
+    is_csrf_rejected = may_prove_denial and not exchange.is_status_checked and is_csrf_rejection(response)
     if part.kind == "status":
         passed, detail = _evaluate_status(journey, exchange, comparison)
     else:
         passed, detail = _evaluate_content(journey, exchange, part, comparison)
-    if is_rejected and not (journey.is_csrf_scenario or is_csrf_check(part.kind, comparison)):
+    if is_csrf_rejected and not (journey.is_csrf_scenario or is_csrf_check(part.kind, comparison)):
         if passed:
             raise CannotObserve(
                 f"the permissions for {exchange.request}",
@@ -157,7 +162,7 @@ def _evaluate(journey: Journey, exchange: Exchange, part: _Part, comparison: Com
                 f"{CSRF_EXPLANATION} (HTTP {response.status}); {CSRF_ADVICE}",
             )
         detail += f"; {CSRF_EXPLANATION}"
-    if part.kind == "status" or is_rejected:
+    if part.kind == "status" or is_csrf_rejected:
         exchange.is_status_checked = passed
     return ResponseCheck(passed, Response(response.status), "" if passed else detail)
 

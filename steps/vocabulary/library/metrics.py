@@ -73,9 +73,9 @@ def evaluate_samples(samples: Sequence[Sample], bound: Comparison) -> Evaluation
 
 
 def _evaluate_result(result: QueryResult, query: str, bound: Comparison) -> Evaluation:
-    """Raises CannotObserve for a partial result, unless the missing data cannot change the failure."""
+    """Evaluate the samples. For a partial result (`gap`), raise CannotObserve unless the failure is certain."""
     evaluation = evaluate_samples(result.samples, bound)
-    # Missing data can change the value of anything but a plain selector's series, such as that of `count(up)`.
+    # A failing series of a plain selector is certain. A computed value, such as `count(up)`, depends on missing data.
     if result.gap and (evaluation.is_met or not result.samples or not _SELECTOR.fullmatch(query)):
         raise result.gap
     notes = [*result.warnings, *([result.gap.because] if result.gap else ())]

@@ -136,6 +136,7 @@ def _selects_secret(expression: str, manifest: JsonObject, value: object) -> boo
     if any(map(is_secret_name, (expression, *re.findall(r"==([^\]]+)\]\.value\b", expression)))):
         return True
     try:
+        # Redacting the whole object also hides values by their context. If that changes the result, it is a secret.
         return search_field(expression, redact_document(manifest, str)) != redact_document(value, str)
     except (JMESPathTypeError, TypeError):
         return True
