@@ -14,6 +14,10 @@ Feature: The bootstrap starts everything after its dependencies
 
   @id:secrets-before-identity-before-applications @requires:units
   Scenario: Secrets come first, then the identity provider, then its applications
+    Each unit must be ready before the next one starts. `external_secrets_config` connects External Secrets to Vault,
+    `authentik_admin` creates the admin password of the identity provider (`authentik`), `realm` configures its login flow and
+    groups, and `relying_parties` registers an OIDC client for each application.
+
     Then these units started in order: vault, vault_configuration, external_secrets_config, relying_parties
     And these units started in order: authentik_admin, authentik, realm, relying_parties
     And the unit of every application with single sign-on started after relying_parties

@@ -1,6 +1,6 @@
 @bootstrap @requires:rebuild @requires:throwaway
 Feature: A second apply of the repository changes nothing
-  This feature runs on a throwaway cluster.
+  This feature runs on a throwaway cluster: a temporary cluster that clusterspec deploys from the repository.
 
   When this fails, every reconciliation runs a Job again, or undoes the change of another controller.
   Not covered: Argo CD's hooks, which run at every sync; objects that an operator creates.

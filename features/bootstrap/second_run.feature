@@ -2,7 +2,7 @@
 @needs:node.services @needs:nodes @needs:probe
 Feature: A second bootstrap changes nothing
   Outside the lab, this feature runs only with `rebuild.repeatable`, since a second apply may harm running nodes.
-  Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
+  A unit is one step of the bootstrap. Layer 00-persistent-auth holds what survives a rebuild, such as the sealing key pair.
 
   When this fails, the second run has rotated a credential, replaced an object or restarted a service.
   Not covered: in-memory container state, Leases, Events, CronJobs.

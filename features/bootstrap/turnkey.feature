@@ -27,6 +27,8 @@ Feature: One command bootstraps the platform from scratch
 
   @id:bootstrap-without-crash-loop
   Scenario: Nothing crash-loops during the bootstrap
+    Two restarts of one container count as a crash loop. Control-plane containers may restart while the cluster forms.
+
     Then no container has crashed repeatedly
 
   @id:bootstrap-without-crash

@@ -1,6 +1,8 @@
 @conformance @readonly
 @needs:nodes
 Feature: The cluster's own certificates do not expire soon
+  Each certificate must stay valid for `cluster.days_left` days (default: 21). "Authorities" are CA certificates.
+
   When this fails, the API rejects its clients, or every object whose webhook has an expired CA certificate.
   Not covered: node client certificates, the ServiceAccount signing key.
 

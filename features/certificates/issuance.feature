@@ -1,6 +1,7 @@
 @conformance
 Feature: Every website has a certificate from the selected ACME environment
-  cert-manager requests certificates from production or staging, by DNS-01 challenges.
+  cert-manager requests certificates by DNS-01 challenges from one of two ACME environments, production or staging.
+  `acme.environment` in the inventory chooses the environment.
 
   When this fails, browsers reject the websites, and services that call each other fail with "x509".
   Not covered: rate limits, revocation.
@@ -24,11 +25,15 @@ Feature: Every website has a certificate from the selected ACME environment
     @id:certificate-names-website @readonly @smoke
     @needs:vips.ingress
     Scenario: Every certificate is valid for its website
+      Each certificate must stay valid for `acme.days_left` days (default: 25).
+
       Then every certificate names its host and is valid for the number of days in the inventory
 
     @id:staging-root-trusted-inside-only @readonly
     @needs:acme.staging.roots @needs:services.cert-manager
     Scenario: Trust bundles contain a staging root only while staging is selected
+      A trust bundle is the list of CA certificates that is distributed to the namespaces for their pods to trust.
+
       Then the trust bundle of every namespace has a staging root exactly when staging is chosen
 
   Rule: Issuance
@@ -36,6 +41,8 @@ Feature: Every website has a certificate from the selected ACME environment
     @id:certificates-issued @readonly
     @needs:acme
     Scenario: Every Certificate is issued
+      The last step applies only if `cluster.conventions` is true.
+
       Then every issuer is Ready
       And every Certificate is Ready, from an existing issuer of its namespace or the cluster
       And on the reference platform, every website with TLS has a Certificate from the issuer in the inventory
@@ -48,6 +55,8 @@ Feature: Every website has a certificate from the selected ACME environment
     @id:dns01-only @readonly
     @needs:cluster.domain @needs:conventions @needs:product=cert-manager
     Scenario: ACME issuers use only DNS-01 challenges
+      A challenge is recent if it is pending or was presented in the last hour.
+
       Then every ACME issuer has only DNS-01 solvers, one of them for the domain
       And every recent challenge is DNS-01
 

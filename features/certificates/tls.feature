@@ -8,6 +8,8 @@ Feature: testssl.sh finds no weakness in the websites' TLS
 
   @id:testssl-clean
   Scenario: testssl.sh reports only known findings
+    Each row is a testssl.sh check that may report a finding, and the reason why that is acceptable.
+
     Given the websites of the cluster
     When testssl.sh scans the website whose certificate expires first
     Then the scan reports the same certificate as clusterspec's TLS probe

@@ -38,11 +38,15 @@ Feature: The parent zone delegates the domain to the VPS
   @id:soa-mname-exists @readonly
   @needs:dns @needs:vantages.vps.address
   Scenario: The SOA names a name server from the inventory
+    The name server is the SOA's MNAME field, and the mailbox is its RNAME field, the zone's contact address.
+
     Then the SOA has a name server from the inventory, and a mailbox in the parent's domain
 
   @id:answer-fits-size @readonly
   @needs:dns @needs:udp=internet @needs:vantages.vps.address
   Scenario Outline: The NS response fits in <size> bytes
+    The sizes are UDP response limits: 512 bytes for classic DNS, and 1232 and 4096 bytes as common EDNS buffer sizes.
+
     Then the VPS returns all NS records in at most <size> bytes
 
     Examples:
@@ -64,6 +68,12 @@ Feature: The parent zone delegates the domain to the VPS
   @id:zonemaster-clean @readonly
   @needs:dns.parent_server @needs:program=zonemaster-cli @needs:vantages.vps.address
   Scenario: Zonemaster reports only known findings
+    Zonemaster, a DNS delegation checker, must report every finding that applies, and no other.
+    "finding" is its message tag, and "about" is text that the message's arguments must contain, such as the argument name ns_ip.
+    "address" says when a row applies: "any" always, "documentation" only if the VPS' address is not globally routable.
+    "because" says why the finding is accepted: all name servers share one VPS, reverse DNS is optional, and the lab uses an address
+    range that is reserved for documentation.
+
     Then Zonemaster's findings of level WARNING or above are exactly:
       | finding                       | about         | address       | because  |
       | DEL_NS_SAME_IP                | ns_ip         | any           | one VPS  |

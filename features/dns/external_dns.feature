@@ -1,7 +1,8 @@
 @needs:dns @needs:vantages.vps.address @needs:vips.dns
 Feature: external-dns publishes exactly the hosts of Ingresses
   The primary name server runs in the cluster. The VPS is a public server that runs the secondary.
-  Each host has an A record with the VPS' address and an ownership TXT record.
+  Each host has an A record with the VPS' address and an ownership TXT record, with which external-dns marks its own records.
+  The refresh interval is the SOA refresh, after which the VPS transfers the zone from the primary.
 
   When this fails, websites do not resolve, or records that external-dns does not own are lost.
   Not covered: other sources, IPv6, duplicate hosts.
@@ -15,6 +16,8 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   @id:removed-ingress-name-gone @conformance
   @needs:ingress @needs:services.powerdns
   Scenario: Deleting an Ingress deletes only its records
+    The zone must have no wildcard record, which would also resolve the deleted hostname.
+
     Given no wildcard answers for unknown names of the domain
     And two Ingresses with A records at the primary and the VPS
     When the first Ingress is deleted
@@ -39,6 +42,8 @@ Feature: external-dns publishes exactly the hosts of Ingresses
   @id:foreign-name-untouched @disruptive @touches:powerdns
   @needs:ingress @needs:services.powerdns
   Scenario: external-dns does not change records that it does not own
+    The Ingress requests a hostname whose records external-dns did not create. To claim them is to add an ownership TXT record.
+
     Given every workload of the platform has all its pods
     And no wildcard answers for unknown names of the domain
     And an Ingress with its own host, and with the first name server's hostname as a second host

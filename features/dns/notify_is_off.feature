@@ -9,6 +9,8 @@ Feature: PowerDNS sends no NOTIFY
 
   @id:notify-off-in-powerdns
   Scenario: NOTIFY is off in PowerDNS
+    The settings `primary`, `master` and `also-notify` must be off or empty. PowerDNS sends no NOTIFY for a zone of kind Native.
+
     Then PowerDNS has no NOTIFY settings, and the zone's kind is "Native"
 
   @id:no-notify-reaches-vps

@@ -45,6 +45,9 @@ Feature: PowerDNS is the domain's primary name server
   @needs:cluster.domain @needs:conventions @needs:probe @needs:services.coredns @needs:services.test-app.host @needs:vantages.vps.address
   @needs:workers=1
   Scenario: A copy of the cluster DNS resolves the domain without a public resolver
+    CoreDNS must forward queries for the cluster's domain directly to PowerDNS. A temporary CoreDNS pod with the same configuration
+    shows this without disturbing the real one.
+
     Given a copy of the cluster DNS that reaches no public resolver
     Then the copy resolves the test website, and only the DNS VIP has answered its queries
 
@@ -56,6 +59,9 @@ Feature: PowerDNS is the domain's primary name server
   @id:powerdns-mtu-probing
   @needs:conventions @needs:services.powerdns
   Scenario: TCP MTU probing is enabled in the PowerDNS pod
+    Without MTU probing, large zone transfers to the VPS can stall. The sysctl is unsafe, so it needs the Pod Security level
+    privileged.
+
     Then PowerDNS' pod has the sysctl "net.ipv4.tcp_mtu_probing=1"
     And its namespace admits privileged pods
 
@@ -82,5 +88,7 @@ Feature: PowerDNS is the domain's primary name server
   @id:powerdns-api-cluster-only @readonly
   @needs:cluster.domain @needs:services.powerdns @needs:vantages.vps.address
   Scenario: The PowerDNS API has only a ClusterIP Service and is closed at the DNS VIP
+    The PowerDNS HTTP API listens on port 8081. Port 53 is the control: it shows that the VPS can reach the DNS VIP.
+
     Then the API's only Service has type ClusterIP
     And port 8081 of "{vips.dns}" is blocked from the VPS but port 53 is open

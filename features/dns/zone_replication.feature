@@ -35,6 +35,8 @@ Feature: The VPS serves the zone as a secondary
   @id:soa-timers @conformance @readonly
   @needs:dns
   Scenario: The SOA timers match the inventory
+    Expire must be at least `dns.expire`, and minimum (the negative-caching TTL) at most `dns.minimum`.
+
     Then the primary and the VPS have the SOA refresh and retry intervals in the inventory
     And the SOA's expire and minimum are within the limits in the inventory
 

@@ -26,5 +26,7 @@ Feature: Commits reach the cluster
   @id:push-reported
   @needs:gitops.webhook
   Scenario: A push triggers Flux through the Git server's webhook
+    The platform's source is the GitRepository from which Flux applies the platform. It must not wait for its next polling interval.
+
     When a branch is pushed
     Then Flux fetches the platform's source at once

@@ -6,6 +6,8 @@ Feature: Flux reverts changes in the cluster
 
   @id:edit-reverted
   Scenario: An edited object is restored within the interval
+    The scenario changes the label that names the object's Kustomization. The interval is that Kustomization's `spec.interval`.
+
     Given an object of the Kustomization with the shortest interval
     When its label is edited
     Then Flux restores the label within the interval

@@ -25,6 +25,8 @@ Feature: Flux applies the platform's Git repository
   @id:latest-commit-applied
   @needs:git-login
   Scenario: Flux has applied the latest commit
+    The platform's source is the GitRepository from which Flux applies the platform.
+
     Given the latest commit on the Git server
     Then the platform's source has fetched it
     And every Kustomization of this source has applied it
@@ -36,6 +38,7 @@ Feature: Flux applies the platform's Git repository
 
   @id:fetched-manifests-available
   Scenario: Fetched manifests are available
+    An artifact is the archive of manifests that source-controller serves to the other Flux controllers.
     If a NetworkPolicy blocks the API server's access to source-controller, the latest downloads by Flux are checked instead.
 
     Then the artifact of every source can be downloaded
@@ -51,4 +54,6 @@ Feature: Flux applies the platform's Git repository
   @id:upgrades-need-commits
   @needs:conventions @needs:gitops.helm
   Scenario: No HelmRelease was upgraded without a commit in the last 2 days
+    A release fails if Helm upgraded it twice since the latest commit, or once with an unchanged chart and unchanged values.
+
     Then no HelmRelease was upgraded without a commit within 2 days

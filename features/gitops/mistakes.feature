@@ -6,6 +6,9 @@ Feature: Flux reports mistakes in Git
 
   @id:mistake-reported
   Scenario Outline: Flux reports <mistake>
+    Each row creates a deliberately broken Flux object, whose Ready condition must give the reason. An "endless dependency" is a
+    Kustomization that depends on itself.
+
     Given a <kind> with <mistake>
     Then it is not Ready, because <reason>
 

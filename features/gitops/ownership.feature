@@ -1,6 +1,8 @@
 @conformance
 @needs:gitops
 Feature: Every object is defined in Git exactly once
+  An object counts as created or edited by a person if its managedFields name an interactive tool, such as kubectl.
+
   When this fails, a rebuilt cluster lacks an object, or two Kustomizations overwrite each other.
   Not covered: what Terraform applies, the CNI's Helm release, and clients that use another tool's field manager name.
 

@@ -1,6 +1,9 @@
 @conformance
 @needs:acme @needs:client-secret=<party> @needs:credentials.identity-admin
 Feature: An authorization code is bound to its client, single-use and short-lived
+  Each party is an application that uses SSO (an OIDC relying party).
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, a code from a log or a browser's history gives access to an account.
   Not covered: revocation of the first tokens after a second exchange.
 
@@ -33,6 +36,7 @@ Feature: An authorization code is bound to its client, single-use and short-live
   @id:code-short-lived
   Scenario Outline: A code for <party> expires
     RFC 6749, section 4.1.2.
+    The lifetime is `identity.code_lifetime` (default: 60 seconds).
 
     Given a user in the allowed group
     When the user's code for <party> is exchanged after the code lifetime in the inventory

@@ -1,6 +1,9 @@
 @conformance
 @needs:acme @needs:application=<party>
 Feature: Applications and the identity provider reject forged logins
+  Each party is an application that uses SSO (an OIDC relying party).
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, a leaked code or token gives access to an account.
   Not covered: tokens with a false issuer or signature; Grafana, which does not check the audience, and Harbor, whose
   error gives no reason; sessions of Vault and Matrix, which are tokens, not cookies.
@@ -36,6 +39,7 @@ Feature: Applications and the identity provider reject forged logins
   @needs:accounts=<party> @needs:credentials.identity-admin
   Scenario Outline: <party> rejects <forgery>
     RFC 6749, sections 4.1.2 and 10.12.
+    The user enters the right password, but returns to the application's callback URL with a forged `state` or `code` parameter.
 
     Given a user in the allowed group
     When the user signs in to <party>, and returns with <forgery>
@@ -53,6 +57,7 @@ Feature: Applications and the identity provider reject forged logins
   @needs:accounts=<party> @needs:credentials.identity-admin @needs:identity.foreign_audience
   Scenario Outline: <party> rejects an ID token for another audience
     OpenID Connect Core 1.0, "ID Token Validation".
+    The scope in `identity.foreign_audience` makes the token's `aud` claim name another audience, which the application must notice.
 
     Given a user in the allowed group
     And a scope that makes the provider issue ID tokens for another audience

@@ -1,6 +1,9 @@
 @conformance
 @needs:acme @needs:identity @needs:relying_parties
 Feature: The identity provider follows OpenID Connect for every relying party
+  A relying party is an application that uses SSO. A code is an OAuth authorization code, which is exchanged for tokens.
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, logins fail everywhere, or applications accept forged identities.
   Not covered: consent, refresh tokens, implicit and hybrid flows, encrypted tokens.
 

@@ -1,6 +1,8 @@
 @conformance @readonly
 @needs:acme @needs:application=<party>
 Feature: A login starts at the public identity provider
+  Each party is an application that uses SSO (an OIDC relying party).
+
   When this fails, the browser gets an error page, or is redirected to a cluster-internal hostname.
   Not covered: the rest of the login.
 

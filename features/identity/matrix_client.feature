@@ -1,6 +1,8 @@
 @conformance
 @needs:acme @needs:application=matrix
 Feature: Matrix clients sign users in with SSO
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, no Matrix client can sign in.
   Not covered: Element, encryption.
 

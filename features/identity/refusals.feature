@@ -1,6 +1,9 @@
 @conformance
 @needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
 Feature: The identity provider rejects users without permission
+  Each party is an application that uses SSO (an OIDC relying party).
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, users without permission can access an application.
   Not covered: rate limits; sessions that were open before; sessions of Vault and Matrix, which are tokens, not cookies.
 

@@ -1,7 +1,8 @@
 @conformance @browser
 @needs:accounts=<party> @needs:acme @needs:credentials.identity-admin
 Feature: Users sign in to every application with SSO
-  A real browser on the public internet trusts the ACME environment.
+  Each party is an application that uses SSO (an OIDC relying party). The user signs in with a real browser from the public internet.
+  An account record matches if it has the user's name and, where the application stores them, the email, role and SSO login source.
 
   When this fails, users cannot sign in, or have the wrong permissions.
   Not covered: open sessions after a group change; the permissions in Harbor's user list; Vault's command line; Element.

@@ -57,6 +57,8 @@ Feature: Pods reach each other on every node
   @id:pods-resolve-public-names
   @needs:acme @needs:nodes @needs:services.coredns
   Scenario: Cluster DNS resolves public names
+    The ACME server's hostname serves as the public name. A wildcard record in one of a pod's search domains must not capture it.
+
     Then cluster DNS resolves the ACME directory's host on every node
     When an echo pod is started on every node of the inventory
     Then each pod resolves that host with its own DNS search list, and gets no answer from a wildcard record

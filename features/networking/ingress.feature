@@ -1,5 +1,8 @@
 @conformance @readonly
 Feature: One ingress controller serves every website
+  The websites are the hosts in the inventory and in the cluster's Ingresses and routes. The ingress VIP is the controller's
+  load balancer address, to which the VPS, a public server, forwards visitors.
+
   When this fails, websites are down or show wrong certificates.
   Not covered: Ingress annotations, rate limits.
 

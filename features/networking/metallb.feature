@@ -9,6 +9,8 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
 
   @id:pool-assignment @conformance @readonly
   Scenario Outline: <pool> is configured to assign addresses <when>
+    Each pool's `autoAssign` must match the inventory: the pool assigns addresses either automatically or only on request.
+
     Then <pool> assigns addresses <when>
 
     @each:pool
@@ -26,6 +28,9 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
   @id:reserved-address-on-request @conformance
   @needs:ingress-pool @needs:nodes @needs:probe @needs:shared-pool
   Scenario: Reserved addresses are assigned on request only
+    The ingress pool is the pool that is reserved for the ingress VIP. The first Service requests no pool, so it must get its
+    address from the auto-assigned pool.
+
     When a LoadBalancer Service is created
     And a second Service requests the ingress pool
     Then only Services that requested the ingress pool have its addresses
@@ -41,6 +46,8 @@ Feature: MetalLB assigns addresses to LoadBalancer Services
   @id:address-moves @disruptive @requires:power
   @needs:probe @needs:shared-pool @needs:workers=2
   Scenario: An address moves when its node fails
+    The Service must keep its address, and answer within `timeouts.balancer_recovers`.
+
     Given every node of the inventory is Ready
     And a LoadBalancer Service answers the operator's workstation
     When the node that announces its address is powered off

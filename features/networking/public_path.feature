@@ -19,6 +19,8 @@ Feature: An Ingress makes a website public
   @id:removed-website-gone
   @needs:acme @needs:dns @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.dns
   Scenario: Deleting an Ingress removes only its DNS records
+    The zone must have no wildcard record, which would also resolve the deleted hostname.
+
     Given the websites of the cluster
     And no wildcard answers for unknown names of the domain
     And the VPS resolves the hosts of two new Ingresses
@@ -37,6 +39,8 @@ Feature: An Ingress makes a website public
   @id:large-uploads-accepted @readonly
   @needs:acme @needs:uploads
   Scenario: Websites accept a request that announces a large upload
+    The request announces the service's `upload_megabytes` in its Content-Length header, but sends no body.
+
     Then every host with an upload size in the inventory accepts a request for that size from the public internet
 
   @id:only-planned-hosts-public
@@ -48,6 +52,9 @@ Feature: An Ingress makes a website public
   @id:login-where-planned @readonly
   @needs:logins @needs:vantages.vps.address
   Scenario: Websites require a login, except at public paths
+    Every website in the inventory needs a login, except at its `public_paths`. The test website, the identity provider and
+    applications with SSO are public by default, except at their `login_paths`.
+
     Given the websites of the cluster
     When an anonymous client requests each website that needs a login, through the VPS
     Then each of these websites answers

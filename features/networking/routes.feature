@@ -28,4 +28,6 @@ Feature: The VPS reaches the VIPs through the tailnet, and the API VIP is not pu
   @id:tailnet-mtu
   @needs:conventions @needs:program=ip @needs:vips.api
   Scenario: The tailnet MTU is 1280 bytes
+    1280 bytes is Tailscale's default MTU.
+
     Then the VPS's route to the API VIP has MTU 1280

@@ -2,7 +2,9 @@
 @needs:tailnet @needs:credentials.headscale-api @needs:nodes @needs:routes @needs:vantages.vps.tailnet_address
 @needs:vips.api @needs:vips.dns @needs:vips.ingress
 Feature: The route survives the loss of a router and of the control server
+  The tailnet is the Tailscale network that connects the VPS, a public server, to the cluster; its control server is Headscale.
   A subnet router is a control-plane node that forwards the VPS' traffic from the tailnet to the cluster's VIPs.
+  "In time" means within `tailnet.failover` (default: 60 seconds).
 
   When this fails, one machine takes all public websites down.
   Not covered: open connections, the loss of both at once.

@@ -1,6 +1,8 @@
 @conformance
 @needs:nodes @needs:probe
 Feature: Large responses and egress traffic work on every node
+  An echo pod is a test pod that responds to HTTP requests with its own name.
+
   When this fails, health probes and small requests succeed, but downloads, database copies or calls to the internet hang on some nodes.
   Not covered: throughput, UDP, IPv6.
 

@@ -1,7 +1,7 @@
 @conformance
 @needs:internet
 Feature: The VPS forwards TLS by SNI without terminating it
-  The VPS is the public server in front of the cluster.
+  The VPS is the public server in front of the cluster. It also hosts websites of its own (`vps.own_sites`), which it must not forward.
 
   When this fails, the VPS can read TLS traffic, or forwards unknown hosts.
   Not covered: VPS administration.
@@ -36,6 +36,8 @@ Feature: The VPS forwards TLS by SNI without terminating it
   @id:vps-http-not-forwarded
   @needs:acme @needs:cluster.domain @needs:ingress @needs:probe @needs:vantages.vps.address @needs:vips.ingress
   Scenario: The VPS does not forward plain HTTP
+    A response that differs from the one at the ingress VIP shows that the VPS has answered the request itself.
+
     Given a new website answers plain HTTP at the ingress VIP
     When a public client requests it over HTTP at the VPS
     Then the VPS answers, and its response differs from the response of the ingress VIP

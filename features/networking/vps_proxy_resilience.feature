@@ -1,6 +1,9 @@
 @disruptive
 @needs:acme @needs:cluster.domain @needs:internet @needs:nodes @needs:vips.ingress
 Feature: Websites recover from lost pods, nodes and routes
+  Visitors reach the websites through the VPS, a public server that has a route to the cluster over Tailscale (the tailnet).
+  "In time" means within the limit in the inventory's `[timeouts]`.
+
   When this fails, public websites stay down.
   Not covered: open connections, VPS failure.
 

@@ -23,6 +23,8 @@ Feature: Every published host works for a visitor
 
   @id:proxy-passes-encoded-paths @readonly @smoke
   Scenario: An encoded character in a path passes the proxy
+    A proxy is the ingress controller or gateway. It must not reject a request that succeeds when it is sent directly to the pod.
+
     Then every proxy forwards the percent-encoded paths that its application accepts
 
   @id:proxy-passes-uploads
@@ -39,4 +41,7 @@ Feature: Every published host works for a visitor
 
   @id:internal-hosts-not-public @readonly @smoke
   Scenario: An internal host is not served at a public address
+    A host is internal if the name or annotations of its Gateway, listener or IngressClass say so, or if it allows only private
+    client addresses. It is requested at the public addresses of the cluster, regardless of DNS.
+
     Then no internal host is served at a public address

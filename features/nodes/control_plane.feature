@@ -25,7 +25,8 @@ Feature: The control plane is complete and rejects anonymous requests
   @id:anonymous-request-refused
   @needs:node.services @needs:nodes
   Scenario Outline: An anonymous request to <endpoint> for <resource> is rejected
-    Without `cluster.conventions`, 403 also counts: the server allows anonymous authentication but grants no permissions.
+    Unless `cluster.conventions` is true, "403 Forbidden" also passes: the server allows anonymous authentication but grants no
+    permissions. As a control, the same request is sent with the operator's credentials.
 
     When an anonymous client requests <resource> from <endpoint>
     Then every answer is "401 Unauthorized", but the operator gets "200 OK"

@@ -1,6 +1,8 @@
 @disruptive @requires:power
 @needs:nodes
 Feature: The control plane survives the loss of one control-plane node
+  Write access to the API is tested by updating a temporary Lease. "In time" means within the limit in the inventory's `[timeouts]`.
+
   When this fails, one broken machine takes the API down.
   Not covered: slow or partitioned nodes, disk failures.
 

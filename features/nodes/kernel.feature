@@ -7,6 +7,8 @@ Feature: Nodes have the expected sysctls, clocks and services
   @id:node-sysctls
   @needs:conventions @needs:probe
   Scenario: Kubelets allow TCP MTU probing and only the unsafe sysctls in the inventory
+    Both sysctls are unsafe. PowerDNS needs the first for zone transfers; the second is an example that must stay forbidden.
+
     When on every node one pod sets net.ipv4.tcp_mtu_probing=1, and another net.core.somaxconn=1024
     Then the first pod runs with its sysctl set
     But the second pod fails with SysctlForbidden
@@ -19,7 +21,7 @@ Feature: Nodes have the expected sysctls, clocks and services
 
   @id:node-services-run
   @needs:node.services @needs:probe
-  Scenario: All services run
+  Scenario: The system services of every node are running
     Then containerd, the kubelet and all other services run on every node
 
   @id:node-single-ipv4

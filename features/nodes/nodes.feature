@@ -1,5 +1,7 @@
 @conformance
 Feature: The cluster's nodes match the inventory
+  Steps "on the reference platform" apply only if `cluster.conventions` is true.
+
   When this fails, pods stay Pending, or run on control-plane nodes.
   Not covered: CPU, memory, disks, topology labels.
 
@@ -11,6 +13,8 @@ Feature: The cluster's nodes match the inventory
   @id:ready-node-starts-pods
   @needs:nodes @needs:probe
   Scenario: Every Ready node starts pods
+    An echo pod is a small test pod. Running a command in it shows that the node starts containers and serves `kubectl exec`.
+
     When an echo pod is started on every node of the inventory
     Then the hostname command in every pod prints the pod's name
 
@@ -43,6 +47,8 @@ Feature: The cluster's nodes match the inventory
 
   @id:nodes-without-pressure @readonly @health @smoke
   Scenario: No node reports a problem
+    Examples are MemoryPressure, DiskPressure and PIDPressure.
+
     Then no node has a condition that reports a problem
 
   @id:workers-announce-addresses @readonly
@@ -53,9 +59,13 @@ Feature: The cluster's nodes match the inventory
   @id:nodes-resolve-public-names
   @needs:acme @needs:nodes @needs:probe
   Scenario: Every node resolves public names
+    The ACME server's hostname serves as the public name.
+
     Then every resolver of every node resolves the ACME directory's host
 
   @id:node-resolvers-outside
   @needs:acme @needs:cluster.pod_network @needs:cluster.service_network @needs:nodes @needs:probe @needs:vips.dns
   Scenario: Every node has a DNS resolver outside the cluster
+    A node whose resolvers all run in the cluster cannot resolve a registry while the cluster is down.
+
     Then every node has a resolver outside the cluster

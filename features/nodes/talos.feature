@@ -25,6 +25,8 @@ Feature: Talos is healthy, matches the inventory and rejects anonymous clients
 
   @id:talos-no-diagnostics @conformance @readonly
   Scenario: No node has a diagnostic
+    A diagnostic is a warning from Talos about a common misconfiguration, as listed by `talosctl get diagnostics`.
+
     Then Talos lists no diagnostic on any node
 
   @id:talos-version @conformance @readonly

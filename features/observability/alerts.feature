@@ -7,6 +7,8 @@ Feature: Alerts are delivered
   @id:alert-arrives
   @needs:alerts.test_receiver @needs:metrics @needs:probe
   Scenario: The receiver is notified when the alert for a failing pod fires and resolves
+    The test receiver (`alerts.test_receiver`) is an Alertmanager receiver for this scenario, so that no person is paged.
+
     Given alerts about the scenario's pods reach the test receiver and nobody else
     When a pod crashes repeatedly
     Then its alert fires
@@ -38,6 +40,8 @@ Feature: Alerts are delivered
   @id:notifications-steady
   @needs:metrics
   Scenario: The available history shows no stop or surge in notifications
+    An integration is a notification channel, such as email or a webhook. Its current rate is compared with earlier readings.
+
     Then no integration that sent notifications all week has stopped, and none sends at five times its earlier rate
 
   @id:no-critical-alert
@@ -47,6 +51,9 @@ Feature: Alerts are delivered
 
   @id:silences-narrow
   Scenario: No silence is too broad or too long
+    A silence must match a specific alert or object, not just a severity, and last at most `alerts.longest_silence` (default: 7
+    days).
+
     Then every silence names an alert or an object, and ends in time
 
   @id:alertmanager-reloaded

@@ -11,4 +11,6 @@ Feature: Grafana shows data
   @id:node-dashboards-have-data
   @needs:nodes
   Scenario: The node dashboards have data for every node
+    `dashboards.of_nodes` lists the node dashboards (default: "Node Exporter / Nodes").
+
     Then every panel of the node dashboards has data for every node of the inventory

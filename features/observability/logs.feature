@@ -1,7 +1,9 @@
 @conformance
 @needs:logs
 Feature: Pod logs are collected and retained
-  When this fails, crash logs are lost with their pod. "In time" means within 60 seconds, unless the inventory says otherwise.
+  The log store is the server that keeps the logs, such as Loki. "In time" means within 60 seconds, unless the inventory says otherwise.
+
+  When this fails, crash logs are lost with their pod.
   Not covered: logs of the nodes' own services; whether lines are deleted after their retention; the full retention period
   on a store that is younger than that period.
 
@@ -37,6 +39,9 @@ Feature: Pod logs are collected and retained
 
   @id:logs-kept
   Scenario: The log retention setting is sufficient, and no loss of history is evident so far
+    The retention must be at least `logs.retention` (default: 7 days). Lines of that age must exist, or, in a younger store, lines
+    from its first hour.
+
     Then the log store has the required retention setting, and lines as far back as its age and that retention allow
 
   @id:logs-have-room

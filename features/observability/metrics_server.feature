@@ -12,5 +12,7 @@ Feature: kubectl top works
   @id:pod-metrics
   @needs:probe
   Scenario: A new pod has metrics
+    An echo pod is a small test pod.
+
     When an echo pod is started on every node of the inventory
     Then the Metrics API has the memory use of these pods

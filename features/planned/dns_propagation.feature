@@ -2,6 +2,8 @@
 @needs:dns @needs:ingress @needs:internet @needs:node.resolvers @needs:vantages.vps.address
 Feature: New host names become public sooner
   Each scenario measures one update method, from creating an Ingress to the response from a public resolver.
+  The VPS is the public server that runs the secondary name server. "In time" means within `timeouts.record_written`, plus one
+  refresh and zone transfer where the method needs them.
 
   When this fails, a new website is unreachable until the next SOA refresh.
   Not covered: negative caching in resolvers; changed and deleted records.

@@ -1,5 +1,7 @@
 @planned
 Feature: The VPS routes all its services by SNI
+  The VPS is the public server in front of the cluster. It also runs Headscale, the control server of the Tailscale network.
+
   When this fails, a service needs a port of its own, which the networks of hotels and offices block.
   Not covered: UDP, such as Headscale's STUN; a client that joins the tailnet.
 

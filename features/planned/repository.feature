@@ -6,6 +6,8 @@ Feature: The repository automates ownership checks, tailnet keys and linting
   @id:planned-ownership-hook @disruptive @touches:checkout
   @needs:program=git @needs:repository.install_hooks
   Scenario: The hook refuses a commit that gives an object two owners
+    The hooks are the repository's Git hooks. An object's owner is the Flux Kustomization that applies it.
+
     Given a copy of the repository with its hooks
     And the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own
     When a commit gives both ConfigMaps the same name
@@ -14,6 +16,8 @@ Feature: The repository automates ownership checks, tailnet keys and linting
   @id:planned-tailnet-keys-on-demand @disruptive @touches:checkout
   @needs:repository.list_keys @needs:repository.plan
   Scenario: A second Terraform plan creates no tailnet key
+    A tailnet key is an auth key with which a machine joins the Tailscale network.
+
     Given the Terraform blocks of the repository that create a key for the tailnet
     And the tailnet has keys
     When the operator runs the Terraform plan again
@@ -23,6 +27,8 @@ Feature: The repository automates ownership checks, tailnet keys and linting
   @id:planned-tflint-rules
   @needs:repository.tflint
   Scenario: TFLint checks that providers are declared and used
+    TFLint must report both rules for a deliberately faulty sample module, which shows that they are enabled.
+
     Then with the repository's settings, TFLint finds a module's violations of these rules
       | terraform_required_providers        |
       | terraform_unused_required_providers |

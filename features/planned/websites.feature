@@ -7,6 +7,8 @@ Feature: A commit publishes a website
   @id:planned-own-website
   @needs:vips.ingress
   Scenario: The cluster serves the website of the parent domain
+    The parent domain (`dns.parent`) is the zone that delegates the cluster's domain.
+
     Then the public internet gets the ingress controller's certificate for the parent domain
     And "https://{dns.parent}/" answers from the public internet
 
@@ -20,6 +22,8 @@ Feature: A commit publishes a website
   @needs:cluster.domain @needs:git-login @needs:gitops.branch @needs:gitops.https_component @needs:gitops.writable
   @needs:probe @needs:workers=1
   Scenario: One line gives an application HTTPS
+    The HTTPS component (`gitops.https_component`) is a Kustomize component that publishes a Service with HTTPS.
+
     Given an application in Git that has a Service and no Ingress
     When a commit adds the platform's HTTPS component to the application's kustomization, in one line
     Then the application answers the public internet with a trusted certificate in time

@@ -6,6 +6,8 @@ Feature: etcd and Vault are backed up every night
 
   @id:snapshot-age
   Scenario Outline: <store> has a non-empty snapshot from the last 25 hours
+    25 hours is one day plus an hour's tolerance. The snapshot files are inspected on the node that holds the CronJob's volume.
+
     Given the CronJob that takes snapshots of <store>
     Then it last succeeded within 25 hours and is not suspended
     And its next run is within 25 hours

@@ -10,6 +10,9 @@ Feature: Nodes pull images without the registry cache
 
   @id:pulls-without-cache
   Scenario: A pull succeeds while the cache is down
+    The cache is the pull-through registry in the cluster. The last step shows that the node pulled from the upstream registry
+    instead.
+
     Given an image that neither the cache nor a node has
     When the cache is down
     And a pod on the second worker uses this image

@@ -9,6 +9,8 @@ Feature: Applications keep their existing data
   @id:gitea-canary
   @needs:accounts=gitea @needs:acme @needs:internet
   Scenario: Gitea still serves an existing repository
+    The other stores hold files outside the Git repository, such as attachments and LFS objects.
+
     Given the canary is created once
     And Gitea stores a private repository, and a file in each of its other stores
     When the canary is checked in every run

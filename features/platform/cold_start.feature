@@ -2,6 +2,9 @@
 @needs:acme @needs:conventions @needs:credentials.identity-admin @needs:git-login @needs:identity @needs:internet @needs:nodes
 @needs:probe
 Feature: The platform recovers from a power failure without intervention
+  "In time" means within `timeouts.cold_start` after the power returns.
+  The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+
   When this fails, services wait for each other after a power failure, and the platform stays down.
   Not covered: the VPS' power, damaged disks, a registry cache without its upstream.
 
@@ -20,6 +23,9 @@ Feature: The platform recovers from a power failure without intervention
 
   @id:cold-start-without-internet @requires:processes
   Scenario: The platform recovers when the nodes start before the internet connection
+    The router is the cluster's gateway to the internet. The listed services must start without it; `identity` is the identity
+    provider.
+
     When the router is off
     And all nodes lose power, and it returns
     Then these services have new, ready pods in time: coredns, metallb, ingress, powerdns, vault, identity

@@ -7,6 +7,8 @@ Feature: Workloads have no circular startup dependencies
   @id:dependencies-acyclic
   @needs:conventions
   Scenario: Dependencies through Secrets have no cycle
+    A workload depends on whatever provides its Secrets. An application with SSO must get its OIDC client secret from Vault.
+
     Given the Secrets that each workload needs to start, and their sources
     Then every application with single sign-on depends on Vault
     And the dependencies form no cycle

@@ -10,6 +10,8 @@ Feature: Objects of every kind are healthy
 
   @id:references-resolve
   Scenario: Every reference resolves
+    For example, the ConfigMap key that a pod reads, or the Service port to which an Ingress points.
+
     Then every object, key and port that another object needs exists
 
   @id:jobs-succeeded
@@ -18,6 +20,8 @@ Feature: Objects of every kind are healthy
 
   @id:nothing-terminating
   Scenario: Nothing is stuck Terminating
+    Too long is more than a minute past its deletionTimestamp.
+
     Then no object has been Terminating for too long
 
   @id:objects-ready

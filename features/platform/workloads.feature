@@ -18,6 +18,8 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
 
   @id:next-pods-admitted
   Scenario: The API server would admit a new pod for every workload
+    A pod from each workload's template is submitted as a server-side dry run, so nothing is created.
+
     Then no quota and no admission webhook rejects the next pod of a workload
 
   @id:budgets-allow-eviction @readonly

@@ -1,5 +1,8 @@
 @conformance
 Feature: No resource is nearly exhausted, and no credential expires soon
+  Most resources count as nearly full at 90% of their limit. Growth is projected from the measurements of earlier runs.
+  The number of days in the inventory is `cluster.days_left` (default: 21).
+
   When this fails, something is nearly full, or will be full or expire within `cluster.days_left` days. The finding gives the date.
   Not covered: the hypervisor's storage; disks of the VPS; the domain's registration; opaque tokens, whose expiry cannot be read.
 
@@ -13,10 +16,14 @@ Feature: No resource is nearly exhausted, and no credential expires soon
 
   @id:addresses-left @readonly @health @smoke
   Scenario: Pod capacity and IP addresses are not nearly exhausted
+    1 MiB is the maximum size of a ConfigMap.
+
     Then no node is near its pod limit, no IP range or pool is out of addresses, and no ConfigMap is near 1 MiB
 
   @id:etcd-space-left @readonly @needs:etcd
   Scenario: etcd is below its quota
+    The database counts as nearly full at 80% of the quota.
+
     Then no etcd member is about to reach its database size quota
 
   @id:stored-credentials-last

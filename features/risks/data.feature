@@ -6,6 +6,8 @@ Feature: Volumes are mounted and backed up
 
   @id:backups-work @readonly @health @smoke
   Scenario: No backup is failing or overdue
+    A backup is overdue once it has missed two scheduled runs, or is older than its `max_age` in `cluster.promised_backups`.
+
     Then every backup is recent, its source and destination exist, and no data has lost its scheduled backup
 
   @id:claims-mounted @needs:probe

@@ -1,5 +1,7 @@
 @conformance
 Feature: Settings outside Git match the accepted baseline
+  The baseline is a file in which `clusterspec drift --accept` records the current settings. "The zone" is the cluster's DNS zone.
+
   When this fails, somebody has changed a setting that no commit records, and that a rebuild would lose.
   Not covered: the values of secrets; other objects of the cluster (gitops/ownership.feature); Gitea's login sources.
 

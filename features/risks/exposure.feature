@@ -13,6 +13,8 @@ Feature: Common routes to anonymous or excessive access are closed
 
   @id:internals-not-public @readonly @needs:acme @needs:internet
   Scenario: No website in the inventory exposes metrics, profiles, its environment or a Git folder
+    The paths are /metrics, /debug/pprof/, /.env, /actuator/env and /.git/HEAD.
+
     Then no website shows a visitor its metrics, profiles, environment or Git folder
 
   @id:nothing-granted-to-all @readonly @health @smoke
@@ -26,4 +28,6 @@ Feature: Common routes to anonymous or excessive access are closed
   @id:vault-roles-bound
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: No Vault role admits every account, and the default policy exposes no secret
+    A role is too broad if, for example, it admits any ServiceAccount, or gives every SSO user more than the default policy.
+
     Then no Vault role admits every account, and the default policy grants access to no secret

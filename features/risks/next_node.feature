@@ -8,6 +8,8 @@ Feature: The next node can be drained and restarted
 
   @id:nodes-in-service
   Scenario: Every node is in service
+    System pods are static pods and system-node-critical DaemonSet pods. They must be ready in the next-node profile only.
+
     Then every node is Ready and not cordoned, and has its system pods
 
   @id:evictions-safe
@@ -20,6 +22,8 @@ Feature: The next node can be drained and restarted
 
   @id:moved-pods-admitted
   Scenario: Every fail-closed admission webhook for pods has a ready, replaceable pod
+    A webhook with `failurePolicy: Fail` blocks the replacement of evicted pods while it has no ready pod itself.
+
     Then every webhook that fails closed for pods has a ready pod, which could be recreated
 
   @id:storage-not-degraded

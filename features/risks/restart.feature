@@ -19,6 +19,8 @@ Feature: The prerequisites for restarts and renewals are met
 
   @id:webhooks-restartable @readonly @health @smoke
   Scenario: No admission webhook blocks its own pods
+    A webhook with `failurePolicy: Fail` that applies to its own pods cannot start again once all of them are gone.
+
     Then no fail-closed admission webhook intercepts the creation of its own pods
 
   @id:one-node-dispensable @readonly @needs:pod-nodes=2 @needs:redundancy
@@ -39,6 +41,8 @@ Feature: The prerequisites for restarts and renewals are met
 
   @id:next-start-reads-same @needs:probe
   Scenario: Every container has the current values of its Secrets and ConfigMaps
+    A value that changed after its container started is untested, and may break the next restart.
+
     Then every container has the current values of its Secrets and ConfigMaps
 
   @id:database-passwords-valid
@@ -49,6 +53,8 @@ Feature: The prerequisites for restarts and renewals are met
   @id:unseal-keys-valid
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: The stored keys would unseal Vault
+    The keys in the Secret that `vault.unseal_keys` names are tested without sealing Vault.
+
     Then the stored unseal keys decrypt a sample that Vault's seal has encrypted
 
   @id:renewals-possible @needs:node.resolvers @needs:pod-nodes=1 @needs:probe @needs:services.cert-manager

@@ -1,5 +1,7 @@
 @conformance
 Feature: Pods restart when their Secret changes
+  Reloader is a controller that restarts annotated workloads when a Secret that they use changes.
+
   When this fails, pods keep an old secret and lose access once it is revoked.
   Not covered: Secrets read only at installation; revocation; logins after a client secret changes.
 

@@ -18,6 +18,8 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   @id:sealed-secrets-open
   @needs:product=sealed-secrets
   Scenario: SealedSecrets are decrypted
+    "Keys" are the names of the entries in `encryptedData`. The last step applies only if `cluster.conventions` is true.
+
     Then every SealedSecret is Synced
     And each of their Secrets has the sealed keys
     And on the reference platform, none of these Secrets has any other key

@@ -32,6 +32,9 @@ Feature: Vault stores secrets on three Raft peers
   @id:vault-auth-method
   @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:workers=1
   Scenario Outline: Vault's <method> auth method is enabled and has the platform's role
+    The platform's role is the one that the secret stores use (kubernetes), or `relying_parties.vault.role` (oidc).
+    The check shows that Vault knows the role; it does not complete a login.
+
     Then the auth method <method> is enabled
     And <method> accepts the platform's role and rejects an unknown role
 

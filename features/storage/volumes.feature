@@ -1,5 +1,7 @@
 @conformance
 Feature: Data outlives its pod and its PersistentVolumeClaim
+  Steps "on the reference platform" apply only if `cluster.conventions` is true.
+
   When this fails, an application starts with an empty volume, or its next pod stays Pending.
   Not covered: speed, snapshots, disk failure, shared volumes.
 
@@ -28,7 +30,7 @@ Feature: Data outlives its pod and its PersistentVolumeClaim
   @id:volume-keeps-data
   @needs:probe @needs:storage
   Scenario: A new pod reads what the previous pod wrote
-    On the roadmap's platform, both pods run as a non-root user with an fsGroup.
+    If `cluster.conventions` is true, both pods run as a non-root user with an fsGroup.
 
     Given a pod with a PersistentVolumeClaim
     When the pod writes a file and is replaced

@@ -1,14 +1,16 @@
 @decision
 Feature: Addresses: MetalLB announces exact pools, and the tailnet's route covers them
+  The VPS is the public server in front of the cluster. It reaches the pools through a Tailscale network, the tailnet.
+
   When this fails, a service takes another's address, or the VPS cannot reach the public sites.
   Not covered: addresses used outside the repository.
 
   @id:decision-pools-exact
   Scenario: MetalLB address pools are exact and do not overlap
-    The VPS and the parent zone use fixed addresses for ingress and DNS.
+    Ingress and DNS need fixed addresses, so each requested address must be in a valid pool that cannot give it to another Service.
     Then the repository has no violation of pools-are-exact
 
   @id:decision-routes-cover-pools
   Scenario: Advertised routes are valid networks and cover the address pools
-    A route with host bits stops the tailnet on every control-plane node.
+    A Tailscale subnet route with host bits, such as 10.0.3.1/24, stops Tailscale on every control-plane node.
     Then the repository has no violation of routes-cover-the-pools

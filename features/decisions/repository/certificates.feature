@@ -5,12 +5,12 @@ Feature: Certificates: Let's Encrypt by DNS-01, with one switch between staging 
 
   @id:decision-dns01-only
   Scenario: ACME issuers use DNS-01 only
-    The VPS forwards only port 443, so HTTP-01 challenges fail.
+    The public server in front of the cluster (the VPS) forwards only port 443, so HTTP-01 challenges fail.
     Then the repository has no violation of only-dns01
 
   @id:decision-one-acme-switch
   Scenario: One setting selects the ACME environment
-    Production has a rate limit, and one of two switches is easily forgotten.
+    If staging or production is selected in two places, one is easily forgotten, and the cluster mixes both.
     Then the repository has no violation of one-acme-switch
 
   @id:decision-issuers-exist

@@ -15,12 +15,12 @@ Feature: GitOps: Flux applies Kustomizations in dependency order
 
   @id:decision-kustomizations-rooted
   Scenario: Every Kustomization is reachable from the root
-    Flux never applies a file that no root includes, and reports nothing.
+    Flux silently ignores a Kustomization that the cluster's root Kustomization does not include, directly or indirectly.
     Then the repository has no violation of kustomizations-are-rooted
 
   @id:decision-one-owner
   Scenario: Every object belongs to one Kustomization
-    Two Kustomizations with one HelmRelease upgrade it against each other.
+    Two Kustomizations that apply the same object, such as a HelmRelease, overwrite each other's changes.
     Then the repository has no violation of one-owner
 
   @id:decision-timeouts-nest
@@ -45,10 +45,10 @@ Feature: GitOps: Flux applies Kustomizations in dependency order
 
   @id:decision-versions-pinned
   Scenario: Versions are pinned
-    A rebuild must install the versions that were tested.
+    Charts, images, Git and OCI sources and Terraform providers need fixed versions, so that a rebuild installs what was tested.
     Then the repository has no violation of versions-are-pinned
 
   @id:decision-jobs-run-once
   Scenario: Flux applies no Job with a TTL, and no Restore
-    Flux would run them again.
+    Flux recreates a Job that ttlSecondsAfterFinished has deleted, and a Velero Restore runs again in every new cluster.
     Then the repository has no violation of jobs-run-once

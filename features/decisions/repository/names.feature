@@ -1,5 +1,7 @@
 @decision
 Feature: DNS: the VPS transfers the zone by AXFR, without NOTIFY
+  PowerDNS in the cluster is the primary name server. The VPS is a public server that runs the secondary.
+
   When this fails, public DNS answers are outdated or missing.
   Not covered: the configuration of the VPS; propagation time.
 
@@ -10,5 +12,5 @@ Feature: DNS: the VPS transfers the zone by AXFR, without NOTIFY
 
   @id:decision-axfr-requirements
   Scenario: The PowerDNS manifests have the settings that AXFR requires
-    Transfers need TCP MTU probing, no Cilium DNS proxy and externalTrafficPolicy Cluster.
+    Zone transfers need TCP MTU probing, a bypass of Cilium's DNS proxy, externalTrafficPolicy Cluster and allow-axfr-ips.
     Then the repository has no violation of axfr-requirements

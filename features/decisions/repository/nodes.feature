@@ -5,7 +5,7 @@ Feature: Nodes: Talos is configured at creation and pulls images without Harbor
 
   @id:decision-mirrors-fall-back
   Scenario: Registry mirrors have a fallback
-    Harbor runs in the cluster that pulls images through it.
+    The mirror (Harbor) runs in the cluster, so nodes need the upstream registry or a second mirror while Harbor is down.
     Then the repository has no violation of mirrors-fall-back
 
   @id:decision-no-runtime-talos-patches

@@ -1,5 +1,7 @@
 @decision
 Feature: The whole repository is readable, and waivers are current
+  A waiver is an entry in `clusterspec-waivers.toml` that permits a violation of a repository check until a given date.
+
   When this fails, the repository checks are incomplete, or a waiver hides a violation.
   Not covered: charts and bases outside the repository.
 

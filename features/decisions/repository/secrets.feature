@@ -1,11 +1,13 @@
 @decision
 Feature: Secrets: SealedSecrets for bootstrap, External Secrets for runtime
+  Layer 00 is the Terraform directory 00-persistent-auth, which holds the secrets that survive a rebuild.
+
   When this fails, a credential is readable in Git, changes unexpectedly or is missing.
   Not covered: values entered into Vault by hand; the content of SealedSecrets.
 
   @id:decision-sealed-for-bootstrap-only
   Scenario: Only bootstrap secrets are SealedSecrets
-    A SealedSecret changes only by a commit; Vault is unavailable during bootstrap.
+    A secret that is needed before Vault is ready must be a SealedSecret; a later one must be an ExternalSecret or come from layer 00.
     Then the repository has no violation of sealed-are-for-bootstrap
 
   @id:decision-no-literal-secrets
@@ -20,12 +22,12 @@ Feature: Secrets: SealedSecrets for bootstrap, External Secrets for runtime
 
   @id:decision-generators-do-not-rotate
   Scenario: Generated credentials are refreshed at most once a year
-    The application keeps the first value, so a new one breaks its login.
+    An ExternalSecret generator creates a new value at every refresh; the application keeps the first, so its login breaks.
     Then the repository has no violation of generators-do-not-rotate
 
   @id:decision-sso-one-source
   Scenario: SSO client credentials have one source
-    Logins fail when both ends have different secrets.
+    The application and the identity provider must read the client secret from the same Vault path, or logins fail.
     Then the repository has no violation of sso-has-one-source
 
   @id:decision-tls-verified
