@@ -132,7 +132,7 @@ def test_advice_names_only_commands_and_options_that_exist():
         ("run `kubectl get pods --namespace a`", RUNS, []),
     ],
 )
-def test_wrong_advice_is_detected(message, commands, wrong):
+def test_advice_with_an_unknown_command_or_option_is_detected(message, commands, wrong):
     assert find_wrong_advice(message, commands) == wrong
 
 

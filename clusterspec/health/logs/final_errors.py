@@ -67,7 +67,7 @@ def _was_recently_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
 
 
 def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
-    """Return a Job that calls this pod and ran at the time of the error or just before it."""
+    """Return a completed Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = mapping_or_empty(job, "status")
         start_age, completion_age = (
