@@ -1,4 +1,7 @@
-"""Prepare everything that a bootstrap needs from the repository, before a cluster exists."""
+"""Plan the bootstrap of a throwaway cluster, before the cluster exists.
+
+The cluster deploys a copy of the user's repository, which is rewritten so that it cannot affect production.
+"""
 
 from __future__ import annotations
 
@@ -33,11 +36,11 @@ class Plan:
     Attributes:
         original: What the repository would deploy.
         deployment: What the copy deploys.
-        served: The folder of the copy that the cluster gets; a subfolder if the original is an OCI artifact of one.
+        served: The folder that the Git server offers to the cluster; a subfolder if the original is an OCI artifact of one.
         branches: Further branch names for the served commit.
         roots: The objects that start the bootstrap.
         secrets: The Secrets that an operator creates by hand, such as the one for decryption.
-        changes: Everything that the run does not test.
+        changes: How the copy differs from the repository. The run does not test these parts.
         accepted: The objects that access systems outside the cluster with the user's permission.
         defects: The errors that the rewriting has caused. Only a plan for a draft can have any.
 

@@ -20,7 +20,7 @@ from clusterspec.provisioning import kubeconfig
 
 
 def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
-    """Check the objects of the kubeconfig's cluster and write the report."""
+    """Check the cluster's objects, and with `--network=websites` its websites and alerts; write the report."""
     with checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle):
         access = kubeconfig.find(args.kubeconfig, args.context)
         with _show_progress(f"checking {access.cluster_name}"):
@@ -71,7 +71,7 @@ def _show_progress(description: str) -> Generator[None]:
 
 
 def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
-    """Check websites and alerts, and then run all applicable read-only scenarios with pytest.
+    """Handle `--network=all`: check websites and alerts, and then run all applicable read-only scenarios.
 
     The scenarios need an inventory, so a temporary one is discovered. A plugin passes the snapshot and the finished
     checks to pytest. All steps share a cache, so each resource kind is listed only once.

@@ -138,6 +138,7 @@ def plan_schedule(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...]
 
 def _simulate_phase(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
     def rank(task: Task) -> tuple[float, ...]:
+        # False sorts first: whole-cluster tasks start last, the second bootstrap before them, and urgent tasks first.
         starts_late = (task.touches is None, task.is_watched, not task.is_urgent)
         return (*starts_late, -_sum_conflicting_seconds(task, tasks), -task.seconds if task.touches else 0)
 

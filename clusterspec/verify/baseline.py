@@ -82,9 +82,11 @@ class Baseline:
                 return candidate if candidate.fingerprint else newest_check or candidate
             if COMPARED_WITH in candidate.run.facts:
                 baseline_id = str(candidate.run.facts[COMPARED_WITH])
-                # A check after a completed verification is the baseline for a change that no object shows.
+                # If the user ran a check after that verification had settled, the next change is outside the
+                # cluster's objects, such as in Vault or DNS, and the check shows the state before it.
                 if baseline_id == NO_RUN or (newest_check and candidate.run.id <= self._state.last_settled):
                     return newest_check
+                # Reuse that verification's baseline; the iterator continues with the older runs.
                 return next((older for older in candidates if older.run.id <= baseline_id), newest_check)
             newest_check = newest_check or candidate
         return newest_check

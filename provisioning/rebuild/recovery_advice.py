@@ -1,6 +1,7 @@
 """Explains a failed rebuild: the state of the cluster and the command to continue with.
 
-The advice is based on the phases in the journal (see `rebuild.run`).
+The advice depends on how far the journal shows the rebuild to have come; `rebuild.run` describes the phases. Once
+`journal.applied` is true, resources may have been destroyed, and the rebuild can only be resumed.
 """
 
 from __future__ import annotations
@@ -73,6 +74,7 @@ def _describe_state(site: RebuildContext, journal: Journal) -> str:
 
 
 def _describe_two_command_progress(journal: Journal) -> str:
+    """Describe a rebuild that runs the user's destroy and bootstrap commands instead of Terraform layers."""
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):

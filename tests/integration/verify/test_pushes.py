@@ -325,7 +325,7 @@ def test_unexercised_object_stays_a_coverage_gap_until_exercised_accepted_or_rev
     assert operator.push(journeys=None).coverage.objects == ()
 
 
-def test_a_first_result_without_a_related_change_is_only_a_warning(operator):
+def test_a_failure_without_an_earlier_result_or_a_related_commit_is_only_a_warning(operator):
     drift = Scenario("drift", "", "", Verdict.FAIL, diagnosis=(Cause("User alice", "SettingAdded"),))
     operator.commit(("fix", "wiki", "theme"))
     result = operator.push(drift)

@@ -35,7 +35,7 @@ def test_first_saved_canary_record_wins_over_a_later_machine(open_store):
     assert open_store("ci").save(SECOND) == open_store("ci").load() == FIRST
 
 
-def test_only_a_reset_replaces_the_record_on_other_machines(open_store):
+def test_a_canary_from_another_machine_replaces_the_local_one_only_after_a_reset(open_store):
     open_store("pod", "rebuilt").save(SECOND)
     assert open_store("laptop", "rebuilt").load() == FIRST
     reset = open_store("pod", "rebuilt").save(replace(SECOND, is_reset=True))
