@@ -97,7 +97,10 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return changed.by.startswith(_GITOPS_FIELD_MANAGERS)
     # No new write was recorded. That rules out Flux, whose server-side apply records the time of every change.
     is_applied_by_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
-    return not (is_applied_by_flux and after.objects.get(changed.object, DesiredState()).written)
+    last_write = after.objects.get(changed.object, DesiredState()).written
+    # That time has whole seconds, so it hides a second write in the second of the earlier snapshot.
+    is_ambiguous = before.taken.startswith(last_write.removesuffix("Z"))
+    return not (is_applied_by_flux and last_write) or is_ambiguous
 
 
 def _find_other_generation(fingerprint: Fingerprint, ref: Ref) -> DesiredState | None:

@@ -289,6 +289,14 @@ def test_revision_is_not_blamed_for_a_write_by_another_client(writer):
     assert differences(shop(), after)[0].range is None
 
 
+def test_revision_is_blamed_for_a_second_write_in_the_second_of_the_earlier_snapshot():
+    before, after = shop(), shop("b" * 40)
+    for cluster in (before, after):
+        write(cluster[str(WEB)], at="2030-01-02T00:00:00Z")
+    container(after[str(WEB)])["args"] = []
+    assert differences(before, after)[0].range == ("a" * 40, "b" * 40)
+
+
 def test_field_that_only_an_earlier_release_recorded_is_not_a_change():
     now, path = fingerprint(shop()), "spec.template.spec.containers[main].env[DATABASE].value"
     state = replace(now.objects[WEB], fields={**now.objects[WEB].fields, path: "db"})
