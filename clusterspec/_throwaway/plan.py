@@ -36,7 +36,7 @@ class Plan:
     Attributes:
         original: What the repository would deploy.
         deployment: What the copy deploys.
-        served: The folder that the Git server offers to the cluster; a subfolder if the original is an OCI artifact of one.
+        served: The folder that the Git server offers; a subfolder if the original is an OCI artifact of one.
         branches: Further branch names for the served commit.
         roots: The objects that start the bootstrap.
         secrets: The Secrets that an operator creates by hand, such as the one for decryption.
