@@ -12,5 +12,5 @@ Feature: Addresses: MetalLB announces exact pools, and the tailnet's route cover
 
   @id:decision-routes-cover-pools
   Scenario: Advertised routes are valid networks and cover the address pools
-    A Tailscale subnet route with host bits, such as 10.0.3.1/24, stops Tailscale on every control-plane node.
+    A Tailscale subnet route with host bits in its address stops Tailscale on every control-plane node.
     Then the repository has no violation of routes-cover-the-pools

@@ -5,7 +5,7 @@ Feature: Documents match the configuration
 
   @id:decision-documents-real-addresses
   Scenario: Documents contain no IP address from before a renumbering
-    A private address is outdated if the configuration has it only with another second octet, such as 10.0.3.1 and 10.2.3.1.
+    A private address is outdated if the configuration has it only with another second octet.
     Then the repository has no violation of documents-name-real-addresses
 
   @id:decision-documents-point-at-files
