@@ -17,7 +17,8 @@ def main():
     coverage = Coverage()
     coverage.combine(strict=True)
     taken, total = Counter(), Counter()
-    for file in coverage.get_data().measured_files():
+    # Jinja compiles each template under the template's own file name.
+    for file in (name for name in coverage.get_data().measured_files() if name.endswith(".py")):
         folders = Path(file).relative_to(Path.cwd()).parent.parts
         package = "/".join(folders[: 2 if folders[0] == "clusterspec" else 1])
         for exits, taken_exits in coverage.branch_stats(file).values():
