@@ -11,6 +11,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+from packaging.markers import Marker
+
 from clusterspec import paths
 from clusterspec.provisioning.lab.artifacts import cache, mirrors, processes
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
@@ -48,6 +50,17 @@ def read_name() -> str:
     return name
 
 
+def _apply_markers(lock: str) -> str:
+    """Return the lock for the image's Python. pip would evaluate the markers for the Python that runs it."""
+    entries = []
+    for entry in re.findall(r"(?m)^\w.*", lock.replace("\\\n", "")):
+        requirement, separator, hashes = entry.partition("--hash")
+        name, _, marker = requirement.partition(";")
+        if not marker or Marker(marker).evaluate({"python_version": "3.11", "python_full_version": "3.11.2"}):
+            entries.append(f"{name} {separator}{hashes}\n")
+    return "".join(entries)
+
+
 def build_archive() -> Path:
     """Return the image's file system as a tar archive, from the lab's cache or built now."""
     layout, lock = CacheLayout(cache.default_root()), paths.ROOT / "requirements.lock"
@@ -56,7 +69,11 @@ def build_archive() -> Path:
         log, scratch = layout.log("container-base"), folder / "scratch"
         scratch.mkdir()
         download = [sys.executable, "-m", "pip", "download", "--quiet", "--python-version=3.11", "--no-deps"]
-        subprocess.run([*download, f"--requirement={lock}", f"--dest={scratch / 'wheels'}"], check=True)
+        requirements = scratch / "requirements.txt"
+        requirements.write_text(_apply_markers(lock.read_text()))
+        subprocess.run(
+            [*download, f"--requirement={requirements}", f"--dest={scratch / 'wheels'}"], check=True
+        )
         source = mirrors.prepare(scratch, log, lambda: None)
         (scratch / "repository.sh").write_text(_CREATE_REPOSITORY)
         argv = [
