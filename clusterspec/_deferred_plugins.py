@@ -123,15 +123,15 @@ class DeferredPlugins:
         # An imported module may have hooks on which its importer relies.
         imported = [name for name in self._pending if name in sys.modules and _BROWSER_STEPS.search(name)]
         self._register(name for name in imported if self._pending.pop(name))
-        # The last definition wins, and the user's plugins must override ours as if ours had been registered first.
+        # pytest inserts a new definition first, where it wins. The user's plugins must still override ours.
         for fixture, count in old_counts.items():
             if 0 < count < len(definitions := registry[fixture].get(session, [])):
                 from_user = [
                     definition
-                    for definition in definitions[:count]
+                    for definition in definitions[-count:]
                     if definition.func.__module__ not in self._earlier_modules
                 ]
-                definitions[:] = [*(other for other in definitions if other not in from_user), *from_user]
+                definitions[:] = [*from_user, *(other for other in definitions if other not in from_user)]
         # Steps with the same text are separate fixtures, of which the last wins, so move the older names to the end.
         registry.update({fixture: registry.pop(fixture) for fixture in old_counts})
 
