@@ -116,7 +116,8 @@ class DigestEntry:
         hosts = list(self.cause.affects)
         if hosts and self.cause.reason in LOGIN_FAILURES:
             return f"nobody can sign in to {text.join_with_and(hosts, 4)}"
-        return f"{text.join_with_and(hosts, 4)} {'is' if len(hosts) == 1 else 'are'} down" if hosts else ""
+        verb = "is" if len(hosts) == 1 and hosts != ["new websites"] else "are"
+        return f"{text.join_with_and(hosts, 4)} {verb} down" if hosts else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,6 +23,7 @@ from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html, summary
 from clusterspec.reports.causes import cause_to_finding, finding_to_cause
+from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause, Hop, Observation, Run, Scenario, Step, Verdict
 from clusterspec.reports.roots import find_unrelated_problems, group_by_root_cause
 from clusterspec.reports.run_evaluation import evaluate_run
@@ -328,6 +329,11 @@ def test_temporary_test_hosts_are_summarized_as_new_websites_in_an_outage():
     scenario = replace(failure().scenario, diagnosis=(Cause("Tunnel vps", "NoRoute", affects=hosts),))
     run = Run("1", "c", "t", "", scenarios=(scenario,))
     assert group_by_root_cause(run, evaluate_run(run))[0].affects == ("wiki.example.org", "new websites")
+
+
+def test_an_outage_of_only_temporary_hosts_is_described_in_the_plural():
+    cause = Cause("NameServer vps", "ZoneNotTransferred", affects=("new websites",))
+    assert DigestEntry(cause, ()).outage == "new websites are down"
 
 
 @pytest.mark.parametrize(
