@@ -56,11 +56,6 @@ class DeferredPlugins:
             for fixture in list_fixture_names(source):
                 self._modules_by_fixture.setdefault(fixture, []).append(name)
         self._manager: Any = None
-        self._earlier_modules: set[str] = set()
-
-    def pytest_addhooks(self, pluginmanager: pytest.PytestPluginManager) -> None:
-        """Note the plugins that were registered before ours, whose fixtures ours override."""
-        self._earlier_modules = {getattr(plugin, "__name__", "") for plugin in pluginmanager.get_plugins()}
 
     @pytest.hookimpl(trylast=True)
     def pytest_sessionstart(self, session: pytest.Session) -> None:
@@ -123,13 +118,13 @@ class DeferredPlugins:
         # An imported module may have hooks on which its importer relies.
         imported = [name for name in self._pending if name in sys.modules and _BROWSER_STEPS.search(name)]
         self._register(name for name in imported if self._pending.pop(name))
-        # pytest inserts a new definition first, where it wins. The user's plugins must still override ours.
+        # pytest inserts a new definition first, where it wins. Ours may override only pytest's own fixtures.
         for fixture, count in old_counts.items():
             if 0 < count < len(definitions := registry[fixture].get(session, [])):
                 from_user = [
                     definition
                     for definition in definitions[-count:]
-                    if definition.func.__module__ not in self._earlier_modules
+                    if not definition.func.__module__.startswith("_pytest.")
                 ]
                 definitions[:] = [*from_user, *(other for other in definitions if other not in from_user)]
         # Steps with the same text are separate fixtures, of which the last wins, so move the older names to the end.
