@@ -7,11 +7,10 @@ namespaces of scenarios are ignored.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from clusterspec import text
 from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -174,36 +173,23 @@ def list_targets(server: Server) -> tuple[Target, ...]:
 
 
 def find_down_targets(server: Server) -> Iterator[Finding]:
-    """Yield findings for the targets that are down, or if there are no targets."""
+    """Yield a finding for each target that is down, or if there are no targets."""
     active_targets = list_targets(server)
     if not active_targets:
         yield _report_no_targets(server)
-    yield from _report_down_targets(active_targets)
-
-
-def _report_down_targets(targets: Iterable[Target]) -> Iterator[Finding]:
-    """Yield one finding for the targets of a scrape pool that fail alike, such as all pods of a DaemonSet."""
-    groups: dict[tuple[str, str, str], list[Target]] = {}
-    for target in sorted(targets, key=lambda target: target.url):
-        if target.health != "up":
-            # The start of an error has the target's own address.
-            groups.setdefault((target.pool, target.job, target.error.rpartition(": ")[2]), []).append(target)
-    for first, *others in groups.values():
-        names = [target.node or target.pod or target.url for target in others]
-        suffix = f"; the same error occurs for {text.join_with_and(names, 5)}" if others else ""
-        yield replace(first.down, message=f"{first.down.message}{suffix}")
+    yield from (target.down for target in active_targets if target.health != "up")
 
 
 def check_node_targets(server: Server, nodes: Mapping[str, str], jobs: Iterable[str]) -> Iterator[Finding]:
     """Yield findings for nodes where a job's target is missing or down. `nodes` maps names to addresses."""
     active_targets = list_targets(server)
     for job in jobs:
-        job_targets = [target for target in active_targets if target.job == job]
-        yield from _report_down_targets(
-            target for target in job_targets if any(target.is_on(*node) for node in nodes.items())
-        )
         for node, address in nodes.items():
-            if not any(target.is_on(node, address) for target in job_targets):
+            node_targets = [
+                target for target in active_targets if target.job == job and target.is_on(node, address)
+            ]
+            yield from (target.down for target in node_targets if target.health != "up")
+            if not node_targets:
                 yield Finding.of(
                     NO_TARGET, Ref("Node", "", node), f"the job {job} has no target on this node"
                 )
