@@ -7,7 +7,7 @@ the production data.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
 from clusterspec.drills import pods, scripts
@@ -86,29 +86,18 @@ def derive_cron_job_access(site: RestoreNamespace, origin: RestoreSource) -> Sto
         mounts = get_list(container, "volumeMounts")
         source = next((mount for mount in mounts if mount["name"] in source_volume_names), dict[str, str]())
         folder, sub_path = source.get("mountPath", ""), source.get("subPath", "")
-        tool_container = {
-            **container,
-            "env": [_with_namespace(env, plan.namespace) for env in get_list(container, "env")],
-            "volumeMounts": [
-                mount
-                for mount in mounts
-                if mount["name"] not in source_volume_names
-                and not (folder and mount["mountPath"].startswith(f"{folder}/"))
-            ],
-        }
-        # The image's entrypoint may run restic.
-        is_restic = "restic" in container["image"] or any(
-            env["name"] == "RESTIC_REPOSITORY" for env in tool_container["env"]
-        )
-        calls = _find_restic_calls(site, plan.namespace, spec, container) or [
-            ResticCall() if is_restic else None
-        ]
-        candidates += (
-            StorageAccess(
-                plan.namespace, spec, tool_container, call, folder, sub_path, f"{plan.name}-", metadata
-            )
-            for call in calls
-        )
+        tool_mounts = [mount for mount in mounts if mount["name"] not in source_volume_names]
+        if folder:
+            tool_mounts = [mount for mount in tool_mounts if not mount["mountPath"].startswith(f"{folder}/")]
+        env = [_with_namespace(variable, plan.namespace) for variable in get_list(container, "env")]
+        tool = {**container, "env": env, "volumeMounts": tool_mounts}
+        access = StorageAccess(plan.namespace, spec, tool, None, folder, sub_path, f"{plan.name}-", metadata)
+
+        is_restic = "restic" in container["image"] or any(item["name"] == "RESTIC_REPOSITORY" for item in env)
+        calls = _find_restic_calls(site, plan.namespace, spec, container)
+        if not calls and is_restic:
+            calls = [ResticCall()]  # the image's entrypoint may run restic
+        candidates += [replace(access, call=call) for call in calls] or [access]
     # A CronJob may back up several PVCs with separate restic invocations.
     return max(candidates, key=lambda access: (bool(access.call), _reads_source(access), bool(access.folder)))
 
@@ -119,11 +108,9 @@ def _with_namespace(env: JsonObject, namespace: str) -> JsonObject:
 
 
 def _reads_source(access: StorageAccess) -> bool:
-    paths = (
-        [PurePosixPath(scripts.to_glob(path, access.literals)) for path in access.call.paths]
-        if access.call
-        else []
-    )
+    if not access.call:
+        return False
+    paths = [PurePosixPath(scripts.to_glob(path, access.literals)) for path in access.call.paths]
     if not access.folder:
         return any("sql" in path.name or "dump" in path.name or path.name == "stdin" for path in paths)
     return any(
@@ -137,16 +124,16 @@ def _find_restic_calls(
 ) -> list[ResticCall]:
     command: Sequence[str] = [*container.get("command", ()), *container.get("args", ())]
     mounted = {mount["name"] for mount in get_list(container, "volumeMounts")}
-    texts = [
-        text
-        for volume in get_list(spec, "volumes")
-        if volume["name"] in mounted and (name := get_mapping(volume, "configMap").get("name"))
-        for key, text in get_mapping(site.get(Ref("ConfigMap", namespace, name)) or {}, "data").items()
-        if key in " ".join(command) or len(get_mapping(volume, "configMap").get("items", ())) == 1
-    ]
-    return scripts.find_restic_calls(
-        command, texts, is_restic="command" not in container and "restic" in container["image"]
-    )
+    mounted_scripts: list[str] = []
+    for volume in get_list(spec, "volumes"):
+        source = get_mapping(volume, "configMap")
+        if volume["name"] in mounted and source.get("name"):
+            files = get_mapping(site.get(Ref("ConfigMap", namespace, source["name"])) or {}, "data")
+            for name, text in files.items():
+                if name in " ".join(command) or len(source.get("items", ())) == 1:
+                    mounted_scripts.append(text)
+    is_restic = "command" not in container and "restic" in container["image"]
+    return scripts.find_restic_calls(command, mounted_scripts, is_restic=is_restic)
 
 
 def adapt_volumes(
@@ -180,13 +167,9 @@ def _resolve_shared_volume(
     spec, description = volume, f"its volume {volume['name']}"
     if name := get_mapping(volume, "persistentVolumeClaim").get("claimName"):
         pvc = Ref(PVC_KIND, access.namespace, name)
-        bound_volume = Ref(
-            "PersistentVolume", "", get_mapping(site.get(pvc) or {}, "spec").get("volumeName", "")
-        )
-        spec, description = (
-            get_mapping(site.get(bound_volume) or {}, "spec") if bound_volume.name else {},
-            str(pvc),
-        )
+        pv_name = get_mapping(site.get(pvc) or {}, "spec").get("volumeName")
+        pv = site.get(Ref("PersistentVolume", "", pv_name)) if pv_name else None
+        spec, description = get_mapping(pv or {}, "spec"), str(pvc)
     if share := get_mapping(spec, "nfs"):
         return {"nfs": {**share, "readOnly": True}}, {}
     if get_mapping(spec, "csi").get("driver") == "nfs.csi.k8s.io":
@@ -196,9 +179,8 @@ def _resolve_shared_volume(
         path = PurePosixPath("/", attributes.get("share", ""), attributes.get("subdir", "").lstrip("/"))
         return {"nfs": {"server": attributes.get("server"), "path": str(path), "readOnly": True}}, {}
     if folder := get_mapping(spec, "hostPath") or get_mapping(spec, "local"):
-        return {"hostPath": {"path": folder["path"], "type": "Directory"}}, _get_volume_placement(
-            origin, access, spec
-        )
+        host_path = {"path": folder["path"], "type": "Directory"}
+        return {"hostPath": host_path}, _get_volume_placement(origin, access, spec)
     raise CannotDrill(
         f"{origin.backup.plan} needs {description}, which a pod in another namespace cannot mount"
     )
@@ -208,10 +190,7 @@ def _get_volume_placement(origin: RestoreSource, access: StorageAccess, volume: 
     if terms := get_mapping(volume, "nodeAffinity", "required"):
         affinity = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": terms}}
         return {**pods.get_node_constraints(access.spec), "affinity": affinity}
-    backup_pods = [
-        origin.snapshot.get(pod) for pod in origin.snapshot.derived(PodIndex).of.get(origin.backup.plan, ())
-    ]
-    node = get_mapping(max(backup_pods, key=get_creation_time, default={}), "spec").get(
-        "nodeName"
-    ) or access.spec.get("nodeName")
+    backup_pods = origin.snapshot.derived(PodIndex).of.get(origin.backup.plan, ())
+    newest_pod = max((origin.snapshot.get(pod) for pod in backup_pods), key=get_creation_time, default=None)
+    node = get_mapping(newest_pod or {}, "spec").get("nodeName") or access.spec.get("nodeName")
     return pods.pin_to_node(access.spec, node or "")

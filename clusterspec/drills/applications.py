@@ -13,7 +13,7 @@ from pathlib import PurePosixPath
 
 from clusterspec.drills import isolation, pods, rules, watch
 from clusterspec.drills.model import ContainerRef, DiskWatchdog, RestoredFiles
-from clusterspec.drills.site import RestoreNamespace, find_broken_container, is_running
+from clusterspec.drills.site import RestoreNamespace, Shell, find_broken_container, is_running
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.model import PVC_KIND
 from clusterspec.health.fields import get_pod_template, is_ready
@@ -78,10 +78,8 @@ def map_volumes_to_pvcs(workload: Ref, item: JsonObject, known: Sequence[Ref]) -
         name = pvc_template["metadata"]["name"]
         for pvc in known:
             stem, _, ordinal = pvc.name.rpartition("-")
-            if (pvc.namespace, stem) == (
-                workload.namespace,
-                f"{name}-{workload.name}",
-            ) and ordinal.isdigit():
+            has_generated_name = stem == f"{name}-{workload.name}" and ordinal.isdigit()
+            if has_generated_name and pvc.namespace == workload.namespace:
                 pvc_by_volume[name] = pvc
     return {name: pvc for name, pvc in pvc_by_volume.items() if pvc in known}
 
@@ -95,12 +93,10 @@ def resolve_path_in_pvc(workload: Ref, item: JsonObject, claim: Ref, path: str) 
         for mount in get_list(container, "volumeMounts")
         if mount["name"] in volumes and container_path.is_relative_to(mount["mountPath"])
     ]
-    mount = max(mounts, key=lambda mount: len(mount["mountPath"]), default=None)
-    return (
-        PurePosixPath(mount.get("subPath", ""), container_path.relative_to(mount["mountPath"]))
-        if mount
-        else None
-    )
+    if not mounts:
+        return None
+    mount = max(mounts, key=lambda mount: len(mount["mountPath"]))
+    return PurePosixPath(mount.get("subPath", ""), container_path.relative_to(mount["mountPath"]))
 
 
 def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: bool = True) -> JsonObject:
@@ -114,9 +110,7 @@ def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: 
     def has_data(container: JsonObject) -> bool:
         return any(mount["name"] in claims for mount in get_list(container, "volumeMounts"))
 
-    main_containers = [
-        container for container in production_spec["containers"] if has_data(container)
-    ] or production_spec["containers"]
+    main_containers = list(filter(has_data, production_spec["containers"])) or production_spec["containers"]
     init_containers = [
         container
         for container in get_list(production_spec, "initContainers")
@@ -144,16 +138,16 @@ def build_pod_spec(item: JsonObject, claims: Mapping[str, str], *, initialised: 
                 mount["readOnly"] = True
         return container_copy
 
+    def build_volume(name: str) -> JsonObject:
+        if name in claims:
+            return {"name": name, "persistentVolumeClaim": {"claimName": claims[name]}}
+        return config_volumes.get(name) or {"name": name, "emptyDir": {}}
+
     return {
         **pods.get_sandbox_fields(production_spec),
         "initContainers": [copy_container(container) for container in init_containers],
         "containers": [copy_container(container) for container in main_containers],
-        "volumes": [
-            {"name": name, "persistentVolumeClaim": {"claimName": claims[name]}}
-            if name in claims
-            else config_volumes.get(name) or {"name": name, "emptyDir": {}}
-            for name in sorted(mounted)
-        ],
+        "volumes": [build_volume(name) for name in sorted(mounted)],
         # Without DNS, the copy cannot reach anything by hostname even if the network is open.
         "dnsPolicy": "None",
         "dnsConfig": {"nameservers": ["127.0.0.1"]},
@@ -184,7 +178,8 @@ def start(
 
     """
     manifest = site.live(workload, snapshot)
-    production_spec = get_pod_template(manifest)["spec"]
+    template = get_pod_template(manifest)
+    production_spec = template["spec"]
     pvc_by_volume = {
         name: claims[pvc] for name, pvc in map_volumes_to_pvcs(workload, manifest, [*claims]).items()
     }
@@ -199,9 +194,7 @@ def start(
     spec |= tools.placement if files else pods.get_node_constraints(production_spec)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
-    pods.create(
-        site, name, "copy", spec, pods.get_security_annotations(get_pod_template(manifest), container_names)
-    )
+    pods.create(site, name, "copy", spec, pods.get_security_annotations(template, container_names))
     site.watches.append(
         DiskWatchdog(ContainerRef(name, READER_CONTAINER), Ref("StorageClass", "", tools.class_name))
     )
@@ -210,42 +203,40 @@ def start(
         if restored.reader.container != READER_CONTAINER:
             watch.disarm_and_delete_pod(site, restored.reader)
 
-    _require_started(
-        site, workload, name, site.wait_for_pod(name, is_running(_GATE), "its pod starts", "volume_mounted")
-    )
+    problem = site.wait_for_pod(name, is_running(_GATE), "its pod starts", "volume_mounted")
+    _require_started(site, workload, name, problem)
     site.scratch.discard_volumes()
+
     is_isolated = isolation.isolate(site, ContainerRef(name, _GATE), workload)
-    gate, user = site.shell(ContainerRef(name, _GATE)), pods.get_run_as_user(spec, main_container)
+    _open_gate(site.shell(ContainerRef(name, _GATE)), files, pods.get_run_as_user(spec, main_container))
+    min_ready_seconds = 0.0 if "readinessProbe" in main_container else _STAYS_UP_SECONDS
+    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=min_ready_seconds)
+    problem = site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
+    _require_started(site, workload, name, problem)
+    ports = [
+        port["containerPort"] for container in spec["containers"] for port in get_list(container, "ports")
+    ]
+    address = get_mapping(site.pod(name), "status").get("podIP", "")
+    names = tuple(list_service_hostnames(snapshot, workload.namespace, labels_of(template)))
+    port = ports[0] if ports else 0
+    return RestoredApplication(workload, name, main_container["name"], address, port, names, is_isolated)
+
+
+def _open_gate(gate: Shell, files: Sequence[RestoredFiles], user: int | None) -> None:
+    """Give the application's user the files whose ownership the restore lost, then let the application start."""
     for restored in files:
         if restored.owner and user not in {None, restored.owner}:
             gate('chown -R "$1" "$2"', str(user), get_mount_path(restored))
     # Delay opening the gate: the container then exits, which would interrupt this exec call.
     gate('(sleep 0.3; touch "$1") >/dev/null 2>&1 &', _GATE_OPEN_FILE)
-    min_ready_seconds = 0.0 if "readinessProbe" in main_container else _STAYS_UP_SECONDS
-    timeouts = Timeouts(site.inventory.timeouts["restored"].within, hold=min_ready_seconds)
-    _require_started(
-        site, workload, name, site.wait_for_pod(name, is_ready, f"the copy of {workload} is ready", timeouts)
-    )
-    ports = [
-        port["containerPort"] for container in spec["containers"] for port in get_list(container, "ports")
-    ]
-    address = get_mapping(site.pod(name), "status").get("podIP", "")
-    names = tuple(list_service_hostnames(snapshot, workload.namespace, labels_of(get_pod_template(manifest))))
-    return RestoredApplication(
-        workload, name, main_container["name"], address, next(iter(ports), 0), names, is_isolated
-    )
 
 
 def _supports_native_sidecars(snapshot: Snapshot) -> bool:
-    versions = (
-        str(get_mapping(node, "status", "nodeInfo").get("kubeletVersion"))
-        for node in snapshot.of("Node").values()
-    )
-    return all(
-        int(match[1]) >= _MIN_SIDECAR_MINOR_VERSION
-        for version in versions
-        if (match := re.match(r"v1\.(\d+)", version))
-    )
+    for node in snapshot.of("Node").values():
+        match = re.match(r"v1\.(\d+)", str(get_mapping(node, "status", "nodeInfo").get("kubeletVersion")))
+        if match and int(match[1]) < _MIN_SIDECAR_MINOR_VERSION:
+            return False
+    return True
 
 
 def _add_helper_containers(
@@ -294,21 +285,15 @@ def _add_helper_containers(
     spec["imagePullSecrets"] += tools.tools["imagePullSecrets"]
 
 
-def _require_started(site: RestoreNamespace, workload: Ref, name: str, failure_reason: str) -> None:
-    if failure_reason:
-        pod = site.pod(name)
-        unready_status = find_broken_container(pod) or next(
-            (status for status in list_container_statuses(pod) if not status.get("ready")), None
-        )
-        output = (
-            site.log(ContainerRef(name, unready_status["name"])) if unready_status else ""
-        ) or site.warnings()
-        raise rules.build_failure(
-            workload,
-            rules.NOT_STARTING_ON_COPY,
-            f"the application does not start on the restored data: {failure_reason}",
-            output,
-        )
+def _require_started(site: RestoreNamespace, workload: Ref, name: str, problem: str) -> None:
+    if not problem:
+        return
+    pod = site.pod(name)
+    unready = (status for status in list_container_statuses(pod) if not status.get("ready"))
+    status = find_broken_container(pod) or next(unready, None)
+    log = site.log(ContainerRef(name, status["name"])) if status else ""
+    message = f"the application does not start on the restored data: {problem}"
+    raise rules.build_failure(workload, rules.NOT_STARTING_ON_COPY, message, log or site.warnings())
 
 
 def list_service_hostnames(

@@ -83,11 +83,12 @@ def get_object_store(
         server = store.get("serverName")
     else:
         raise CannotDrill(f"{ref} has no backup destination: its Cluster lacks spec.backup.{BUILT_IN_METHOD}")
-    if identity := next(
-        (key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)), ""
-    ):
+    identities = [
+        key for table in _list_credentials(store) for key in _WORKLOAD_IDENTITY_KEYS if table.get(key)
+    ]
+    if identities:
         raise CannotDrill(
-            f"{ref} authenticates to its object store with {identity}, which a restored Cluster cannot use"
+            f"{ref} authenticates to its object store with {identities[0]}, which a restored Cluster cannot use"
         )
     return {**copy.deepcopy(store), "serverName": server or source["metadata"]["name"]}
 
@@ -113,11 +114,8 @@ def find_latest_backup(
     def is_in_store(status: JsonObject) -> bool:
         if by_plugin:
             # A plugin Backup records no location, but the plugin deletes Backups that are not in its current store.
-            plugin_metadata = get_mapping(status, "pluginMetadata")
-            return (plugin_metadata.get("pluginName"), plugin_metadata.get("clusterUID")) == (
-                PLUGIN_NAME,
-                uid_of(source),
-            )
+            plugin = get_mapping(status, "pluginMetadata")
+            return plugin.get("pluginName") == PLUGIN_NAME and plugin.get("clusterUID") == uid_of(source)
         return all(
             status.get(key) == store.get(key) for key in ("destinationPath", "serverName", "endpointURL")
         )

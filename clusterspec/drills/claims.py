@@ -59,18 +59,23 @@ def choose_storage_class(site: RestoreNamespace, source_class_name: str) -> str:
         for name, item in classes.items()
         if get_mapping(item, "metadata", "annotations").get(_DEFAULT_CLASS_ANNOTATION) == "true"
     ]
-    name = next(
-        (name for name in (configured_class, source_class_name, *defaults) if name and name in classes), None
-    )
-    if name is None:
+    candidates = [
+        name for name in (configured_class, source_class_name, *defaults) if name and name in classes
+    ]
+    if not candidates:
         raise CannotDrill(f"no StorageClass can provision a volume for the restore: {_STORAGE_CLASS_ADVICE}")
-    for key, pattern in get_mapping(classes[name], "parameters").items():
+    _require_safe_class(site, candidates[0], classes[candidates[0]])
+    return candidates[0]
+
+
+def _require_safe_class(site: RestoreNamespace, name: str, storage_class: JsonObject) -> None:
+    for key, pattern in get_mapping(storage_class, "parameters").items():
         if key.lower() in _FOLDER_PARAMETERS and not _PER_VOLUME_PLACEHOLDER.search(pattern):
             raise CannotDrill(
                 f"the {key} parameter of StorageClass {name} may give two PVCs the same directory: "
                 f"{_STORAGE_CLASS_ADVICE}"
             )
-    if reason := _explain_file_retention(classes[name]):
+    if reason := _explain_file_retention(storage_class):
         raise CannotDrill(
             f"{reason}, the StorageClass {name} keeps the files of a deleted volume, "
             f"which would leave decrypted data behind: {_STORAGE_CLASS_ADVICE}"
@@ -81,7 +86,6 @@ def choose_storage_class(site: RestoreNamespace, source_class_name: str) -> str:
             raise CannotDrill(
                 f"the restore might use the unbound volume {unbound}, which may contain data: {_STORAGE_CLASS_ADVICE}"
             )
-    return name
 
 
 def _explain_file_retention(item: JsonObject) -> str:
@@ -96,11 +100,9 @@ def _explain_file_retention(item: JsonObject) -> str:
         key, value = parameters.get(parameter, ("", ""))
         if value:
             return "" if value in deleting_values else f"because of its {key}"
-    return (
-        "because of its provisioner's default"
-        if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", ""))
-        else ""
-    )
+    if _ARCHIVES_BY_DEFAULT.search(item.get("provisioner", "")):
+        return "because of its provisioner's default"
+    return ""
 
 
 def compute_pvc_size(needed_bytes: float) -> int:
@@ -147,10 +149,10 @@ def is_dedicated(shell: Shell, folder: str, size_bytes: int) -> bool:
         mount, _, source = (half.split() for half in line.partition(" - "))
         if mount[4:5] == [folder]:
             is_whole_file_system = mount[3] == "/" and source[0] in _BLOCK_FILE_SYSTEMS
-            return (
-                is_whole_file_system
-                and 0.8 * size_bytes <= measure_disk_space(shell, folder)[0] <= 1.05 * size_bytes
-            )
+            if not is_whole_file_system:
+                return False
+            total_bytes, _ = measure_disk_space(shell, folder)
+            return 0.8 * size_bytes <= total_bytes <= 1.05 * size_bytes
     return False
 
 

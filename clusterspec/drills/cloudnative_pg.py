@@ -49,7 +49,7 @@ _CONTAINER = "postgres"
 _DEFAULT_POSTGRES_UID = 26
 _INHERITED_FIELDS = (
     *("imageName", "imageCatalogRef", "imagePullPolicy", "postgresUID", "postgresGID"),
-    *("seccompProfile", "ephemeralVolumesSizeLimit"),
+    *("seccompProfile", "ephemeralVolumesSizeLimit", "env", "envFrom", "imagePullSecrets"),
 )
 _NO_RESTART_ANNOTATION = {"cnpg.io/reconcilePodSpec": "disabled"}
 """Stops the operator from restarting the recovered server to remove the plugin's container."""
@@ -107,7 +107,7 @@ def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     class_name = claims.choose_storage_class(
         site, get_mapping(source, "spec", "storage").get("storageClass") or _get_source_storage_class(origin)
     )
-    used_bytes = _used_bytes(site, origin, source)
+    used_bytes = _measure_source_bytes(site, origin, source)
     preflight_pvc = _check_space_and_isolation(site, origin, source, used_bytes)
     name, namespace = site.new_name("copy"), origin.data.ref.namespace
     store = barman.qualify_endpoint(site, namespace, store)
@@ -120,15 +120,12 @@ def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     variables = [*get_list(source, "spec", "env"), *get_list(plugin, "instanceSidecarConfiguration", "env")]
     storage_policy = recovery_network.build_storage_policy(site, name, store, variables)
     site.create(storage_policy)
-    job = keeper.create_job(
-        site,
-        preflight_pvc,
-        _list_pvc_names(cluster),
-        source["spec"].get("postgresUID", _DEFAULT_POSTGRES_UID),
-    )
-    barman.copy_access(site.owned_by(job), namespace, cluster["spec"]["externalClusters"][0], plugin)
-    _copy_references(site.owned_by(job), namespace, cluster["spec"])
-    site.owned_by(job).create(cluster)
+    postgres_uid = source["spec"].get("postgresUID", _DEFAULT_POSTGRES_UID)
+    job = keeper.create_job(site, preflight_pvc, _list_pvc_names(cluster), postgres_uid)
+    owned_site = site.owned_by(job)
+    barman.copy_access(owned_site, namespace, cluster["spec"]["externalClusters"][0], plugin)
+    _copy_references(owned_site, namespace, cluster["spec"])
+    owned_site.create(cluster)
     keeper.wait_for_watchdog(site, job, preflight_pvc)
     pod = _wait_for_instance(site, origin, name, "Initialized", "the backup is recovered")
     site.scratch.delete("NetworkPolicy", storage_policy["metadata"]["name"])
@@ -188,14 +185,13 @@ def _list_pvc_names(cluster: JsonObject) -> list[str]:
         re.sub(r"[_$]", "-", re.sub(r"^_", "1", tablespace["name"])).lower()
         for tablespace in spec["tablespaces"]
     )
-    return [
-        instance_name,
-        *[f"{instance_name}-wal"] * ("walStorage" in spec),
-        *(f"{instance_name}-tbs-{tablespace}" for tablespace in tablespace_names),
-    ]
+    names = [instance_name]
+    if "walStorage" in spec:
+        names.append(f"{instance_name}-wal")
+    return names + [f"{instance_name}-tbs-{tablespace}" for tablespace in tablespace_names]
 
 
-def _used_bytes(site: RestoreNamespace, origin: RestoreSource, source: JsonObject) -> int:
+def _measure_source_bytes(site: RestoreNamespace, origin: RestoreSource, source: JsonObject) -> int:
     """Return the primary's disk usage, falling back to its volume sizes. Backup objects record no size."""
     primary = ContainerRef(get_mapping(source, "status").get("currentPrimary", ""), _CONTAINER)
     if used_bytes := sizes.measure_disk_usage(
@@ -212,9 +208,8 @@ def _used_bytes(site: RestoreNamespace, origin: RestoreSource, source: JsonObjec
 
 
 def _get_storage_size(storage: JsonObject) -> str:
-    return storage.get("size") or get_mapping(storage, "pvcTemplate", "resources", "requests").get(
-        "storage", ""
-    )
+    requests = get_mapping(storage, "pvcTemplate", "resources", "requests")
+    return storage.get("size") or requests.get("storage", "")
 
 
 def _get_database_and_owner(source: JsonObject) -> JsonObject:
@@ -238,17 +233,12 @@ def build_recovery_cluster(
     recovery = {"source": "origin", **_get_database_and_owner(source)}
     if backup:
         recovery["recoveryTarget"] = {"backupID": backup["backupId"]}
+    inherited = {key: spec[key] for key in _INHERITED_FIELDS if key in spec}
+    for key in ("podSecurityContext", "securityContext"):
+        if key in spec:
+            inherited[key] = pods.sanitize_security_context({"securityContext": spec[key]})
     recovery_spec: JsonObject = {
-        **{
-            key: spec[key]
-            for key in (*_INHERITED_FIELDS, "env", "envFrom", "imagePullSecrets")
-            if key in spec
-        },
-        **{
-            key: pods.sanitize_security_context({"securityContext": spec[key]})
-            for key in ("podSecurityContext", "securityContext")
-            if key in spec
-        },
+        **inherited,
         "instances": 1,
         "enablePDB": False,
         # The copy is disposable, so deleting the namespace need not wait for a clean shutdown.
@@ -276,7 +266,7 @@ def build_recovery_cluster(
         "bootstrap": {"recovery": recovery},
         "externalClusters": [{"name": "origin", barman.BUILT_IN_METHOD: copy.deepcopy(store)}],
     }
-    metadata = {"name": name, "annotations": _restricting_annotations(source) | _NO_RESTART_ANNOTATION}
+    metadata = {"name": name, "annotations": _get_confining_annotations(source) | _NO_RESTART_ANNOTATION}
     return {"apiVersion": _API_VERSION, "kind": "Cluster", "metadata": metadata, "spec": recovery_spec}
 
 
@@ -295,7 +285,7 @@ def _without_workers(settings: JsonObject) -> JsonObject:
     return {**library_settings, "parameters": parameters}
 
 
-def _restricting_annotations(source: JsonObject) -> dict[str, str]:
+def _get_confining_annotations(source: JsonObject) -> dict[str, str]:
     """Return the annotations that confine the operator's pods: AppArmor profiles and the pod patch."""
     containers = (_CONTAINER, "bootstrap-controller", "full-recovery")
     security_annotations = pods.get_security_annotations(source, {name: name for name in containers})
@@ -381,12 +371,11 @@ def find_failed_container(cluster_pods: list[JsonObject]) -> ContainerRef | None
     """Return the first failed container. Recovery runs in a Job or, from 1.31, in a restarting init container."""
     for pod in cluster_pods:
         for status in list_container_statuses(pod):
+            terminated = get_mapping(status, "state", "terminated")
             # The plugin's container is always terminated with its pod, even after a successful recovery.
-            terminated = (
-                status["name"] != barman.SIDECAR_CONTAINER and get_mapping(status, "state", "terminated")
-            ) or (
-                "waiting" in get_mapping(status, "state") and get_mapping(status, "lastState", "terminated")
-            )
+            if status["name"] == barman.SIDECAR_CONTAINER or not terminated:
+                is_restarting = "waiting" in get_mapping(status, "state")
+                terminated = get_mapping(status, "lastState", "terminated") if is_restarting else None
             if terminated and terminated.get("exitCode"):
                 return ContainerRef(pod["metadata"]["name"], status["name"])
     return None

@@ -81,16 +81,10 @@ def _run(
 
 def detect_engine(shell: Shell) -> DatabaseEngine | None:
     """Detect the database engine from the executables in a container."""
-    executable = shell(
-        "command -v postgres || command -v psql || command -v mariadb || command -v mysql"
-    ).stdout
-    return (
-        "postgresql"
-        if executable.strip().endswith(("postgres", "psql"))
-        else "mariadb"
-        if executable.strip()
-        else None
-    )
+    process = shell("command -v postgres || command -v psql || command -v mariadb || command -v mysql")
+    if not (executable := process.stdout.strip()):
+        return None
+    return "postgresql" if executable.endswith(("postgres", "psql")) else "mariadb"
 
 
 def ping(shell: Shell, engine: DatabaseEngine) -> Completed:

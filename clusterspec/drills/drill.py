@@ -86,7 +86,7 @@ class RestoreTest:
 
         """
         unsupported_reasons: list[str] = []
-        for origin in self._origins(name, plan, path):
+        for origin in self._begin_restore(name, plan, path):
             try:
                 with self.watched():
                     copy = restorers.restore(self.site, origin)
@@ -100,7 +100,8 @@ class RestoreTest:
         self, script: str, name: str, plan: str, path: str, image: str, *, secrets: Sequence[str]
     ) -> RestoredBackup:
         """Restore like `restore`, but with a script; see `restorers.restore_with_command`."""
-        origin = max(self._origins(name, plan, path), key=lambda origin: origin.backup.tool == "CronJob")
+        origins = self._begin_restore(name, plan, path)
+        origin = max(origins, key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.restore_with_command(self.site, origin, script, image, secrets)
         return self._register_copy(copy)
@@ -116,7 +117,7 @@ class RestoreTest:
             self.site, _list_restore_sources(snapshot, data_set, "", "")[0], variables or {}
         )
 
-    def _origins(self, name: str, plan: str, path: str) -> list[RestoreSource]:
+    def _begin_restore(self, name: str, plan: str, path: str) -> list[RestoreSource]:
         snapshot = self._snapshot()
         data_set = _find_data(snapshot, name)
         self.tried.append(data_set.ref)
@@ -164,10 +165,8 @@ class RestoreTest:
             message = "the new database server rejects the credentials in its environment variables"
             raise rules.build_failure(application.workload, rules.NOT_STARTING_ON_COPY, message, ping.stderr)
         databases.load_dump(server_shell, origin.backup.plan, dump, applications.get_mount_path(files))
-        self.copies[-1] = replace(
-            self.copy,
-            server=RestoredServer(application.pod, application.container, dump.engine, dump.database),
-        )
+        server = RestoredServer(application.pod, application.container, dump.engine, dump.database)
+        self.copies[-1] = replace(self.copy, server=server)
 
     def _get_default_workload(self) -> Ref:
         origin = self.copy.origin
@@ -213,11 +212,8 @@ class RestoreTest:
             for number, copy in enumerate(self.copies)
             if copy.files and copy.origin.data.ref in mounted
         }
-        tools = next(
-            (files for files in (*mounted_files.values(), *(copy.files for copy in self.copies)) if files),
-            None,
-        )
-        if tools is None:
+        files_with_tools = [*mounted_files.values(), *(copy.files for copy in self.copies if copy.files)]
+        if not files_with_tools:
             raise CannotDrill(
                 f"cannot check the network isolation of {workload}: no restore step provides an image "
                 "to run the check in"
@@ -228,17 +224,14 @@ class RestoreTest:
             workload,
             claims=restored_pvcs,
             files=[*mounted_files.values()],
-            tools=tools,
+            tools=files_with_tools[0],
             others=self.applications,
             initialised=initialised,
             dedicated=self._dedicated_pvcs,
         )
         for number, files in mounted_files.items():
-            moved = replace(
-                files,
-                reader=ContainerRef(application.pod, READER_CONTAINER),
-                folder=applications.get_mount_path(files),
-            )
+            reader = ContainerRef(application.pod, READER_CONTAINER)
+            moved = replace(files, reader=reader, folder=applications.get_mount_path(files))
             self.copies[number] = replace(self.copies[number], files=moved)
         self.applications.append(application)
         return application

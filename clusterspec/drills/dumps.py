@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
 from clusterspec.drills import rules
 from clusterspec.drills.access import RESTORE_COMMAND_ADVICE
@@ -42,6 +43,12 @@ _HEAD_SCRIPT = '$1 <"$2" 2>/dev/null | head -c 2000'
 _TAIL_SCRIPT = 'command -v "${1%% *}" >/dev/null || exit 127; { $1 <"$2" || echo failed >&2; } | tail -c 400'
 
 
+class _File(NamedTuple):
+    mtime: int
+    path: str
+    size: int
+
+
 def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") -> tuple[str, int, int]:
     """Return the relative path, Unix mtime and size in bytes of the newest dump in a folder.
 
@@ -51,24 +58,20 @@ def find_newest_dump(shell: Shell, plan: Ref, folder: str, pattern: str = "") ->
 
     """
     lines = (line.split(" ", 2) for line in shell(_LIST_FILES_SCRIPT, folder).stdout.splitlines())
-    files = sorted(
-        (int(fields[0]), fields[2].removeprefix("."), int(fields[1])) for fields in lines if fields[2:]
-    )
+    files = [_File(int(words[0]), words[2].removeprefix("."), int(words[1])) for words in lines if words[2:]]
     if not files:
         raise rules.build_failure(plan, rules.BACKUP_MISSING, "there is no file where it stores its dumps")
-    dump_files = [
-        file
-        for file in files
-        if (fnmatchcase(file[1], f"*{pattern}") if pattern else _DUMP_FILE_NAME.search(file[1]))
-    ]
-    if pattern and not dump_files:
-        raise rules.build_failure(
-            plan, rules.BACKUP_MISSING, f"none of the backup's {len(files)} files matches {pattern}"
-        )
-    if not dump_files and files[1:]:
-        raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
-    seconds, path, size = (dump_files or files)[-1]
-    return path.lstrip("/"), seconds, size
+    if pattern:
+        dump_files = [file for file in files if fnmatchcase(file.path, f"*{pattern}")]
+        if not dump_files:
+            message = f"none of the backup's {len(files)} files matches {pattern}"
+            raise rules.build_failure(plan, rules.BACKUP_MISSING, message)
+    else:
+        dump_files = [file for file in files if _DUMP_FILE_NAME.search(file.path)]
+        if not dump_files and len(files) > 1:
+            raise CannotDrill(f'no file of {plan} is named like a dump: add `from "PATTERN"` to the step')
+    newest = max(dump_files or files)
+    return newest.path.lstrip("/"), newest.mtime, newest.size
 
 
 def verify_dump(shell: Shell, plan: Ref, folder: str, file: str) -> Dump:

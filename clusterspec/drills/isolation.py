@@ -11,7 +11,7 @@ from operator import not_
 
 from clusterspec.drills import pods
 from clusterspec.drills.model import CannotDrill, ContainerRef
-from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace
+from clusterspec.drills.site import EXIT_PROGRAM_MISSING, RestoreNamespace, Shell
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups.data import format_name
 from clusterspec.health.fields import is_ready
@@ -74,11 +74,6 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
     shell, pod = site.shell(gate), site.pod(gate.pod)
     targets = _list_probe_targets(site, pod)
 
-    def list_reachable() -> list[str]:
-        with ThreadPoolExecutor() as pool:
-            attempts = pool.map(lambda address: shell(_CONNECT_SCRIPT, *address), targets.values())
-            return [name for name, process in zip(targets, attempts, strict=True) if not process.returncode]
-
     baseline_exit_code = site.wait(
         lambda: shell(_CONNECT_SCRIPT).returncode,
         lambda code: code in {0, EXIT_PROGRAM_MISSING},
@@ -91,20 +86,7 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
     elif baseline_exit_code:
         reason = "the NetworkPolicy could not be verified because the API server was already unreachable"
     else:
-        polls: list[list[str]] = []
-
-        def poll_targets() -> list[str]:
-            polls.append(list_reachable())
-            return polls[-1]
-
-        site.wait(
-            poll_targets,
-            not_,
-            "the NetworkPolicy blocks the restored application's connections",
-            _ENFORCEMENT_TIMEOUTS,
-        )
-        # The wait may have timed out, so only two blocked polls in a row count as isolation.
-        reached = polls[-1] or (polls[-2] if len(polls) > 1 else [*targets])
+        reached = _wait_until_blocked(site, shell, targets)
         if len(reached) == len(targets):
             reason = "the CNI plugin does not enforce a NetworkPolicy"
         elif reached:
@@ -118,6 +100,28 @@ def isolate(site: RestoreNamespace, gate: ContainerRef, workload: Ref) -> bool:
             return True
     require_consent(site, workload, reason)
     return False
+
+
+def _wait_until_blocked(
+    site: RestoreNamespace, shell: Shell, targets: dict[str, tuple[str, ...]]
+) -> list[str]:
+    """Wait until no target is reachable, and return the targets that are not verified to be blocked."""
+    polls: list[list[str]] = []
+
+    def list_reachable() -> list[str]:
+        with ThreadPoolExecutor() as pool:
+            attempts = pool.map(lambda address: shell(_CONNECT_SCRIPT, *address), targets.values())
+            polls.append(
+                [name for name, process in zip(targets, attempts, strict=True) if not process.returncode]
+            )
+        return polls[-1]
+
+    expected = "the NetworkPolicy blocks the restored application's connections"
+    site.wait(list_reachable, not_, expected, _ENFORCEMENT_TIMEOUTS)
+    # The wait may have timed out, so only two blocked polls in a row count as isolation.
+    if polls[-1]:
+        return polls[-1]
+    return polls[-2] if len(polls) > 1 else [*targets]
 
 
 def _list_probe_targets(site: RestoreNamespace, pod: JsonObject) -> dict[str, tuple[str, ...]]:

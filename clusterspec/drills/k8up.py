@@ -66,40 +66,29 @@ class _Operator:
 
     def __init__(self, site: RestoreNamespace, origin: RestoreSource) -> None:
         self._site = site
-        self.namespace, self.container = next(self._find_containers(origin), ("", {}))
-        if not self.container:
-            raise CannotDrill(f"no K8up Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
+        self.namespace, self.container = self._find_container(origin)
 
-    def _find_containers(self, origin: RestoreSource) -> Iterator[tuple[str, JsonObject]]:
-        def is_operator(container: JsonObject) -> bool:
-            names = {env["name"] for env in get_list(container, "env")}
-            has_operator_settings = "BACKUP_IMAGE" in names or "operator" in container.get("args", ())
-            return "BACKUP_OPERATOR_NAMESPACE" in names or (
-                has_operator_settings and "k8up" in container["image"]
-            )
-
+    def _find_container(self, origin: RestoreSource) -> tuple[str, JsonObject]:
         for ref, item in origin.snapshot.of("Deployment").items():
-            if any(
-                "k8up" in str(container.get("image")) or "k8up" in ref.name
-                for container in get_containers(get_pod_template(item))
-            ):
-                deployment_containers = get_containers(
-                    get_pod_template(self._site.live(ref, origin.snapshot))
-                )
-                yield from (
-                    (ref.namespace, container)
-                    for container in deployment_containers
-                    if is_operator(container)
-                )
+            images = [str(container.get("image")) for container in get_containers(get_pod_template(item))]
+            if not any("k8up" in image or "k8up" in ref.name for image in images):
+                continue
+            for container in get_containers(get_pod_template(self._site.live(ref, origin.snapshot))):
+                names = {env["name"] for env in get_list(container, "env")}
+                has_settings = "BACKUP_IMAGE" in names or "operator" in container.get("args", ())
+                if "BACKUP_OPERATOR_NAMESPACE" in names or (has_settings and "k8up" in container["image"]):
+                    return ref.namespace, container
+        raise CannotDrill(f"no K8up Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
 
     def setting(self, option: str) -> str:
         """Return an operator setting from its flag, or else from its BACKUP_* variable; "" if it is unset."""
         args: list[str] = [*self.container.get("command", ()), *self.container.get("args", ())]
-        for value in _find_option_values(args, option):
-            return (
-                self._read_variable(value[2:-1]) if value.startswith("$(") and value.endswith(")") else value
-            )
-        return self._read_variable(f"BACKUP_{option.upper().replace('-', '_')}")
+        value = next(_find_option_values(args, option), None)
+        if value is None:
+            return self._read_variable(f"BACKUP_{option.upper().replace('-', '_')}")
+        if value.startswith("$(") and value.endswith(")"):
+            return self._read_variable(value[2:-1])
+        return value
 
     def _read_variable(self, name: str) -> str:
         for env in reversed(get_list(self.container, "env")):
@@ -109,13 +98,11 @@ class _Operator:
                     return self._read_key("secretKeyRef" in source, key["name"], key["key"])
                 return env.get("value", "")
         for source in reversed(get_list(self.container, "envFrom")):
-            reference, prefix = (
-                get_mapping(source, "secretRef") or get_mapping(source, "configMapRef"),
-                source.get("prefix", ""),
-            )
-            if name.startswith(prefix) and (
-                value := self._read_key("secretRef" in source, reference["name"], name.removeprefix(prefix))
-            ):
+            reference = get_mapping(source, "secretRef") or get_mapping(source, "configMapRef")
+            prefix = source.get("prefix", "")
+            if not name.startswith(prefix):
+                continue
+            if value := self._read_key("secretRef" in source, reference["name"], name.removeprefix(prefix)):
                 return value
         return ""
 
@@ -130,40 +117,36 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
     backup_ref, operator = origin.backup.plan, _Operator(site, origin)
     backup_spec = _get_backup_spec(site, origin)
     backend, pod = get_mapping(backup_spec, "backend"), _get_pod_config(site, backup_ref, backup_spec)
-    template = next(iter(get_list(pod, "containers")), dict[str, object]())
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
-    secrets = {
-        variable: get_mapping(backend, kind).get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()
-    }
-    secrets["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
+    store = get_mapping(backend, kind)
+
+    secret_refs = {variable: store.get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
+    secret_refs["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
     env: list[JsonObject] = [
-        *({"name": name, "valueFrom": {"secretKeyRef": key}} for name, key in secrets.items() if key),
-        {
-            "name": "RESTIC_REPOSITORY",
-            "value": _build_repository_url(backup_ref, kind, get_mapping(backend, kind), operator),
-        },
+        {"name": name, "valueFrom": {"secretKeyRef": ref}} for name, ref in secret_refs.items() if ref
     ]
+    repository_url = _build_repository_url(backup_ref, kind, store, operator)
+    env.append({"name": "RESTIC_REPOSITORY", "value": repository_url})
     global_env = {
         variable: value
         for variable, option in _GLOBAL_CREDENTIALS.items()
-        if variable in secrets and not secrets[variable] and (value := operator.setting(option))
+        if variable in secret_refs and not secret_refs[variable] and (value := operator.setting(option))
     }
     defined_names = {*global_env, *(variable["name"] for variable in env)}
+
+    template = _get_first_container(pod)
+    template_env = [
+        variable for variable in get_list(template, "env") if variable["name"] not in defined_names
+    ]
     container = {
         **{key: template[key] for key in ("imagePullPolicy", "securityContext") if key in template},
         "image": operator.setting("image") or operator.container["image"],
-        "env": [
-            *(variable for variable in get_list(template, "env") if variable["name"] not in defined_names),
-            *env,
-        ],
+        "env": template_env + env,
         "envFrom": [*get_list(template, "envFrom"), *get_list(backend, "envFrom")],
         "volumeMounts": get_list(backend, "volumeMounts"),
     }
-    if (
-        kind == "s3"
-        and pod.get("serviceAccountName")
-        and not (secrets[_ACCESS_KEY_VARIABLE] or _ACCESS_KEY_VARIABLE in global_env or container["envFrom"])
-    ):
+    may_have_access_key = _ACCESS_KEY_VARIABLE in defined_names or container["envFrom"]
+    if kind == "s3" and pod.get("serviceAccountName") and not may_have_access_key:
         raise CannotDrill(
             f"{backup_ref} has no access key, and a restore test cannot use its ServiceAccount: "
             f"{RESTORE_COMMAND_ADVICE}"
@@ -175,26 +158,24 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
     dump = _find_dump_pattern(site, origin)
     folder = "" if dump else f"/data/{origin.data.ref.name}"
     tags = tuple(tag for tags in backup_spec.get("tags", ()) for tag in tags.split(","))
-    call = ResticCall(
-        {},
-        _build_connection_args(backup_ref, backend, operator),
-        backup_ref.namespace,
-        tags,
-        (dump or folder,),
-    )
+    connection = _build_connection_args(backup_ref, backend, operator)
+    call = ResticCall(connection=connection, host=backup_ref.namespace, tags=tags, paths=(dump or folder,))
     return StorageAccess(backup_ref.namespace, spec, container, call, folder, confidential=global_env)
+
+
+def _get_first_container(pod: JsonObject) -> JsonObject:
+    return next(iter(get_list(pod, "containers")), dict[str, object]())
 
 
 def _get_backup_spec(site: RestoreNamespace, origin: RestoreSource) -> JsonObject:
     """Return the spec of the next Backup. A Schedule's top-level fields are deep-merged into `backup` as defaults."""
 
     def deep_merge(defaults: JsonObject, overrides: JsonObject) -> JsonObject:
-        shared = (key for key in overrides if isinstance(overrides[key], dict) and key in defaults)
-        return (
-            defaults
-            | overrides
-            | {key: deep_merge(get_mapping(defaults, key), overrides[key]) for key in shared}
-        )
+        merged = defaults | overrides
+        for key in overrides:
+            if isinstance(overrides[key], dict) and key in defaults:
+                merged[key] = deep_merge(get_mapping(defaults, key), overrides[key])
+        return merged
 
     spec = get_mapping(site.live(origin.backup.plan, origin.snapshot), "spec")
     return deep_merge(spec, get_mapping(spec, "backup"))
@@ -230,9 +211,12 @@ def _build_connection_args(backup_ref: Ref, backend: JsonObject, operator: _Oper
         raise CannotDrill(
             f"{backup_ref} authenticates to its storage with a client certificate: {RESTORE_COMMAND_ADVICE}"
         )
-    options = [("--option", option) for option in operator.setting("restic-options").split(",") if option]
-    options += [("--cacert", tls["caCert"])] if tls.get("caCert") else []
-    return tuple(word for option in options for word in option)
+    args: list[str] = []
+    for option in filter(None, operator.setting("restic-options").split(",")):
+        args += ["--option", option]
+    if tls.get("caCert"):
+        args += ["--cacert", tls["caCert"]]
+    return tuple(args)
 
 
 def read_backup_selection(site: RestoreNamespace, origin: RestoreSource) -> tuple[StorageAccess, str]:
@@ -240,38 +224,29 @@ def read_backup_selection(site: RestoreNamespace, origin: RestoreSource) -> tupl
     backup_ref, pvc = origin.backup.plan, origin.data.ref
     backup_spec = _get_backup_spec(site, origin)
     pod = _get_pod_config(site, backup_ref, backup_spec)
-    variables = {
-        env["name"]: env.get("value", "")
-        for pod_container in get_list(pod, "containers")[:1]
-        for env in get_list(pod_container, "env")
-    }
-    try:
-        args = [
-            *map(
-                str,
-                load_json(
-                    get_mapping(site.get(pvc) or {}, "metadata", "annotations")[_RESTIC_ARGS_ANNOTATION]
-                ),
-            )
-        ]
-    except (KeyError, TypeError, ValueError):
-        args = []
-    exclusions = tuple(
-        (restic_option, value)
-        for option, (variable, restic_option) in _EXCLUSIONS.items()
-        for values in [*_find_option_values(args, option)] or [variables.get(variable, "")]
-        for value in values.split(",")
-        if value
-    )
+    exclusions = tuple(_list_exclusions(site, pvc, _get_first_container(pod)))
     spec = {"volumes": [*get_list(pod, "volumes"), *get_list(backup_spec, "volumes")]}
     container = {"volumeMounts": get_list(backup_spec, "backend", "volumeMounts")}
     access = StorageAccess(
         backup_ref.namespace, spec, container, ResticCall(exclusions=exclusions), f"/data/{pvc.name}"
     )
-    dump_pods = (
-        (pod for _, pod in _list_dump_pods(site, pvc) if _mounts_pvc(pod, pvc)) if _is_dumped(origin) else ()
-    )
+    if not _is_dumped(origin):
+        return access, ""
+    dump_pods = [pod for _, pod in _list_dump_pods(site, pvc) if _mounts_pvc(pod, pvc)]
     return access, " ".join(pod["metadata"]["annotations"][_COMMAND_ANNOTATION] for pod in dump_pods)
+
+
+def _list_exclusions(site: RestoreNamespace, pvc: Ref, container: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield restic options with their values. The PVC's annotation overrides the container's variables."""
+    variables = {env["name"]: env.get("value", "") for env in get_list(container, "env")}
+    try:
+        annotations = get_mapping(site.get(pvc) or {}, "metadata", "annotations")
+        args = [str(arg) for arg in load_json(annotations[_RESTIC_ARGS_ANNOTATION])]
+    except (KeyError, TypeError, ValueError):
+        args = []
+    for option, (variable, restic_option) in _EXCLUSIONS.items():
+        for values in [*_find_option_values(args, option)] or [variables.get(variable, "")]:
+            yield from ((restic_option, value) for value in values.split(",") if value)
 
 
 def _find_option_values(args: Sequence[str], option: str) -> Iterator[str]:

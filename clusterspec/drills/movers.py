@@ -34,15 +34,10 @@ def derive_volsync_access(site: RestoreNamespace, origin: RestoreSource) -> Stor
         for volume in get_list(mover, "moverVolumes")
     }
     env: list[JsonObject] = []
-    if _GOOGLE_CREDENTIALS_VARIABLE in get_mapping(
-        site.get(Ref("Secret", replication_source.namespace, secret)) or {}, "data"
-    ):
-        volumes_by_path["/credentials"] = {
-            "secret": {
-                "secretName": secret,
-                "items": [{"key": _GOOGLE_CREDENTIALS_VARIABLE, "path": "gcs.json"}],
-            }
-        }
+    repository_secret = site.get(Ref("Secret", replication_source.namespace, secret)) or {}
+    if _GOOGLE_CREDENTIALS_VARIABLE in get_mapping(repository_secret, "data"):
+        items = [{"key": _GOOGLE_CREDENTIALS_VARIABLE, "path": "gcs.json"}]
+        volumes_by_path["/credentials"] = {"secret": {"secretName": secret, "items": items}}
         env.append({"name": _GOOGLE_CREDENTIALS_VARIABLE, "value": "/credentials/gcs.json"})
     if custom_ca.get("key"):
         items = [{"key": custom_ca["key"], "path": "ca.crt"}]
@@ -66,13 +61,8 @@ def derive_volsync_access(site: RestoreNamespace, origin: RestoreSource) -> Stor
         ],
     }
     connection = ("--cacert", "/customCA/ca.crt") if "/customCA" in volumes_by_path else ()
-    return StorageAccess(
-        replication_source.namespace,
-        spec,
-        container,
-        ResticCall({}, connection, "volsync", (), (".",)),
-        "/data",
-    )
+    call = ResticCall(connection=connection, host="volsync", paths=(".",))
+    return StorageAccess(replication_source.namespace, spec, container, call, folder="/data")
 
 
 ACCESS_BUILDERS = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
@@ -81,15 +71,13 @@ ACCESS_BUILDERS = {"VolSync": derive_volsync_access, "K8up": derive_k8up_access}
 def _find_mover_image(site: RestoreNamespace, origin: RestoreSource) -> str:
     """Return the restic image that the VolSync operator is configured to use for mover pods."""
     for ref, item in origin.snapshot.of("Deployment").items():
-        if any(
-            "volsync" in str(container.get("image")) for container in get_containers(get_pod_template(item))
-        ):
-            operator_containers = get_containers(get_pod_template(site.live(ref, origin.snapshot)))
-            if image := next(
-                (image for container in operator_containers for image in _list_configured_images(container)),
-                "",
-            ):
-                return image
+        images = [str(container.get("image")) for container in get_containers(get_pod_template(item))]
+        if not any("volsync" in image for image in images):
+            continue
+        containers = get_containers(get_pod_template(site.live(ref, origin.snapshot)))
+        mover_images = (image for container in containers for image in _list_configured_images(container))
+        if image := next(mover_images, ""):
+            return image
     raise CannotDrill(f"no VolSync Deployment specifies the restic image: {RESTORE_COMMAND_ADVICE}")
 
 

@@ -108,11 +108,9 @@ def get_sandbox_fields(spec: JsonObject) -> JsonObject:
         if not key.startswith("host") or (key, value) == ("hostUsers", False)
     }
     inherited_settings["securityContext"] = sanitize_security_context(spec)
-    return (
-        inherited_settings | {"resources": _build_resources(spec)}
-        if "resources" in inherited_settings
-        else inherited_settings
-    )
+    if "resources" in inherited_settings:
+        inherited_settings["resources"] = _build_resources(spec)
+    return inherited_settings
 
 
 def get_security_annotations(item: JsonObject, names: Mapping[str, str]) -> dict[str, str]:
@@ -145,9 +143,8 @@ def sanitize_security_context(owner: JsonObject) -> JsonObject:
 
 def get_run_as_user(spec: JsonObject, container: JsonObject) -> int | None:
     """Return a container's effective `runAsUser`."""
-    return {**get_mapping(spec, "securityContext"), **get_mapping(container, "securityContext")}.get(
-        "runAsUser"
-    )
+    context = {**get_mapping(spec, "securityContext"), **get_mapping(container, "securityContext")}
+    return context.get("runAsUser")
 
 
 def sanitize_container(source: JsonObject) -> JsonObject:
@@ -212,20 +209,14 @@ def _find_references(spec: JsonObject) -> Iterator[tuple[str, JsonObject, str]]:
     """Yield the kind, reference object and name field of each Secret and ConfigMap reference in a pod."""
     for kind, field_prefix in (("Secret", "secret"), ("ConfigMap", "configMap")):
         for pod_container in (*get_list(spec, "initContainers"), *get_list(spec, "containers")):
-            yield from (
-                (kind, get_mapping(env, "valueFrom", f"{field_prefix}KeyRef"), "name")
-                for env in get_list(pod_container, "env")
-            )
-            yield from (
-                (kind, get_mapping(env, f"{field_prefix}Ref"), "name")
-                for env in get_list(pod_container, "envFrom")
-            )
+            for variable in get_list(pod_container, "env"):
+                yield kind, get_mapping(variable, "valueFrom", f"{field_prefix}KeyRef"), "name"
+            for source in get_list(pod_container, "envFrom"):
+                yield kind, get_mapping(source, f"{field_prefix}Ref"), "name"
         for volume in get_list(spec, "volumes"):
             yield kind, get_mapping(volume, field_prefix), "secretName" if kind == "Secret" else "name"
-            yield from (
-                (kind, get_mapping(source, field_prefix), "name")
-                for source in get_list(volume, "projected", "sources")
-            )
+            for source in get_list(volume, "projected", "sources"):
+                yield kind, get_mapping(source, field_prefix), "name"
 
 
 def copy_referenced_config(site: RestoreNamespace, namespace: str, source: JsonObject) -> JsonObject:
@@ -238,15 +229,7 @@ def copy_referenced_config(site: RestoreNamespace, namespace: str, source: JsonO
         if reference.get(field):
             references_by_object[kind, reference[field]].append((reference, field))
     for (kind, name), references in references_by_object.items():
-        keys_per_reference = [
-            [item["key"] for item in get_list(reference, "items") or [reference] if "key" in item]
-            for reference, _ in references
-        ]
-        keys = (
-            {key for reference_keys in keys_per_reference for key in reference_keys}
-            if all(keys_per_reference)
-            else set[str]()
-        )
+        keys = _collect_used_keys([reference for reference, _ in references])
         optional = all(reference.get("optional") for reference, _ in references)
         copy_name = site.copy_object(kind, namespace, name, keys, optional=optional)
         for reference, field in references:
@@ -254,6 +237,17 @@ def copy_referenced_config(site: RestoreNamespace, namespace: str, source: JsonO
     for secret in get_list(spec, "imagePullSecrets"):
         secret["name"] = site.copy_object("Secret", namespace, secret["name"], optional=True)
     return spec
+
+
+def _collect_used_keys(references: list[JsonObject]) -> set[str]:
+    """Return the keys that the references select, or an empty set if any reference uses the whole object."""
+    used_keys = set[str]()
+    for reference in references:
+        keys = [item["key"] for item in get_list(reference, "items") or [reference] if "key" in item]
+        if not keys:
+            return set()
+        used_keys.update(keys)
+    return used_keys
 
 
 def deadline_seconds(site: RestoreNamespace) -> int:

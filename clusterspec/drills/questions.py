@@ -92,9 +92,8 @@ def _restored_path(drill: RestoreTest, path: str) -> str:
 
 def check_file(drill: RestoreTest, path: str, text: str = "") -> list[Finding]:
     """Check that a file contains the text or, if no text is given, is not empty."""
-    process = drill.site.shell(_get_restored_files(drill).reader)(
-        _CONTAINS_SCRIPT, _restored_path(drill, path), text
-    )
+    shell = drill.site.shell(_get_restored_files(drill).reader)
+    process = shell(_CONTAINS_SCRIPT, _restored_path(drill, path), text)
     if not process.returncode:
         return []
     state = {_EXIT_ABSENT: "does not exist", _EXIT_EMPTY: "is empty"}.get(
@@ -134,14 +133,10 @@ def _query_sqlite(drill: RestoreTest, path: str, statement: str) -> Completed:
     site, files = drill.site, _get_restored_files(drill)
     process = databases.query_sqlite(site.shell(files.reader), _restored_path(drill, path), statement)
     for application in drill.applications:
-        if (
-            process.returncode == EXIT_PROGRAM_MISSING
-            and application.pod == files.reader.pod
-            and path.startswith("/")
-        ):
-            process = databases.query_sqlite(
-                site.shell(ContainerRef(application.pod, application.container)), path, statement
-            )
+        can_open_file = application.pod == files.reader.pod and path.startswith("/")
+        if process.returncode == EXIT_PROGRAM_MISSING and can_open_file:
+            shell = site.shell(ContainerRef(application.pod, application.container))
+            process = databases.query_sqlite(shell, path, statement)
     if process.returncode == EXIT_PROGRAM_MISSING:
         raise CannotDrill("neither the backup's image nor a started application's image has sqlite3")
     return process
@@ -217,11 +212,9 @@ def check_page(drill: RestoreTest, path: str, text: str, port: int = 0) -> list[
     if intercepting_page := visit.interception.description:
         # A login shows nothing about the restored data, so the backup is not blamed.
         raise CannotObserve(f"the page {path}", "the restore test", f"the request led to {intercepting_page}")
-    return (
-        []
-        if body_has_words(visit.response, text)
-        else _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
-    )
+    if body_has_words(visit.response, text):
+        return []
+    return _report_wrong_data(drill, f"the page {path} does not contain “{text}”")
 
 
 def check_age(drill: RestoreTest, at_most: timedelta) -> list[Finding]:

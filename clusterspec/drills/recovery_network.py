@@ -91,15 +91,16 @@ def build_storage_policy(
     rules: list[JsonObject] = [
         {"ports": [{"port": _DNS_PORT, "protocol": protocol} for protocol in ("UDP", "TCP")]}
     ]
-    for url in (urlsplit(url if "://" in url else f"http://{url}") for url in urls):
+    for text in urls:
+        url = urlsplit(text if "://" in text else f"http://{text}")
         host, port = url.hostname or "", url.port or (_HTTP_PORT if url.scheme == "http" else _HTTPS_PORT)
-        backend_rules = [rule for service in services for rule in _build_backend_rules(service, host, port)]
         # NetworkPolicies cannot match hostnames, and in Cilium ipBlock never matches nodes or pods.
-        is_external = _is_address(host) and host not in node_addresses
-        rules += [
-            {**({"to": [_build_ip_block(host)]} if is_external else {}), "ports": [{"port": port}]},
-            *backend_rules,
-        ]
+        if _is_address(host) and host not in node_addresses:
+            rules.append({"to": [_build_ip_block(host)], "ports": [{"port": port}]})
+        else:
+            rules.append({"ports": [{"port": port}]})
+        for service in services:
+            rules += _build_backend_rules(service, host, port)
     selector = {
         "matchLabels": {CLUSTER_LABEL: name},
         "matchExpressions": [{"key": _ROLE_LABEL, "operator": "DoesNotExist"}],
@@ -123,17 +124,14 @@ def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[
     A LoadBalancer or external IP matches any host, because any hostname could resolve to its address.
     """
     spec, metadata = get_mapping(service, "spec"), service["metadata"]
-    is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")] or host == spec.get(
-        "clusterIP"
-    )
+    is_named = host.split(".")[:2] == [metadata["name"], metadata.get("namespace")]
     is_exposed = spec.get("type") == "LoadBalancer" or bool(spec.get("externalIPs"))
+    matches_host = is_named or is_exposed or host == spec.get("clusterIP")
     peer = {
         "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": metadata.get("namespace")}},
         "podSelector": {"matchLabels": spec.get("selector")},
     }
     for service_port in get_list(spec, "ports"):
-        if service_port.get("nodePort") == port or (
-            service_port.get("port") == port and (is_named or is_exposed)
-        ):
+        if service_port.get("nodePort") == port or (matches_host and service_port.get("port") == port):
             to = {"to": [peer]} if spec.get("selector") else {}
             yield {**to, "ports": [{"port": service_port.get("targetPort", service_port["port"])}]}

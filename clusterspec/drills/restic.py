@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os.path
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
@@ -19,6 +19,7 @@ from clusterspec.drills.model import CannotDrill
 from clusterspec.drills.scripts import UNKNOWN_VALUE, ResticCall
 from clusterspec.drills.site import EXIT_PROGRAM_MISSING, Shell
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
@@ -112,38 +113,29 @@ class Repository:
             raise CannotDrill(f"the image of {self.plan} has no restic on its PATH: {RESTORE_COMMAND_ADVICE}")
         return process
 
-    def _read(self, *arguments: str) -> str:
+    def _read_json(self, *arguments: str) -> str:
         """Run a listing command and return its JSON output. If it fails, raise the most specific cause."""
         process = self._run(*arguments, "--json", limit=str(_LISTING_SECONDS))
         if not process.returncode:
             return process.stdout
+        rule, message = self._explain_failure(arguments[0], process)
+        raise rules.build_failure(self.plan, rule, message, _extract_messages(process.stderr))
+
+    def _explain_failure(self, command: str, process: Completed) -> tuple[Rule, str]:
         if process.returncode == _WRONG_PASSWORD or _NO_KEY_MESSAGE in process.stderr:
-            rule, message = (
-                rules.REPOSITORY_PASSWORD_WRONG,
-                "the configured password does not unlock the backup repository",
-            )
-        elif unknown := sorted(
-            name for name, value in self._call.variables.items() if _is_unresolved_setting(name, value)
-        ):
+            message = "the configured password does not unlock the backup repository"
+            return rules.REPOSITORY_PASSWORD_WRONG, message
+        variables = self._call.variables
+        if unknown := sorted(name for name in variables if _is_unresolved_setting(name, variables[name])):
             raise CannotDrill(
                 f"{self.plan} determines {in_words(unknown)} only at run time: {RESTORE_COMMAND_ADVICE}"
             )
-        elif process.returncode == _NO_REPOSITORY:
-            rule, message = (
-                rules.REPOSITORY_MISSING,
-                "there is no repository at the configured backup address",
-            )
-        elif arguments[0] == "snapshots":
-            rule, message = (
-                rules.REPOSITORY_UNREADABLE,
-                "the backup repository cannot be read from the restore test's namespace",
-            )
-        else:
-            rule, message = (
-                rules.BACKUP_DAMAGED,
-                "the files in the newest restic snapshot cannot be listed",
-            )
-        raise rules.build_failure(self.plan, rule, message, _extract_messages(process.stderr))
+        if process.returncode == _NO_REPOSITORY:
+            return rules.REPOSITORY_MISSING, "there is no repository at the configured backup address"
+        if command == "snapshots":
+            message = "the backup repository cannot be read from the restore test's namespace"
+            return rules.REPOSITORY_UNREADABLE, message
+        return rules.BACKUP_DAMAGED, "the files in the newest restic snapshot cannot be listed"
 
     def newest(self, path: str = "") -> ResticSnapshot:
         """Return the newest snapshot of this backup. The glob pattern `path` selects a dump by its path.
@@ -154,7 +146,7 @@ class Repository:
 
         """
         try:
-            snapshots = require_object_list(load_json(self._read("snapshots")) or [])
+            snapshots = require_object_list(load_json(self._read_json("snapshots")) or [])
         except ValueError as error:
             raise CannotObserve(
                 "the snapshots",
@@ -174,54 +166,51 @@ class Repository:
         name, taken = snapshot["id"][:8], _get_snapshot_time(snapshot).strftime("%Y-%m-%dT%H:%M:%SZ")
         size = get_mapping(snapshot, "summary").get("total_bytes_processed")
         if size is None:
-            size = load_json(self._read("stats", name).splitlines()[-1])["total_size"]
+            size = load_json(self._read_json("stats", name).splitlines()[-1])["total_size"]
         if not size:
             raise rules.build_failure(
                 self.plan, rules.BACKUP_EMPTY, f"its newest snapshot, {name} taken at {taken}, has no data"
             )
+        stored = ResticSnapshot(name, taken, size)
         if not self.access.folder:  # the backup stores a dump, not a mounted PVC
-            return ResticSnapshot(name, taken, size)
-        lines = (parse_json_object(line.encode()) or {} for line in self._read("ls", name, "/").splitlines())
-        top_level_nodes = [
-            node for node in lines if node.get("struct_type", node.get("message_type")) == "node"
-        ]
-        top_level_nodes = [node for node in top_level_nodes if PurePosixPath(node["path"]).parent == _ROOT]
-        tree_root, folder = (
-            _find_tree_root(snapshot["paths"], top_level_nodes, self._call),
-            PurePosixPath(self.access.folder),
-        )
+            return stored
+        return self._locate_pvc_data(stored, snapshot["paths"])
+
+    def _locate_pvc_data(self, stored: ResticSnapshot, paths: Sequence[str]) -> ResticSnapshot:
+        top_level_nodes: list[JsonObject] = []
+        for line in self._read_json("ls", stored.id, "/").splitlines():
+            node = parse_json_object(line.encode()) or {}
+            is_node = node.get("struct_type", node.get("message_type")) == "node"
+            if is_node and PurePosixPath(node["path"]).parent == _ROOT:
+                top_level_nodes.append(node)
+        tree_root = _find_tree_root(paths, top_level_nodes, self._call)
+        folder = PurePosixPath(self.access.folder)
         # If the snapshot's root is above the PVC's mount path, restore only the PVC's directory.
         if folder != tree_root and folder.is_relative_to(tree_root):
-            return ResticSnapshot(name, taken, size, _ROOT / folder.relative_to(tree_root))
+            return replace(stored, inside=_ROOT / folder.relative_to(tree_root))
         files = [node for node in top_level_nodes if node["name"] != "lost+found"]
         owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
-        return ResticSnapshot(name, taken, size, _ROOT, tree_root.relative_to(folder), owner)
+        return replace(stored, below=tree_root.relative_to(folder), owner=owner)
 
     def _select_snapshots(self, snapshots: Sequence[JsonObject], path: str) -> list[JsonObject]:
         """Select this backup's snapshots, because several backups may share a repository."""
         call, literals = self._call, self.access.literals
         host = scripts.to_glob(call.host or call.variables.get("RESTIC_HOST", "${RESTIC_HOST}"), literals)
         tags = [scripts.to_glob(tag, literals) for tag in call.tags]
-        matching_snapshots = [
+        matching = [
             snapshot
             for snapshot in snapshots
             if fnmatchcase(snapshot.get("hostname", ""), host)
-            and all(
-                tag == "*"
-                or any(fnmatchcase(snapshot_tag, tag) for snapshot_tag in snapshot.get("tags") or ())
-                for tag in tags
-            )
+            and all(_has_tag(snapshot, tag) for tag in tags)
             and any(
-                self._matches_backup_path(snapshot_path, literals, path)
-                for snapshot_path in snapshot["paths"]
+                self._matches_backup_path(stored_path, literals, path) for stored_path in snapshot["paths"]
             )
         ]
+        prefix = self.access.usual_host
         from_backup_pods = [
-            snapshot
-            for snapshot in matching_snapshots
-            if snapshot.get("hostname", "").startswith(self.access.usual_host)
+            snapshot for snapshot in matching if snapshot.get("hostname", "").startswith(prefix)
         ]
-        return from_backup_pods or matching_snapshots
+        return from_backup_pods or matching
 
     def _matches_backup_path(self, path: str, literals: Mapping[str, str], requested_pattern: str) -> bool:
         if self.access.folder:
@@ -255,7 +244,7 @@ class Repository:
         if not read.returncode:
             read = self._run("dump", snapshot.id, str(snapshot.inside), output=">/dev/null")
         if read.returncode:
-            self._read("snapshots")  # raises if the repository itself is unreadable
+            self._read_json("snapshots")  # raises if the repository itself is unreadable
             message = (
                 f"its newest snapshot, {snapshot.id} taken at {snapshot.taken}, cannot be read completely"
             )
@@ -264,20 +253,24 @@ class Repository:
 
 def require_source(plan: Ref, access: StorageAccess) -> None:
     """Raise CannotDrill if the backup mounts the PVC but stores something else, such as an export of it."""
-    backup_paths = (
-        [scripts.to_glob(path, access.literals) for path in access.call.paths] if access.call else []
-    )
+    if not (access.folder and access.call and access.call.paths):
+        return
     folder = PurePosixPath(access.folder)
-    paths_outside_pvc = [
-        path
-        for path in map(PurePosixPath, backup_paths)
-        if path.is_absolute() and "*" not in path.parts[:2] and not path.is_relative_to(folder)
-        if not folder.is_relative_to(str(path).partition("*")[0])
-    ]
-    if access.folder and backup_paths and len(paths_outside_pvc) == len(backup_paths):
+    paths = [PurePosixPath(scripts.to_glob(path, access.literals)) for path in access.call.paths]
+    if not any(_may_overlap(path, folder) for path in paths):
         raise CannotDrill(
-            f"{plan} stores {paths_outside_pvc[0]} instead of the PVC mounted at {folder}: {RESTORE_COMMAND_ADVICE}"
+            f"{plan} stores {paths[0]} instead of the PVC mounted at {folder}: {RESTORE_COMMAND_ADVICE}"
         )
+
+
+def _may_overlap(pattern: PurePosixPath, folder: PurePosixPath) -> bool:
+    if not pattern.is_absolute() or "*" in pattern.parts[:2]:
+        return True
+    return pattern.is_relative_to(folder) or folder.is_relative_to(str(pattern).partition("*")[0])
+
+
+def _has_tag(snapshot: JsonObject, pattern: str) -> bool:
+    return pattern == "*" or any(fnmatchcase(tag, pattern) for tag in snapshot.get("tags") or ())
 
 
 def _is_unresolved_setting(name: str, value: str) -> bool:

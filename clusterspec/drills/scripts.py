@@ -26,26 +26,11 @@ _CONNECTION_OPTIONS = {
 }
 _CONNECTION_FLAGS = {"--insecure-tls", "--insecure-no-password"}
 _OTHER_OPTIONS_WITH_VALUE = {
-    *(
-        "-H",
-        "--host",
-        "--hostname",
-        "--tag",
-        "--stdin-filename",
-        "-e",
-        "--exclude",
-        "--exclude-file",
-        "--iexclude",
-    ),
+    *("-H", "--host", "--hostname", "--tag", "--stdin-filename"),
+    *("-e", "--exclude", "--exclude-file", "--iexclude"),
     *("--iexclude-file", "--exclude-if-present", "--exclude-larger-than", "--files-from", "--files-from-raw"),
     *("--files-from-verbatim", "-g", "--group-by", "--parent", "--time", "--read-concurrency", "--cache-dir"),
-    *(
-        "--compression",
-        "--limit-download",
-        "--limit-upload",
-        "--pack-size",
-        "--retry-lock",
-    ),
+    *("--compression", "--limit-download", "--limit-upload", "--pack-size", "--retry-lock"),
     *("--http-user-agent", "--stuck-request-timeout"),
 }
 
@@ -115,7 +100,8 @@ def _parse_calls(commands: Iterator[list[str]] | Sequence[list[str]]) -> Iterato
     variables: dict[str, str] = {}
     for raw_words in commands:
         words = [expand_variables(word, variables) for word in raw_words]
-        for word in words[1:] if words[:1] in (["export"], ["local"], ["readonly"]) else words:
+        is_declaration = words[:1] in (["export"], ["local"], ["readonly"])
+        for word in words[1:] if is_declaration else words:
             if not (assignment := _ASSIGNMENT.fullmatch(word)):
                 break
             variables[assignment[1]] = assignment[2]
@@ -143,23 +129,20 @@ def _parse_call(words: Sequence[str], variables: Mapping[str, str]) -> ResticCal
     if positional[:1] != ["backup"]:
         return None
     option_values = dict(options)
-    is_stream = option_values.keys() & {"--stdin", "--stdin-from-command"}
+    connection = [word for name, value in options if name in _CONNECTION_OPTIONS for word in (name, value)]
+    connection += [name for name in option_values if name in _CONNECTION_FLAGS]
+    hosts = [option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values]
+    paths = positional[1:]
+    if option_values.keys() & {"--stdin", "--stdin-from-command"}:
+        paths = ["/" + option_values.get("--stdin-filename", "stdin").lstrip("/")]
+    long_options = [("--exclude" if name == "-e" else name, value) for name, value in options]
     return ResticCall(
-        dict(variables),
-        (  # connection
-            *(word for option in options if option[0] in _CONNECTION_OPTIONS for word in option),
-            *(name for name in option_values if name in _CONNECTION_FLAGS),
-        ),
-        next((option_values[name] for name in ("--host", "-H", "--hostname") if name in option_values), ""),
-        tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
-        (f"/{option_values.get('--stdin-filename', 'stdin').lstrip('/')}",)  # paths
-        if is_stream
-        else tuple(positional[1:]),
-        tuple(  # exclusions
-            ("--exclude" if name == "-e" else name, value)
-            for name, value in options
-            if name == "-e" or "exclude" in name
-        ),
+        variables=dict(variables),
+        connection=tuple(connection),
+        host=hosts[0] if hosts else "",
+        tags=tuple(tag for name, tags in options if name == "--tag" for tag in tags.split(",")),
+        paths=tuple(paths),
+        exclusions=tuple((name, value) for name, value in long_options if "exclude" in name),
     )
 
 
@@ -170,9 +153,8 @@ def expand_variables(word: str, variables: Mapping[str, str]) -> str:
 
 def to_glob(word: str, variables: Mapping[str, str]) -> str:
     """Return an `fnmatch` pattern for all possible values of a shell word."""
-    return _FILE_PLACEHOLDER.sub("*", _VARIABLE.sub("*", expand_variables(word, variables))).replace(
-        UNKNOWN_VALUE, "*"
-    )
+    pattern = _VARIABLE.sub("*", expand_variables(word, variables))
+    return _FILE_PLACEHOLDER.sub("*", pattern).replace(UNKNOWN_VALUE, "*")
 
 
 def quote_for_shell(word: str) -> str:

@@ -199,12 +199,9 @@ class RestoreNamespace:
     def hide_variables(self, variables: Mapping[str, str]) -> None:
         """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
+            may_be_secret = _CONFIDENTIAL_KEY.search(name) and len(value) >= _MIN_LITERAL_SECRET_LENGTH
             # A path or a reference only says where the secret is.
-            if (
-                _CONFIDENTIAL_KEY.search(name)
-                and len(value) >= _MIN_LITERAL_SECRET_LENGTH
-                and value[0] not in "/$"
-            ):
+            if may_be_secret and value[0] not in "/$":
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:
@@ -317,9 +314,8 @@ def find_broken_container(pod: JsonObject) -> JsonObject:
     for status in list_container_statuses(pod):
         terminated = get_mapping(status, "state", "terminated")
         is_main = status in get_list(pod, "status", "containerStatuses")
-        if (terminated and (is_main or terminated.get("exitCode"))) or (
-            get_mapping(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS
-        ):
+        has_exited = terminated and (is_main or terminated.get("exitCode"))
+        if has_exited or get_mapping(status, "state", "waiting").get("reason") in _FATAL_WAITING_REASONS:
             return status
     return {}
 

@@ -69,7 +69,7 @@ def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     """
     plan, pvc = origin.backup.plan, origin.data.ref
     run, run_start_time = _find_newest_run(origin)
-    upload = _find_upload(site, origin, run)
+    upload = _require_restorable_upload(site, origin, run)
     source = _build_source_fields(site, origin, run, upload)
     status = get_mapping(upload, "status")
     access = StorageAccess(
@@ -86,13 +86,8 @@ def restore(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     shell('rm -rf "$1/.velero"', files.folder)
     restore_pods.require_data(files, f"the upload of {run}")
     upload_start_time = status.get("startTimestamp", run_start_time)
-    restored_data = RestoredBackup(
-        origin,
-        upload_start_time,
-        f"the run {run.name}" if run != plan else "the upload",
-        files,
-        began=run_start_time,
-    )
+    name = f"the run {run.name}" if run != plan else "the upload"
+    restored_data = RestoredBackup(origin, upload_start_time, name, files, began=run_start_time)
     if not origin.path:
         return restored_data
     file, _, _ = dumps.find_newest_dump(shell, plan, files.folder, origin.path)
@@ -103,34 +98,16 @@ def _find_newest_run(origin: RestoreSource) -> tuple[Ref, str]:
     """Return the newest completed Velero Backup, which a user would restore, and its start time."""
     backup, pvc = origin.backup, origin.data.ref
     starts = {run.object: run.started for run in backup.succeeded}
-    starts |= {
-        backup_record.run: backup_record.started
-        for backup_record in backup.copied
-        if backup_record.data == pvc
-    }
+    starts |= {record.run: record.started for record in backup.copied if record.data == pvc}
     if not starts:
         raise rules.build_failure(backup.plan, rules.BACKUP_MISSING, "the backup has no completed run")
     return max(starts.items(), key=lambda pair: pair[1])
 
 
-def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> JsonObject:
+def _require_restorable_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> JsonObject:
     """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
     plan, pvc = origin.backup.plan, origin.data.ref
-    selector = f"velero.io/pvc-uid={uid_of(origin.snapshot.get(pvc))}"
-    served_versions = get_list(
-        site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}, "versions"
-    )
-    uploads = (
-        upload
-        for version, plural in _UPLOAD_RESOURCES
-        if version == _VERSION
-        or any(api_version["groupVersion"] == version for api_version in served_versions)
-        for upload in site.api.list(
-            "Velero's uploads", f"/apis/{version}/namespaces/{run.namespace}/{plural}", labelSelector=selector
-        )
-        if _get_backup_name(upload) == run.name and get_mapping(upload, "status").get("phase") == "Completed"
-    )
-    upload = next(uploads, None)
+    upload = _find_completed_upload(site, run, uid_of(origin.snapshot.get(pvc)))
     if upload is None and origin.backup.is_snapshot:
         raise CannotDrill(
             f"{plan} keeps {pvc} as a storage snapshot. Restoring it requires a Velero Restore, "
@@ -138,9 +115,7 @@ def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> Jso
         )
     # One entry per record of this run and PVC: the reason that the record is uncertain, or "" if it is certain.
     uncertainties = [
-        backup_record.doubt
-        for backup_record in origin.backup.copied
-        if (backup_record.data, backup_record.run) == (pvc, run)
+        record.doubt for record in origin.backup.copied if record.data == pvc and record.run == run
     ]
     if upload is None and any(uncertainties):
         raise CannotDrill(max(uncertainties))
@@ -161,6 +136,20 @@ def _find_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> Jso
             f"a restore test restores only the files, so it cannot verify this: {uncertainties[0]}"
         )
     return upload
+
+
+def _find_completed_upload(site: RestoreNamespace, run: Ref, pvc_uid: str) -> JsonObject | None:
+    api_group = site.api.get("Velero's versions", "/apis/velero.io", optional=True) or {}
+    served_versions = {_VERSION, *(version["groupVersion"] for version in get_list(api_group, "versions"))}
+    for version, plural in _UPLOAD_RESOURCES:
+        if version not in served_versions:
+            continue
+        path = f"/apis/{version}/namespaces/{run.namespace}/{plural}"
+        for upload in site.api.list("Velero's uploads", path, labelSelector=f"velero.io/pvc-uid={pvc_uid}"):
+            is_of_run = _get_backup_name(upload) == run.name
+            if is_of_run and get_mapping(upload, "status").get("phase") == "Completed":
+                return upload
+    return None
 
 
 def _get_backup_name(upload: JsonObject) -> str:

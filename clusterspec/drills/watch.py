@@ -97,26 +97,16 @@ def add_watchdog(
     """
     disks, mounts = ["/", _STATE_FOLDER], [{"name": _STATE_VOLUME, "mountPath": _STATE_FOLDER}]
     for volume in spec["volumes"]:
-        pvc_name, folder = (
-            get_mapping(volume, "persistentVolumeClaim").get("claimName"),
-            f"{WATCHED_VOLUMES_DIR}/{volume['name']}",
-        )
+        pvc_name = get_mapping(volume, "persistentVolumeClaim").get("claimName")
+        folder = f"{WATCHED_VOLUMES_DIR}/{volume['name']}"
         if pvc_name or ("emptyDir" in volume and not get_mapping(volume, "emptyDir").get("medium")):
             mounts.append({"name": volume["name"], "mountPath": folder})
         if pvc_name and pvc_name not in dedicated:
             disks.append(folder)
     # Kubernetes unescapes "$$" in a command to "$".
     script = SCRIPT.replace("$", "$$")
-    container["command"] = [
-        "sh",
-        "-c",
-        script,
-        "sh",
-        "armed" * armed,
-        _STATE_FOLDER,
-        WATCHED_VOLUMES_DIR,
-        *disks,
-    ]
+    arguments = ["armed" if armed else "", _STATE_FOLDER, WATCHED_VOLUMES_DIR, *disks]
+    container["command"] = ["sh", "-c", script, "sh", *arguments]
     container["volumeMounts"] = [*container.get("volumeMounts", ()), *mounts]
     spec["volumes"] = [*spec["volumes"], {"name": _STATE_VOLUME, "emptyDir": {"sizeLimit": "256Ki"}}]
 

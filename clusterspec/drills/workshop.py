@@ -44,33 +44,29 @@ class RestorePods:
         self._user_of_image: int | None = None
 
     @cached_property
-    def _application(self) -> JsonObject:
+    def _application_spec(self) -> JsonObject:
         """The pod spec of the application that will use the restored PVC."""
         workloads, snapshot = self._origin.applications, self._origin.snapshot
-        return (
-            get_mapping(get_pod_template(self._site.live(workloads[0], snapshot)), "spec")
-            if workloads
-            else {}
-        )
+        if not workloads:
+            return {}
+        return get_mapping(get_pod_template(self._site.live(workloads[0], snapshot)), "spec")
 
     @cached_property
-    def _spec(self) -> JsonObject:
+    def _base_spec(self) -> JsonObject:
         """The base spec of the restore pods, derived from the backup tool's pod spec."""
         access, site = self._access, self._site
         site.hide_variables(access.call.variables if access.call else {})
         volumes, required_placement = accesses.adapt_volumes(site, self._origin, access)
+        original = pods.sanitize_container(access.container)
         empty_dir_names = {volume["name"] for volume in volumes if "emptyDir" in volume}
         mounts = [
             mount | {"readOnly": mount["name"] not in empty_dir_names or mount.get("readOnly", False)}
-            for mount in get_list(pods.sanitize_container(access.container), "volumeMounts")
+            for mount in get_list(original, "volumeMounts")
         ]
         if all(mount["mountPath"] != "/tmp" for mount in mounts):  # noqa: S108 - in the pod
             volumes.append({"name": "clusterspec-tmp", "emptyDir": {}})
             mounts.append({"name": "clusterspec-tmp", "mountPath": "/tmp"})  # noqa: S108
-        original, security_settings = (
-            pods.sanitize_container(access.container),
-            pods.get_sandbox_fields(access.spec),
-        )
+        security_settings = pods.get_sandbox_fields(access.spec)
         copied_fields = ("image", "imagePullPolicy", "env", "envFrom", "resources", "securityContext")
         container = {key: original[key] for key in copied_fields if key in original}
         container |= {"name": _CONTAINER, "command": pods.IDLE_COMMAND, "volumeMounts": mounts}
@@ -86,7 +82,7 @@ class RestorePods:
         )
         spec = {
             **security_settings,
-            **(required_placement or self._placement or pods.pin_to_node(self._application, node)),
+            **(required_placement or self._placement or pods.pin_to_node(self._application_spec, node)),
             "containers": [container],
             "volumes": volumes,
             "imagePullSecrets": pods.list_pull_secrets(site, access.namespace, access.spec),
@@ -104,7 +100,7 @@ class RestorePods:
         return {key: container[key] for key in ("image", "imagePullPolicy") if key in container}
 
     @property
-    def _context(self) -> JsonObject:
+    def _security_context(self) -> JsonObject:
         """The effective securityContext of the backup tool's container."""
         access = self._access
         return {
@@ -119,12 +115,12 @@ class RestorePods:
         If the backup runs as a non-root user, so does the restore, because NFS or SSH storage may accept only
         that user.
         """
-        return not self._context.get("runAsUser", self._context.get("runAsNonRoot"))
+        return not self._security_context.get("runAsUser", self._security_context.get("runAsNonRoot"))
 
     def _get_restore_uid(self) -> int:
         """Return the UID for the restore. If the backup only sets `runAsNonRoot`, use the image's user."""
-        if self._is_root or "runAsUser" in self._context:
-            return self._context.get("runAsUser", 0)
+        if self._is_root or "runAsUser" in self._security_context:
+            return self._security_context.get("runAsUser", 0)
         if self._user_of_image is None:
             with self.without_claim() as shell:
                 process = shell("id -u")
@@ -134,67 +130,64 @@ class RestorePods:
         return self._user_of_image
 
     def _start_pod(
-        self, pvc_name: str = "", folder: str = "", sub_path: str = "", *, is_copy: bool = False
+        self, pvc_name: str = "", folder: str = "", sub_path: str = "", *, watchdog: bool = False
     ) -> ContainerRef:
-        """Start a restore pod, and return the names of the pod and of its running container.
+        """Start a restore pod. If a PVC is given, its `sub_path` is mounted at `folder`.
 
-        If a PVC is given, its `sub_path` is mounted at `folder`. `is_copy` means that the PVC is a temporary
-        one for restored data, so the container also runs the disk watchdog (see `watch.py`).
+        Set `watchdog` only for a temporary PVC, because the disk watchdog empties it (see `watch.py`).
         """
-        site, spec = self._site, self._spec
+        site, spec = self._site, self._base_spec
         container = {**spec["containers"][0]}
         spec = {**spec, "containers": [container], "volumes": [*spec["volumes"]]}
         if pvc_name:
-            mounts = [{"name": _PVC_VOLUME_NAME, "mountPath": folder, "subPath": sub_path}]
-            spec["volumes"].append(
-                {"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}}
-            )
-            if folder != RESTORE_DIR:
-                mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORE_DIR})
-                spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
-            container["volumeMounts"] = [*container["volumeMounts"], *mounts]
-            if uid := self._get_restore_uid():
-                # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
-                command = ["sh", "-c", f"chown -R {uid} {RESTORE_DIR}; true"]
-                chown_container = {
-                    "name": "owner",
-                    "command": command,
-                    "volumeMounts": mounts,
-                    "securityContext": pods.ROOT_SECURITY_CONTEXT,
-                }
-                spec["initContainers"] = [{**self._image, **chown_container}]
-        if is_copy:
+            self._mount_pvc(spec, pvc_name, folder, sub_path)
+        if watchdog:
             watch.add_watchdog(spec, container, armed=False)
         if self._access.init_container:
             # The init container runs until the pod is deleted, so the mandatory main container never starts.
             container["name"] = self._access.init_container
             spec["initContainers"] = [*get_list(spec, "initContainers"), container]
             spec["containers"] = [{**self._image, "name": _CONTAINER, "command": ["true"]}]
+
         name, renamed = site.new_name("restorer"), {self._access.container.get("name", ""): _CONTAINER}
         annotations = pods.get_security_annotations({"metadata": self._access.metadata}, renamed)
         pods.create(site, name, "restorer", spec, annotations)
-        is_container_running = is_running(container["name"])
-        startup_problem = site.wait_for_pod(
-            name, is_container_running, "the restore pod is running", "volume_mounted"
-        )
+        self._await_container(name, container, pvc_name)
+        return ContainerRef(name, container["name"])
+
+    def _mount_pvc(self, spec: JsonObject, pvc_name: str, folder: str, sub_path: str) -> None:
+        mounts = [{"name": _PVC_VOLUME_NAME, "mountPath": folder, "subPath": sub_path}]
+        spec["volumes"].append({"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}})
+        if folder != RESTORE_DIR:
+            mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORE_DIR})
+            spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
+        container = spec["containers"][0]
+        container["volumeMounts"] = [*container["volumeMounts"], *mounts]
+        if uid := self._get_restore_uid():
+            # A new volume belongs to root, but restic must be able to set the mode of each parent folder.
+            chown_container = {
+                "name": "owner",
+                "command": ["sh", "-c", f"chown -R {uid} {RESTORE_DIR}; true"],
+                "volumeMounts": mounts,
+                "securityContext": pods.ROOT_SECURITY_CONTEXT,
+            }
+            spec["initContainers"] = [{**self._image, **chown_container}]
+
+    def _await_container(self, pod: str, container: JsonObject, pvc_name: str) -> None:
+        site, name = self._site, container["name"]
+        problem = site.wait_for_pod(pod, is_running(name), "the restore pod is running", "volume_mounted")
         # After this call, deleting the namespace also deletes the volumes, even if another process does it.
         site.scratch.discard_volumes()
-        if not startup_problem:
-            return ContainerRef(name, container["name"])
-        if any(
-            status["name"] == container["name"] and get_mapping(status, "state", "terminated")
-            for status in list_container_statuses(site.pod(name))
-        ):
-            raise CannotDrill(f"cannot start a shell in the image {container['image']}: {startup_problem}")
-        reason = f"the pod for the restore does not start: {startup_problem}"
-        if (
-            pvc_name
-            and get_mapping(
-                site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}, "status"
-            ).get("phase")
-            != "Bound"
-        ):
-            reason = f"the PVC for the restore is not bound: {startup_problem}"
+        if not problem:
+            return
+        for status in list_container_statuses(site.pod(pod)):
+            if status["name"] == name and get_mapping(status, "state", "terminated"):
+                raise CannotDrill(f"cannot start a shell in the image {container['image']}: {problem}")
+        reason = f"the pod for the restore does not start: {problem}"
+        if pvc_name:
+            pvc = site.get(Ref("PersistentVolumeClaim", site.namespace, pvc_name)) or {}
+            if get_mapping(pvc, "status").get("phase") != "Bound":
+                reason = f"the PVC for the restore is not bound: {problem}"
         raise CannotObserve(
             "the backup", "the restore test's namespace", f"{reason}\n{site.warnings()}".strip()
         )
@@ -238,7 +231,7 @@ class RestorePods:
         class_name = claims.choose_storage_class(site, source.get("storageClassName", ""))
         size_bytes = size_bytes or claims.compute_pvc_size(needed_bytes)
         pvc_name = claims.create_pvc(site, class_name, size_bytes, self._access.claim_annotations)
-        place = self._start_pod(pvc_name, folder, sub_path, is_copy=True)
+        place = self._start_pod(pvc_name, folder, sub_path, watchdog=True)
         shell = site.shell(place)
         if (files := shell(_FIND_FIRST_FILE_SCRIPT.format(""), _PVC_ROOT_PATH)).stdout:
             raise CannotDrill(
@@ -249,30 +242,29 @@ class RestorePods:
                 f"the image {self._image['image']} cannot list a volume: {files.stderr.strip()}"
             )
         has_own_file_system = claims.is_dedicated(shell, _PVC_ROOT_PATH, size_bytes)
-        note = "; that is the size of the source PVC, whose files were not measured" * is_assumed
+        note = "; that is the size of the source PVC, whose files were not measured" if is_assumed else ""
         if not (has_own_file_system and is_assumed):
             claims.require_free_space(
                 shell, folder, class_name, needed_bytes, dedicated=has_own_file_system, note=note
             )
-        watch.arm_watchdog(
-            site,
-            DiskWatchdog(place, Ref("StorageClass", "", class_name)),
-            [_PVC_ROOT_PATH] * has_own_file_system,
-        )
-        helper_pod_spec = {"containers": [self._image], "imagePullSecrets": self._spec["imagePullSecrets"]}
+        watchdog = DiskWatchdog(place, Ref("StorageClass", "", class_name))
+        watch.arm_watchdog(site, watchdog, dedicated=[_PVC_ROOT_PATH] if has_own_file_system else [])
+        helper_pod_spec = {
+            "containers": [self._image],
+            "imagePullSecrets": self._base_spec["imagePullSecrets"],
+        }
         node = str(get_mapping(site.pod(place.pod), "spec").get("nodeName", ""))
         site.nodes |= dict.fromkeys(origin.applications, node)
-        placement = pods.pin_to_node(self._spec, node)
         return RestoredFiles(
-            pvc_name,
-            place,
-            folder,
-            helper_pod_spec,
-            placement,
-            sub_path,
-            self._get_restore_uid(),
-            class_name,
-            has_own_file_system,
+            claim=pvc_name,
+            reader=place,
+            folder=folder,
+            tools=helper_pod_spec,
+            placement=pods.pin_to_node(self._base_spec, node),
+            sub_path=sub_path,
+            owner=self._get_restore_uid(),
+            class_name=class_name,
+            is_dedicated=has_own_file_system,
         ), shell
 
     def require_data(self, files: RestoredFiles, what: str) -> None:
@@ -281,8 +273,7 @@ class RestorePods:
         A backup tool may report success although it restored nothing. `what` names the backup in the error
         message.
         """
-        if not self._site.shell(files.reader)(
-            _FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder
-        ).stdout:
+        shell = self._site.shell(files.reader)
+        if not shell(_FIND_FIRST_FILE_SCRIPT.format("-size +0"), files.folder).stdout:
             message = f"{what} contains no files, or only empty files"
             raise rules.build_failure(self._origin.backup.plan, rules.BACKUP_EMPTY, message)

@@ -83,10 +83,10 @@ def slow_events(admin, monkeypatch):
     """Make reading the table `events` take an hour."""
     server = servers.READERS_BY_ENGINE[admin.engine]
     slow = admin.choose("where not sleep(3600)", "where pg_sleep(3600) is not null")
-    select = server._select
+    select = server._build_select
     monkeypatch.setattr(
         server,
-        "_select",
+        "_build_select",
         lambda self, number, table, columns: (
             select(self, number, table, columns) + (f" {slow}" if "events" in table else "")
         ),
@@ -150,7 +150,7 @@ def test_comparison_queries_need_no_sort(session):
         return "sort" in str(server._query("shop", f"explain {query}")).lower()
 
     assert needs_sort(f"select * from {session.choose('shop', 'public')}.links order by a, b")
-    queries = [server._select(1, name, columns) for name, columns in server.columns("shop").items()]
+    queries = [server._build_select(1, name, columns) for name, columns in server.columns("shop").items()]
     assert [needs_sort(query) for query in queries] == [False] * 3
 
 

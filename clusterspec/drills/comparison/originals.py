@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from clusterspec.drills.comparison import starts
 from clusterspec.drills.comparison.starts import BackupStart
@@ -74,42 +74,38 @@ def compare_with_production(
         return compare(_find_original(drill.site, drill.copy, container))
 
 
+class _Candidate(NamedTuple):
+    container: ContainerRef
+    mounts: tuple[Mount, ...]
+    is_ready: bool
+
+
 def _find_original(site: RestoreNamespace, copy: RestoredBackup, preferred: str) -> ProductionContainer:
     data, start = copy.origin.data, starts.find_backup_start(copy)
     namespace = data.ref.namespace
 
-    def list_candidates() -> list[tuple[ContainerRef, tuple[Mount, ...], bool]]:
+    def list_candidates() -> list[_Candidate]:
         pods = site.api.list(f"the pods that mount {data.ref}", f"/api/v1/namespaces/{namespace}/pods")
-        return [
-            (
-                ContainerRef(pod["metadata"]["name"], container),
-                mounts,
-                is_ready(pod) and is_running(container)(pod),
-            )
-            for pod in filter(_is_application_pod, pods)
-            for container, mounts in _find_mounting_containers(pod, copy)
-        ]
+        return [candidate for pod in pods for candidate in _find_mounting_containers(pod, copy)]
+
+    def is_any_ready(candidates: list[_Candidate]) -> bool:
+        return any(candidate.is_ready for candidate in candidates)
+
+    def rank(candidate: _Candidate) -> tuple[bool, bool]:
+        mounts_whole_pvc = any(mount.folder == "/" for mount in candidate.mounts)
+        return candidate.container.container != preferred, not mounts_whole_pvc
 
     # During a rollout, a workload may briefly have no pod.
     candidates = list_candidates()
-    if not any(ready for *_, ready in candidates) and (candidates or _has_desired_replicas(copy)):
-        candidates = site.wait(
-            list_candidates, lambda now: any(ready for *_, ready in now), "the original is ready", "pod_ready"
-        )
-        if not any(ready for *_, ready in candidates):
+    if not is_any_ready(candidates) and (candidates or _has_desired_replicas(copy)):
+        candidates = site.wait(list_candidates, is_any_ready, "the original is ready", "pod_ready")
+        if not is_any_ready(candidates):
             raise CannotObserve(f"the original of {data.ref}", "its pod", "none is ready")
-    candidates.sort(
-        key=lambda candidate: (
-            candidate[0].container != preferred,
-            all(mount.folder != "/" for mount in candidate[1]),
-        )
-    )
-    for container_ref, mounts, ready in candidates:
-        shell, now = site.for_namespace(namespace).shell(container_ref), int(time.time())
+    for container, mounts, ready in sorted(candidates, key=rank):
+        shell, now = site.for_namespace(namespace).shell(container), int(time.time())
         if ready and (container_time := _read_clock(shell)):
-            return ProductionContainer(
-                namespace, container_ref.pod, mounts, start.earlier(now - container_time), shell
-            )
+            local_start = start.earlier(now - container_time)
+            return ProductionContainer(namespace, container.pod, mounts, local_start, shell)
     reason = "no container that mounts the PVC has a shell and `date`" if candidates else "no pod mounts it"
     raise CannotDrill(f"{data.ref} cannot be compared with its copy: {reason}")
 
@@ -128,11 +124,9 @@ def _read_clock(shell: Shell) -> int:
         if _NO_SHELL in error.because:
             return 0
         raise
-    return (
-        int(process.stdout)
-        if process.returncode != EXIT_PROGRAM_MISSING and process.stdout.strip().isdigit()
-        else 0
-    )
+    if process.returncode == EXIT_PROGRAM_MISSING or not process.stdout.strip().isdigit():
+        return 0
+    return int(process.stdout)
 
 
 def _is_application_pod(pod: JsonObject) -> bool:
@@ -144,9 +138,9 @@ def _is_application_pod(pod: JsonObject) -> bool:
     return is_alive(pod) and all(owner.get("kind") != "Job" for owner in owners)
 
 
-def _find_mounting_containers(
-    pod: JsonObject, copy: RestoredBackup
-) -> Iterator[tuple[str, tuple[Mount, ...]]]:
+def _find_mounting_containers(pod: JsonObject, copy: RestoredBackup) -> Iterator[_Candidate]:
+    if not _is_application_pod(pod):
+        return
     data = copy.origin.data
     primary = get_mapping(copy.origin.snapshot.get(data.ref), "status").get("currentPrimary")
     if primary not in {None, pod["metadata"]["name"]}:
@@ -170,7 +164,7 @@ def _find_mounting_containers(
             if mount["name"] in volumes and not mount.get("subPathExpr")
         ]
         if pvc_mounts:
-            yield (
-                container["name"],
-                tuple([mount for mount in pvc_mounts if mount.folder == "/"][:1] or pvc_mounts),
-            )
+            root_mounts = [mount for mount in pvc_mounts if mount.folder == "/"]
+            ref = ContainerRef(pod["metadata"]["name"], container["name"])
+            ready = is_ready(pod) and is_running(ref.container)(pod)
+            yield _Candidate(ref, tuple(root_mounts[:1] or pvc_mounts), ready)

@@ -59,12 +59,10 @@ def _with_backup_exclusions(drill: RestoreTest, scope: ComparisonScope) -> Compa
 
 def compare_files(drill: RestoreTest, scope: ComparisonScope) -> Comparison:
     """Compare the files of the most recently restored backup with the production files."""
-    files_and_shell, scope = (
-        _get_restored_files(drill, require_unmodified=True),
-        _with_backup_exclusions(drill, scope),
-    )
+    files, reader = _get_restored_files(drill, require_unmodified=True)
+    scope = _with_backup_exclusions(drill, scope)
     return originals.compare_with_production(
-        drill, lambda original: of_files.compare(original, *files_and_shell, scope)
+        drill, lambda original: of_files.compare(original, files, reader, scope)
     )
 
 
@@ -83,11 +81,11 @@ def compare_rows(
             raise ValueError(
                 f"no server has the database {database}: start its application on the restored data first"
             )
-        files_and_shell = _get_restored_files(drill, require_unmodified=True)
+        files, reader = _get_restored_files(drill, require_unmodified=True)
         return originals.compare_with_production(
             drill,
             lambda original: of_rows.compare_sqlite_rows(
-                original, trees.list_trees(original, *files_and_shell, scope), sqlite
+                original, trees.list_trees(original, files, reader, scope), sqlite
             ),
         )
     if copy.files and drill.applications[-1].pod != server.pod:
@@ -106,11 +104,9 @@ def compare_rows(
 
 
 def _find_started_server(drill: RestoreTest) -> RestoredServer | None:
-    return (
-        questions.await_database_server(drill, drill.applications[-1])
-        if _is_application_started(drill)
-        else None
-    )
+    if not _is_application_started(drill):
+        return None
+    return questions.await_database_server(drill, drill.applications[-1])
 
 
 def _get_last_application(drill: RestoreTest) -> RestoredApplication:
@@ -164,17 +160,15 @@ def compare_repositories(
 
     `headers` are the HTTP headers that authenticate an administrator.
     """
-    restored_app, files_and_shell, scope = (
-        _get_last_application(drill),
-        _get_restored_files(drill),
-        _with_backup_exclusions(drill, scope),
-    )
+    restored_app = _get_last_application(drill)
+    files, reader = _get_restored_files(drill)
+    scope = _with_backup_exclusions(drill, scope)
     application = drill.site.shell(ContainerRef(restored_app.pod, restored_app.container))
     return originals.compare_with_production(
         drill,
         lambda original: of_repositories.compare(
             original,
-            trees.list_trees(original, *files_and_shell, scope),
+            trees.list_trees(original, files, reader, scope),
             application,
             _build_getters(drill, original, headers),
         ),

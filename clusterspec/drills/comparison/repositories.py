@@ -9,6 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
+from enum import Enum
 from http import HTTPStatus
 from pathlib import PurePosixPath
 from urllib.parse import quote
@@ -24,10 +25,11 @@ from clusterspec.text import join_with_and
 HttpGet = Callable[[str], Response]
 """A function that sends a GET request for a URL path to an application."""
 _REF = r"refs/(?:heads|tags)/[^\s^\x00]+"
+_COMMIT = "[0-9a-f]{40,64}"
 _REF_FILE_LINE = re.compile(
-    rf"(/.*\.git)/(?:({_REF}):([0-9a-f]{{40,64}})|packed-refs:([0-9a-f]{{40,64}}) ({_REF}))"
+    rf"(?P<repository>/.*\.git)/(?:(?P<loose_ref>{_REF}):(?P<loose_commit>{_COMMIT})"
+    rf"|packed-refs:(?P<packed_commit>{_COMMIT}) (?P<packed_ref>{_REF}))"
 )
-"""A line of grep output. Groups: 1 repository; 2 ref and 3 commit if loose; 4 commit and 5 ref if packed."""
 _ADVERTISED_REF = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
 _CHECK_OBJECTS_SCRIPT = """
 command -v git >/dev/null || exit 127
@@ -41,6 +43,15 @@ _BATCH_SIZE = 200
 _REFUSED = {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
 
 
+class _Problem(Enum):
+    """A reason why a repository is not verified. The values are used in messages."""
+
+    MISSING = "the application does not serve"
+    BEHIND = "the restored application lacks the last commit of"
+    REFUSED = "the restored application needs valid administrator credentials, so these repositories are not compared:"
+    MISSING_IN_PRODUCTION = "the production application does not serve these repositories either:"
+
+
 def compare(
     original: ProductionContainer, tree_pair: FileTreePair, application: Shell, gets: tuple[HttpGet, HttpGet]
 ) -> Comparison:
@@ -51,37 +62,27 @@ def compare(
     """
     result = Comparison("repositories", original.start.words)
     entries = tree_pair.original.entries
-    folders = [
-        folder
-        for folder in sorted(entries)
-        if re.search(r"[^/]\.git$", folder) and {f"{folder}/HEAD", f"{folder}/objects"} <= entries.keys()
-        if not (tree_pair.is_excepted(folder) or tree_pair.is_excepted(folder.removesuffix(".git")))
-    ]
+    folders = sorted(path for path in entries if _is_compared_repository(tree_pair, path))
     refs = _read_refs(tree_pair.original, folders)
     # List the files again: only timestamps read after the refs can prove that the refs predate the backup.
-    relisted_trees = replace(
-        tree_pair, original=trees.list_files(original.shell, original.mounts, str(original))
-    )
-    names_by_kind = defaultdict[str, list[str]](list)
+    new_listing = trees.list_files(original.shell, original.mounts, str(original))
+    relisted_trees = replace(tree_pair, original=new_listing)
+    names_by_problem = defaultdict[_Problem, list[str]](list)
     served: dict[str, Iterable[str]] = {}  # the expected commits of each correctly served repository
     for folder in folders:
-        initial_files = (
-            {f"{folder}/{name}" for name in _GIT_INIT_FILES}
-            & entries.keys()
-            & relisted_trees.original.entries.keys()
-        )
+        initial_files = {f"{folder}/{name}" for name in _GIT_INIT_FILES}
+        initial_files = {file for file in initial_files if file in entries and file in new_listing.entries}
         if not any(tree_pair.predates(file) and relisted_trees.predates(file) for file in initial_files):
             result.later += 1  # the repository was created after the backup
             continue
         expected_refs = {
             ref: commit
             for ref, (commit, file) in refs[folder].items()
-            if relisted_trees.original.entries.get(file) == entries[file]
-            and relisted_trees.is_unchanged(file)
+            if new_listing.entries.get(file) == entries[file] and relisted_trees.is_unchanged(file)
         }
-        kind, message = _check_served_refs(_get_repository_name(tree_pair, folder), expected_refs, gets)
-        if kind:
-            names_by_kind[kind].append(message)
+        problem, label = _check_served_refs(_get_repository_name(tree_pair, folder), expected_refs, gets)
+        if problem:
+            names_by_problem[problem].append(label)
         else:
             served[folder] = expected_refs.values()
     broken = _find_broken_repositories(tree_pair, application, served, result)
@@ -89,22 +90,22 @@ def compare(
     if broken:
         names = join_with_and([_get_repository_name(tree_pair, folder) for folder in broken])
         result.losses.append((rules.BACKUP_INCONSISTENT, f"Git lacks commits or files of {names}"))
-    for kind, names in names_by_kind.items():
-        message = f"{_DESCRIPTIONS[kind]} {join_with_and(names)}"
-        if kind in {"missing", "behind"}:
-            result.losses.append((rules.BACKUP_LACKS_ITEMS, message))
+    for problem, names in names_by_problem.items():
+        message = f"{problem.value} {join_with_and(names)}"
+        if problem is _Problem.MISSING_IN_PRODUCTION:
+            result.notes.append(message)
+        elif problem is _Problem.REFUSED:
+            result.doubts.append(message)
         else:
-            (result.doubts if kind == "refused" else result.notes).append(message)
+            result.losses.append((rules.BACKUP_LACKS_ITEMS, message))
     return result
 
 
-_DESCRIPTIONS = {
-    "missing": "the application does not serve",
-    "behind": "the restored application lacks the last commit of",
-    "refused": "the restored application needs valid administrator credentials, so these repositories are not "
-    "compared:",
-    "unserved": "the production application does not serve these repositories either:",
-}
+def _is_compared_repository(tree_pair: FileTreePair, path: str) -> bool:
+    has_git_files = {f"{path}/HEAD", f"{path}/objects"} <= tree_pair.original.entries.keys()
+    if not (has_git_files and re.search(r"[^/]\.git$", path)):
+        return False
+    return not tree_pair.is_excepted(path) and not tree_pair.is_excepted(path.removesuffix(".git"))
 
 
 def _get_repository_name(tree_pair: FileTreePair, folder: str) -> str:
@@ -123,38 +124,39 @@ def _read_refs(tree: FileTree, folders: Iterable[str]) -> Mapping[str, dict[str,
     ]
     refs = defaultdict[str, dict[str, tuple[str, str]]](dict)
     for line in tree.run_on_files('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
-        if (ref_match := _REF_FILE_LINE.fullmatch(line)) and (
-            folder := tree.in_claim(ref_match[1])
-        ) in repository_folders:
-            if ref_match[2]:
-                refs[folder][ref_match[2]] = ref_match[3], f"{folder}/{ref_match[2]}"
-            elif f"{folder}/{ref_match[5]}" not in tree.entries:  # a loose ref overrides a packed one
-                refs[folder][ref_match[5]] = ref_match[4], f"{folder}/packed-refs"
+        match = _REF_FILE_LINE.fullmatch(line)
+        if not match or (folder := tree.in_claim(match["repository"])) not in repository_folders:
+            continue
+        if loose_ref := match["loose_ref"]:
+            refs[folder][loose_ref] = match["loose_commit"], f"{folder}/{loose_ref}"
+        elif f"{folder}/{match['packed_ref']}" not in tree.entries:  # a loose ref overrides a packed one
+            refs[folder][match["packed_ref"]] = match["packed_commit"], f"{folder}/packed-refs"
     return refs
 
 
 def _check_served_refs(
     name: str, expected_refs: Mapping[str, str], gets: tuple[HttpGet, HttpGet]
-) -> tuple[str, str]:
-    """Return a key of `_DESCRIPTIONS` and the repository name. The key is "" if the copy serves all expected refs."""
+) -> tuple[_Problem | None, str]:
+    """Return the problem, or None if the copy serves all expected refs, and the repository's label for messages."""
+    get_from_original, get_from_copy = gets
     path = f"/{quote(name)}.git/info/refs?service=git-upload-pack"
-    response = gets[1](path)
+    response = get_from_copy(path)
     if response.status in _REFUSED:
-        return "refused", name
+        return _Problem.REFUSED, name
     restored_refs = _parse_advertised_refs(response)
     if restored_refs is not None and expected_refs.items() <= restored_refs.items():
-        return "", name
-    original_refs = _parse_advertised_refs(gets[0](path))
+        return None, name
+    original_refs = _parse_advertised_refs(get_from_original(path))
     if original_refs is None:
-        return "unserved", name
+        return _Problem.MISSING_IN_PRODUCTION, name
     if restored_refs is None:
-        return "missing", name
+        return _Problem.MISSING, name
     behind = [
         ref.split("/", 2)[2]
         for ref, commit in expected_refs.items()
         if original_refs.get(ref) == commit != restored_refs.get(ref)
     ]
-    return ("behind", f"{name} ({join_with_and(behind, 3)})") if behind else ("", name)
+    return (_Problem.BEHIND, f"{name} ({join_with_and(behind, 3)})") if behind else (None, name)
 
 
 def _parse_advertised_refs(response: Response) -> dict[str, str] | None:

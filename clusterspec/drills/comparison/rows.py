@@ -18,20 +18,17 @@ from clusterspec.text import join_with_and
 
 def compare_sqlite_rows(original: ProductionContainer, tree_pair: FileTreePair, file: str = "") -> Comparison:
     """Compare all SQLite files, or one file given by its container path or relative to the PVC root."""
-    result, entries = Comparison("rows", original.start.words), tree_pair.original.entries
+    result, tree = Comparison("rows", original.start.words), tree_pair.original
     if file:
-        paths = [tree_pair.original.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
-        if paths[0] not in entries:
+        paths = [tree.in_claim(file) if file.startswith("/") else str(PurePosixPath("/", file))]
+        if paths[0] not in tree.entries:
             raise ValueError(f"{original} has no file {file} in this PVC")
     else:
-        files = (
-            path for path, entry in entries.items() if entry.is_file and not tree_pair.is_ephemeral(path)
-        )
-        paths = sorted(
-            sqlite.find_databases(
-                tree_pair.original, (path for path in files if not tree_pair.is_excepted(path))
-            )
-        )
+        files = [path for path, entry in tree.entries.items() if entry.is_file]
+        candidates = [
+            path for path in files if not (tree_pair.is_ephemeral(path) or tree_pair.is_excepted(path))
+        ]
+        paths = sorted(sqlite.find_databases(tree, candidates))
         if not paths:
             raise ValueError(
                 f"{original} has no SQLite file in this PVC: if the PVC belongs to a database server, "
@@ -53,13 +50,15 @@ def compare_server_rows(
 
     `dump` is None for a physical backup. An empty `database` selects all databases in the backup.
     """
-    (original_server, restored_server), start = servers, original.start
-    dump_mtime = dump.written if dump else 0
-    stale_since = dump_mtime if 0 < dump_mtime < start.seconds else 0  # set if the dump predates the run
-    if stale_since and not scope.selection.dumps:
-        # The dump predates the backup run, which only uploads it. Expect just the data from before the dump.
-        start, stale_since = starts.estimate_start(dump_mtime), 0
-    result, excluded = Comparison("rows", start.words), scope.selection.tables
+    original_server, restored_server = servers
+    start, stale_since, hint = original.start, 0, ""
+    if dump and 0 < dump.written < start.seconds:  # the dump predates the backup run
+        if scope.selection.dumps:
+            stale_since = dump.written
+            hint = "the backup run stored an outdated dump, created before the run started"
+        else:  # the run only uploads the dump, so expect just the data from before the dump
+            start = starts.estimate_start(dump.written)
+    result = Comparison("rows", start.words)
     database_names = original_server.databases()
     if database and database not in database_names:
         raise ValueError(f"{original} has no database {database}, only {join_with_and(database_names)}")
@@ -71,26 +70,20 @@ def compare_server_rows(
         if not dump and original_server.engine == "postgresql":
             # Ignore the counters of a physical backup, because the WAL records sequences ahead of their actual values.
             restored_tables = {key: replace(table, counter=0) for key, table in restored_tables.items()}
-        original_tables = {
-            key: replace(
-                table, is_excluded=(table.is_excluded and not dump) or tables.matches_table(key, excluded)
-            )
-            for key, table in original_server.tables(name, start.seconds, scope.excepted).items()
-        }
-        hint = "the backup run stored an outdated dump, created before the run started" if stale_since else ""
+        original_tables: dict[str, tables.Table] = {}
+        for key, table in original_server.tables(name, start.seconds, scope.excepted).items():
+            is_excluded_by_engine = table.is_excluded and not dump
+            is_excluded = is_excluded_by_engine or tables.matches_table(key, scope.selection.tables)
+            original_tables[key] = replace(table, is_excluded=is_excluded)
         database_pair = DatabasePair(
             f"the database {name}", original_tables, restored_tables, start.seconds, stale_since, hint=hint
         )
         tables.compare(database_pair, scope, result)
-    uncompared_names = [
-        name
-        for name in database_names
-        if name not in pairs and not (database or tables.matches_table(name, scope.excepted))
-    ]
-    if uncompared_names := [name for name in uncompared_names if original_server.columns(name)]:
-        result.doubts.append(
-            f"these production databases are not compared: {join_with_and(uncompared_names)}"
-        )
+    if not database:
+        unpaired = [name for name in database_names if name not in pairs]
+        unexpected = [name for name in unpaired if not tables.matches_table(name, scope.excepted)]
+        if nonempty := [name for name in unexpected if original_server.columns(name)]:
+            result.doubts.append(f"these production databases are not compared: {join_with_and(nonempty)}")
     return result
 
 
@@ -102,33 +95,35 @@ def _pair_databases(
     requested_name: str,
 ) -> Mapping[str, str]:
     """Map each compared database to its name in the copy, or to "" if it is missing."""
-    tables_by_database = {
-        name: columns.keys()
+    restored_tables = {
+        name: set(columns)
         for name in restored_server.databases()
         if (columns := restored_server.columns(name))
     }
-    if dump and not dump.database and len(tables_by_database) <= 1:
-        # A nameless dump was loaded into the default database. Pair that with the original that shares most tables.
-        loaded_database = next(iter(tables_by_database), "")
-        if requested_name or not loaded_database:
-            return dict.fromkeys([requested_name] if requested_name else database_names, loaded_database)
-        shared_table_counts = {
-            name: len(tables_by_database[loaded_database] & original_server.columns(name).keys())
-            for name in database_names
-        }
-        best = [
-            name
-            for name in database_names
-            if shared_table_counts[name] == max(shared_table_counts.values()) > 0
-        ]
-        if best[1:]:
-            raise ValueError(
-                f'the dump matches the databases {join_with_and(best)}: choose one with `in the database "NAME"`'
-            )
-        return dict.fromkeys(best, loaded_database)
-    database_name = requested_name or (dump.database if dump else "")
-    return {
-        name: name if name in tables_by_database else ""
-        for name in database_names
-        if name == database_name or (not database_name and name in tables_by_database)
-    }
+    if dump and not dump.database and len(restored_tables) <= 1:
+        # A nameless dump was loaded into the default database.
+        loaded_name = next(iter(restored_tables), "")
+        if requested_name:
+            return {requested_name: loaded_name}
+        if not loaded_name:
+            return dict.fromkeys(database_names, "")
+        source_name = _find_dump_source(original_server, database_names, restored_tables[loaded_name])
+        return {source_name: loaded_name} if source_name else {}
+
+    only_name = requested_name or (dump.database if dump else "")
+    if not only_name:
+        return {name: name for name in database_names if name in restored_tables}
+    if only_name not in database_names:
+        return {}
+    return {only_name: only_name if only_name in restored_tables else ""}
+
+
+def _find_dump_source(server: DatabaseReader, database_names: list[str], dumped_tables: set[str]) -> str:
+    """Return the database that shares the most tables with a dump, or "" if none shares any."""
+    shared = {name: len(dumped_tables.intersection(server.columns(name))) for name in database_names}
+    best = [name for name in database_names if shared[name] and shared[name] == max(shared.values())]
+    if len(best) > 1:
+        raise ValueError(
+            f'the dump matches the databases {join_with_and(best)}: choose one with `in the database "NAME"`'
+        )
+    return best[0] if best else ""

@@ -52,9 +52,8 @@ def read_exclusions(site: RestoreNamespace, copy: RestoredBackup) -> BackupExclu
     origin = copy.origin
     if origin.backup.tool not in {"CronJob", "K8up"}:
         return BackupExclusions(copy.excluded)
-    access, command = (k8up.read_backup_selection if origin.backup.tool == "K8up" else _read_cron_job)(
-        site, origin
-    )
+    read_backup = k8up.read_backup_selection if origin.backup.tool == "K8up" else _read_cron_job
+    access, command = read_backup(site, origin)
     options = access.call.exclusions if access.call else _FILE_EXCLUSION.findall(command)
     options = [(name, scripts.to_glob(value, access.literals)) for name, value in options]
     patterns = (
@@ -64,11 +63,13 @@ def read_exclusions(site: RestoreNamespace, copy: RestoredBackup) -> BackupExclu
         for pvc_pattern in _to_pvc_patterns(access, pattern)
     )
     return BackupExclusions(
-        (*copy.excluded, *patterns),
-        tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
-        max((_parse_size(value) for name, value in options if name == "--exclude-larger-than"), default=0),
-        tuple(_TABLE_EXCLUSION.findall(command)),
-        bool(_DUMP_COMMAND.search(command)),
+        files=(*copy.excluded, *patterns),
+        markers=tuple(value.partition(":")[0] for name, value in options if name == "--exclude-if-present"),
+        largest_bytes=max(
+            (_parse_size(value) for name, value in options if name == "--exclude-larger-than"), default=0
+        ),
+        tables=tuple(_TABLE_EXCLUSION.findall(command)),
+        dumps=bool(_DUMP_COMMAND.search(command)),
     )
 
 
@@ -81,13 +82,11 @@ def _read_cron_job(site: RestoreNamespace, origin: RestoreSource) -> tuple[Stora
         for container in get_containers(pod)
         for word in (*container.get("command", ()), *container.get("args", ()))
     )
-    config_map_names = (
-        get_mapping(volume, "configMap").get("name") for volume in get_list(pod, "spec", "volumes")
-    )
-    config_map_data = (_read_config_map(site, access, name) for name in filter(None, config_map_names))
-    return access, " ".join(
-        (command, *(text for data in config_map_data for key, text in data.items() if key in command))
-    )
+    texts = [command]
+    for volume in get_list(pod, "spec", "volumes"):
+        if name := get_mapping(volume, "configMap").get("name"):
+            texts += [text for key, text in _read_config_map(site, access, name).items() if key in command]
+    return access, " ".join(texts)
 
 
 def _read_config_map(site: RestoreNamespace, access: StorageAccess, name: str) -> dict[str, str]:
@@ -108,14 +107,12 @@ def _expand_patterns(site: RestoreNamespace, access: StorageAccess, option: str,
             scripts.to_glob(line, access.literals) for line in lines if line[:1] not in {"", "#", "!"}
         ]
     else:
-        patterns = [value] * option.endswith("exclude")
+        patterns = [value] if option.endswith("exclude") else []
     for pattern in patterns:
-        ignores_case = option.startswith("--i") and "[" not in pattern
-        yield (
-            re.sub(r"[a-zA-Z]", lambda letter: f"[{letter[0].lower()}{letter[0].upper()}]", pattern)
-            if ignores_case
-            else pattern
-        )
+        if option.startswith("--i") and "[" not in pattern:  # ignore case
+            yield re.sub(r"[a-zA-Z]", lambda letter: f"[{letter[0].lower()}{letter[0].upper()}]", pattern)
+        else:
+            yield pattern
 
 
 def _read_exclusion_file(site: RestoreNamespace, access: StorageAccess, file: str) -> str:
@@ -125,9 +122,8 @@ def _read_exclusion_file(site: RestoreNamespace, access: StorageAccess, file: st
     }
     for mount in get_list(access.container, "volumeMounts"):
         if (source := volumes.get(mount["name"])) and PurePosixPath(file).is_relative_to(mount["mountPath"]):
-            path = str(
-                PurePosixPath(mount.get("subPath", ""), PurePosixPath(file).relative_to(mount["mountPath"]))
-            )
+            path_in_mount = PurePosixPath(file).relative_to(mount["mountPath"])
+            path = str(PurePosixPath(mount.get("subPath", ""), path_in_mount))
             key = next((item["key"] for item in get_list(source, "items") if item["path"] == path), path)
             return _read_config_map(site, access, source["name"]).get(key, _ANYTHING)
     return _ANYTHING
@@ -135,19 +131,17 @@ def _read_exclusion_file(site: RestoreNamespace, access: StorageAccess, file: st
 
 def _to_pvc_patterns(access: StorageAccess, pattern: str) -> Iterator[str]:
     """Yield each meaning of a pattern in the PVC. With a mount at /mnt/data, "data/tmp" may also mean "/tmp"."""
-    if not pattern.startswith("/") or "**" in pattern:
+    is_absolute = pattern.startswith("/")
+    if not is_absolute or "**" in pattern:
         yield pattern
-    pattern_segments, folder = (
-        [*filter(None, pattern.split("/"))],
-        PurePosixPath(access.folder or "/").parts[1:],
-    )
+    pattern_segments = [segment for segment in pattern.split("/") if segment]
+    mount_segments = PurePosixPath(access.folder or "/").parts[1:]
     # An absolute pattern must match the whole mount path; a relative one may start at any of its segments.
-    for first in range(1 if pattern.startswith("/") else len(folder)):
-        mount_segments = folder[first:]
-        if all(map(fnmatchcase, mount_segments, pattern_segments)):
-            yield str(
-                PurePosixPath("/", access.sub_path, *pattern_segments[len(mount_segments) :] or [_ANYTHING])
-            )
-    if pattern.startswith("/") and not access.call:
+    prefixes = [mount_segments] if is_absolute else [mount_segments[n:] for n in range(len(mount_segments))]
+    for prefix in prefixes:
+        if all(map(fnmatchcase, prefix, pattern_segments)):
+            segments_in_pvc = pattern_segments[len(prefix) :] or [_ANYTHING]
+            yield str(PurePosixPath("/", access.sub_path, *segments_in_pvc))
+    if is_absolute and not access.call:
         # Tools other than restic anchor patterns at the source directory.
         yield str(PurePosixPath("/", access.sub_path, *pattern_segments))

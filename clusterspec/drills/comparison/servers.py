@@ -143,7 +143,7 @@ class DatabaseReader(ABC):
             for name, table_columns in columns.items()
         }
         # Read modification times last, so that they include changes made while the rows were read.
-        return self._with_ages(
+        return self._add_backup_evidence(
             database, by_table, {name: selection.writers for name, selection in selected.items()}, start
         )
 
@@ -155,7 +155,7 @@ class DatabaseReader(ABC):
         pending, deadline = [*columns], time.monotonic() + _READ_TIMEOUT_SECONDS
         while pending and time.monotonic() < deadline:
             selects = ";\n".join(
-                self._select(number, name, columns[name]) for number, name in enumerate(pending)
+                self._build_select(number, name, columns[name]) for number, name in enumerate(pending)
             )
             deferred_tables: list[str] = []
             for number, *fields in self._query(database, selects, may_fail=True):
@@ -166,7 +166,7 @@ class DatabaseReader(ABC):
             pending = deferred_tables
         return lines
 
-    def _select(self, number: int, table: str, columns: Sequence[Column]) -> str:
+    def _build_select(self, number: int, table: str, columns: Sequence[Column]) -> str:
         """Return a query that needs no sort, because not every user or engine can limit temporary files.
 
         Each output line has: table number, key checksum, row checksum, auto-increment ID, date, transaction ID. One
@@ -175,15 +175,15 @@ class DatabaseReader(ABC):
         key = [column for column in columns if column.is_key]
         date_column_name = tables.find_date_column(column.name for column in columns) if key else ""
         values = (
-            self._checksum(key or columns),
-            self._checksum(columns),
-            self._as_text(key[0]) if len(key) == 1 and key[0].is_counted else "''",
-            next((self._as_text(column) for column in columns if column.name == date_column_name), "''"),
-            self._writer(),
+            self._checksum_sql(key or columns),
+            self._checksum_sql(columns),
+            self._text_sql(key[0]) if len(key) == 1 and key[0].is_counted else "''",
+            next((self._text_sql(column) for column in columns if column.name == date_column_name), "''"),
+            self._transaction_id_sql(),
         )
         index_columns = ", ".join(f"t.{self._quote_name(name)}" for name in _list_index_columns(columns))
         hint, order = (self._INDEX_HINT, f"order by {index_columns}") if index_columns else ("", "")
-        source = self._source(table)
+        source = self._table_sql(table)
         # Every batch reads at least its first table.
         has_time = sessions.BEFORE_DEADLINE_SQL[self.engine] if number else "true"
         count = f"case when {has_time} then concat(count(*)) else '{_DEFERRED}' end"
@@ -194,20 +194,20 @@ class DatabaseReader(ABC):
             f"from (select 1 from {source} where {has_time} limit {MAX_COUNTED_ROWS}) counted"
         )
 
-    def _writer(self) -> str:
+    def _transaction_id_sql(self) -> str:
         """Return the SQL expression for the ID of the transaction that wrote a row; empty if the engine has none."""
         return "''"
 
     @abstractmethod
     def _quote_name(self, name: str) -> str: ...
     @abstractmethod
-    def _source(self, table: str) -> str: ...
+    def _table_sql(self, table: str) -> str: ...
     @abstractmethod
-    def _checksum(self, columns: Sequence[Column]) -> str: ...
+    def _checksum_sql(self, columns: Sequence[Column]) -> str: ...
     @abstractmethod
-    def _as_text(self, column: Column) -> str: ...
+    def _text_sql(self, column: Column) -> str: ...
     @abstractmethod
-    def _with_ages(
+    def _add_backup_evidence(
         self,
         database: str,
         by_table: dict[str, Table],
@@ -265,21 +265,21 @@ from information_schema.tables where table_schema = database()"""
     def _quote_name(self, name: str) -> str:
         return "`" + name.replace("`", "``") + "`"
 
-    def _source(self, table: str) -> str:
+    def _table_sql(self, table: str) -> str:
         return self._quote_name(table)
 
-    def _checksum(self, columns: Sequence[Column]) -> str:
+    def _checksum_sql(self, columns: Sequence[Column]) -> str:
         expressions = (
             f"ifnull(sha1(cast(t.{self._quote_name(column.name)} as binary)), '')" for column in columns
         )
         return f"left(sha1(concat_ws(',', {', '.join(expressions)})), 16)"
 
-    def _as_text(self, column: Column) -> str:
+    def _text_sql(self, column: Column) -> str:
         name = f"t.{self._quote_name(column.name)}"
         value = f"unix_timestamp({name})" if column.type == "timestamp" else name
         return f"left(cast({value} as char), 40)"
 
-    def _with_ages(
+    def _add_backup_evidence(
         self,
         database: str,
         by_table: dict[str, Table],
@@ -355,19 +355,19 @@ select 'file', {
     def _quote_name(self, name: str) -> str:
         return '"' + name.replace('"', '""') + '"'
 
-    def _source(self, table: str) -> str:
+    def _table_sql(self, table: str) -> str:
         return "only " + ".".join(map(self._quote_name, table.split(".", 1)))
 
-    def _checksum(self, columns: Sequence[Column]) -> str:
+    def _checksum_sql(self, columns: Sequence[Column]) -> str:
         return f"left(md5(row({', '.join(f't.{self._quote_name(column.name)}' for column in columns)})::text), 16)"
 
-    def _as_text(self, column: Column) -> str:
+    def _text_sql(self, column: Column) -> str:
         return f"left(regexp_replace(t.{self._quote_name(column.name)}::text, '[^ -~]', '', 'g'), 40)"
 
-    def _writer(self) -> str:
+    def _transaction_id_sql(self) -> str:
         return "t.xmin::text"
 
-    def _with_ages(
+    def _add_backup_evidence(
         self,
         database: str,
         by_table: dict[str, Table],
@@ -385,16 +385,13 @@ select 'file', {
 
             The result is 0 unless the table's file was last modified before the Unix timestamp `before`.
             """
-            is_file_older = file_mtimes.get(name, before) < before
-            return (
-                max((writer + 1 for writer in writers[name].values() if writer < flushed_xid), default=0)
-                * is_file_older
-            )
+            if name not in file_mtimes or file_mtimes[name] >= before:
+                return 0
+            return max((xid + 1 for xid in writers[name].values() if xid < flushed_xid), default=0)
 
         # A lower ID may have committed later, so one table's file dates the other tables only if it is much older.
-        horizon = max(
-            (horizon, *(find_file_horizon(name, start - LONG_TRANSACTION_SECONDS) for name in by_table))
-        )
+        for name in by_table:
+            horizon = max(horizon, find_file_horizon(name, start - LONG_TRANSACTION_SECONDS))
         for name, table in by_table.items():
             if name not in records["table"]:
                 continue

@@ -53,19 +53,13 @@ class _NotComparable(Exception):
 
 @dataclass(frozen=True, slots=True)
 class _FetchedDatabase:
-    """The content of a database file and of its WAL, if any.
-
-    Attributes:
-        log: The content of the write-ahead log (WAL), or None if there is none.
-        times: The mtime of the database file, followed by the mtime of the WAL if the WAL is not empty.
-        is_amid_write: Whether an active rollback journal shows that a transaction was in progress.
-
-    """
+    """The content of a database file, and of its write-ahead log (WAL) if it has one."""
 
     file: bytes = field(repr=False)
-    log: bytes | None = field(repr=False)
-    times: tuple[int, ...]
-    is_amid_write: bool
+    wal: bytes | None = field(repr=False)
+    file_mtime: int
+    latest_mtime: int  # of the file and a non-empty WAL
+    has_active_journal: bool
 
 
 def find_databases(tree: FileTree, paths: Iterable[str]) -> set[str]:
@@ -73,60 +67,54 @@ def find_databases(tree: FileTree, paths: Iterable[str]) -> set[str]:
     page_aligned_paths = (
         path for path in paths if tree.entries[path].size and not tree.entries[path].size % _SMALLEST_PAGE
     )
-    return set(
-        filter(
-            None, map(tree.in_claim, tree.run_on_files(_FIND_SQLITE_SCRIPT, page_aligned_paths).split("\0"))
-        )
-    )
+    names = tree.run_on_files(_FIND_SQLITE_SCRIPT, page_aligned_paths).split("\0")
+    return {path for name in names if (path := tree.in_claim(name))}
 
 
 def compare(tree_pair: FileTreePair, path: str, result: Comparison) -> None:
     """Compare the rows of the SQLite file at `path` in both file trees, and add the outcome to `result`."""
     name = tree_pair.shown(path)
-    if path not in tree_pair.copy.entries:
-        if tree_pair.is_excluded(path):
-            result.doubts.append(f"{name} is missing because the backup is configured to exclude it")
-        elif tree_pair.predates(path):
-            result.losses.append(
-                (rules.BACKUP_LACKS_FILES, f"{name} is missing, although it existed when the backup started")
-            )
-        else:
-            result.doubts.append(f"{name} is missing, and may be newer than the backup")
-        return
-    try:
-        restored_file, original_file = _fetch(tree_pair.copy, path), _fetch(tree_pair.original, path)
-        original = _read_tables(apply_wal(original_file.file, original_file.log or b""))
-        if original is None:
-            raise _NotComparable("the production database itself does not pass `pragma quick_check`")  # noqa: TRY301
-        if restored_file.is_amid_write:
-            raise _NotComparable("the file was copied mid-transaction; only its application can roll back")  # noqa: TRY301
-        copy = _read_tables(apply_wal(restored_file.file, restored_file.log or b""))
-    except _NotComparable as error:
-        result.doubts.append(f"{name} is not compared: {error}")
-        return
-    if copy is None:
+    if path in tree_pair.copy.entries:
+        try:
+            _compare_contents(tree_pair, path, result)
+        except _NotComparable as error:
+            result.doubts.append(f"{name} is not compared: {error}")
+    elif tree_pair.is_excluded(path):
+        result.doubts.append(f"{name} is missing because the backup is configured to exclude it")
+    elif tree_pair.predates(path):
+        message = f"{name} is missing, although it existed when the backup started"
+        result.losses.append((rules.BACKUP_LACKS_FILES, message))
+    else:
+        result.doubts.append(f"{name} is missing, and may be newer than the backup")
+
+
+def _compare_contents(tree_pair: FileTreePair, path: str, result: Comparison) -> None:
+    name = tree_pair.shown(path)
+    restored, original = _fetch(tree_pair.copy, path), _fetch(tree_pair.original, path)
+    original_tables = _read_tables(apply_wal(original.file, original.wal or b""))
+    if original_tables is None:
+        raise _NotComparable("the production database itself does not pass `pragma quick_check`")
+    if restored.has_active_journal:
+        raise _NotComparable("the file was copied mid-transaction; only its application can roll back")
+    restored_tables = _read_tables(apply_wal(restored.file, restored.wal or b""))
+    if restored_tables is None:
         message = f"{name} does not pass `pragma quick_check` after the restore, but passes in production"
         result.losses.append((rules.BACKUP_INCONSISTENT, message))
         return
-    if max(original_file.times) < tree_pair.start and tree_pair.predates(path):
-        original = {key: replace(table, existed=True, is_unchanged=True) for key, table in original.items()}
+
+    if original.latest_mtime < tree_pair.start and tree_pair.predates(path):
+        for key, table in original_tables.items():
+            original_tables[key] = replace(table, existed=True, is_unchanged=True)
     # A backup made with `cp` has a new mtime, so use the original's mtime if the contents are equal.
-    last_write_time = (
-        original_file.times[0] if restored_file.file == original_file.file else restored_file.times[0]
-    )
+    last_write_time = original.file_mtime if restored.file == original.file else restored.file_mtime
     # A WAL-mode database that was backed up without its WAL lacks the transactions since the last checkpoint.
-    is_stale = (
-        restored_file.file[_FORMAT_VERSION_BYTES] == _WAL_MODE
-        and restored_file.log is None
-        and last_write_time < tree_pair.start
-    )
-    hint = (
-        f"the file was last written before the backup, and has no write-ahead log {name}-wal beside it"
-        if is_stale
-        else ""
-    )
+    lacks_wal = restored.file[_FORMAT_VERSION_BYTES] == _WAL_MODE and restored.wal is None
+    stale_since, hint = 0, ""
+    if lacks_wal and last_write_time < tree_pair.start:
+        stale_since = last_write_time
+        hint = f"the file was last written before the backup, and has no write-ahead log {name}-wal beside it"
     databases = DatabasePair(
-        name, original, copy, tree_pair.start, last_write_time * is_stale, has_one_writer=True, hint=hint
+        name, original_tables, restored_tables, tree_pair.start, stale_since, has_one_writer=True, hint=hint
     )
     tables.compare(databases, tree_pair.scope, result)
     if (rules.BACKUP_LACKS_ROWS, hint) in result.losses:
@@ -140,10 +128,7 @@ def _decompress(text: str) -> bytes:
 
 
 def _fetch(tree: FileTree, path: str) -> _FetchedDatabase:
-    if (
-        sum(tree.entries[file_path].size for file_path in (path, f"{path}-wal") if file_path in tree.entries)
-        > _MAX_BYTES
-    ):
+    if sum(tree.entries[name].size for name in (path, f"{path}-wal") if name in tree.entries) > _MAX_BYTES:
         raise _NotComparable(f"the file is larger than {format_size(_MAX_BYTES)}")
     for _ in range(_ATTEMPTS):
         process = tree.shell(_FETCH_SCRIPT, tree.to_container_path(path))
@@ -152,13 +137,16 @@ def _fetch(tree: FileTree, path: str) -> _FetchedDatabase:
         if process.returncode:
             continue
         try:
-            packed, packed_log, journal, times = process.stdout.split(":\n")
-            file, log = _decompress(packed), _decompress(packed_log) if packed_log else None
+            packed_file, packed_wal, journal, times = process.stdout.split(":\n")
+            file = _decompress(packed_file)
+            wal = _decompress(packed_wal) if packed_wal else None
         except (ValueError, zlib.error):
             continue
         # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
-        if len(mtimes := times.split()[: 1 + bool(log)]) > bool(log):
-            return _FetchedDatabase(file, log, tuple(map(int, mtimes)), journal.strip() != "0")
+        file_count = 2 if wal else 1
+        if len(times.split()) >= file_count:
+            mtimes = [int(mtime) for mtime in times.split()[:file_count]]
+            return _FetchedDatabase(file, wal, mtimes[0], max(mtimes), journal.strip() != "0")
     raise _NotComparable("the file cannot be read, or is written continuously")
 
 
@@ -243,35 +231,28 @@ def _read_table(database: sqlite3.Connection, name: str, definition: str) -> Tab
     names = [column for column, *_ in table_info]
     # Include the table definition, because a migration may rebuild a table just to change a constraint.
     columns = (_checksum(definition.partition("(")[2]), *names)
-    key = [
-        names.index(column)
-        for column, _, key_position in sorted(table_info, key=lambda column_info: column_info[2])
-        if key_position
-    ]
-    is_auto_increment = len(key) == 1 and table_info[key[0]][1].lower() == "integer"
+    key_types = [kind.lower() for _, kind, key_position in table_info if key_position]
+    key_positions = {index: position for index, (_, _, position) in enumerate(table_info) if position}
+    key = sorted(key_positions, key=lambda index: key_positions[index])
     # Without AUTOINCREMENT, IDs are reused and are often assigned by the application.
-    is_auto_increment = is_auto_increment and "autoincrement" in definition.lower()
-    date_column_name = tables.find_date_column(names) if key else ""
+    is_auto_increment = key_types == ["integer"] and "autoincrement" in definition.lower()
+    date_column = tables.find_date_column(names) if key else ""
     # Infer references from column names such as `user_id`: many applications, such as Gitea, declare no foreign keys.
     references = {
         index: column.removesuffix("_id") for index, column in enumerate(names) if column.endswith("_id")
     }
     order = ", ".join(str(index + 1) for index in key or range(len(names)))
     select_sql = f"select {', '.join(map(_quote_identifier, names))} from {_quote_identifier(name)}"  # noqa: S608 - names are quoted
+    rows: dict[str, Row] = {}
     try:
-        rows = {
-            _checksum([values[index] for index in key] or values): Row(
-                _checksum(values),
-                values[key[0]] if is_auto_increment else None,
-                tables.parse_date(values[names.index(date_column_name)]) if date_column_name else None,
-                parents=tuple(
-                    (parent, values[index])
-                    for index, parent in references.items()
-                    if isinstance(values[index], int)
-                ),
+        for values in database.execute(f"{select_sql} order by {order} limit {tables.MAX_COMPARED_ROWS}"):
+            parents = [(parent, values[index]) for index, parent in references.items()]
+            rows[_checksum([values[index] for index in key] or values)] = Row(
+                content=_checksum(values),
+                number=values[key[0]] if is_auto_increment else None,
+                date=tables.parse_date(values[names.index(date_column)]) if date_column else None,
+                parents=tuple((parent, row_id) for parent, row_id in parents if isinstance(row_id, int)),
             )
-            for values in database.execute(f"{select_sql} order by {order} limit {tables.MAX_COMPARED_ROWS}")
-        }
         (count,) = database.execute(f"select count(*) from {_quote_identifier(name)}").fetchone()  # noqa: S608
     except sqlite3.Error:
         return Table(columns, count=None)

@@ -80,16 +80,14 @@ def find_backup_start(copy: RestoredBackup) -> BackupStart:
     if copy.began:
         return from_timestamp(_parse_timestamp(copy.began))
     backup, stored_at = copy.origin.backup, _parse_timestamp(copy.taken)
-    runs = sorted(run for run in _list_successful_runs(copy) if run[0])
-    last_run_start = runs[-1][0] if runs else 0
+    runs = [(started, ended) for started, ended in _list_successful_runs(copy) if started]
+    last_run_start = max((started for started, _ in runs), default=0)
     if not stored_at:
-        if not (last_run_start or backup.last_success):
-            raise CannotDrill(f"no run of {backup.plan} records when the backup started")
-        return (
-            from_timestamp(last_run_start)
-            if last_run_start
-            else estimate_start(_parse_timestamp(backup.last_success))
-        )
+        if last_run_start:
+            return from_timestamp(last_run_start)
+        if backup.last_success:
+            return estimate_start(_parse_timestamp(backup.last_success))
+        raise CannotDrill(f"no run of {backup.plan} records when the backup started")
     # If a Job succeeded without storing anything, expect all the data that it should have stored.
     if backup.tool == "CronJob" and not copy.origin.path and last_run_start > stored_at + MARGIN_SECONDS:
         return from_timestamp(
@@ -101,8 +99,6 @@ def find_backup_start(copy: RestoredBackup) -> BackupStart:
         for started, ended in runs
         if 0 < started <= stored_at + MARGIN_SECONDS and stored_at <= ended + MARGIN_SECONDS
     ]
-    return (
-        from_timestamp(min(*overlapping_run_starts, stored_at))
-        if overlapping_run_starts
-        else estimate_start(stored_at)
-    )
+    if overlapping_run_starts:
+        return from_timestamp(min(*overlapping_run_starts, stored_at))
+    return estimate_start(stored_at)

@@ -15,9 +15,11 @@ A missing row of unknown age counts as newer than the backup if it references a 
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from enum import Enum
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
@@ -146,89 +148,105 @@ def matches_table(table: str, patterns: Iterable[str]) -> bool:
 
 
 @dataclass(slots=True)
-class _Verdict:
-    """The row counts of one compared table. `is_lost` means that the whole table is missing from the copy.
-
-    A row that is not the `same` in the copy is `later` if it is newer than the backup, `lost` (missing) or `different`
-    if it is older, and `undecided` if its age is unknown.
-    """
+class _RowCounts:
+    """The result of comparing one table."""
 
     same: int = 0
-    later: int = 0
-    lost: int = 0
-    different: int = 0
-    undecided: int = 0
-    is_lost: bool = False
+    newer: int = 0  # added or changed after the backup
+    lost: int = 0  # older than the backup, and missing
+    different: int = 0  # older than the backup, and different
+    unknown_age: int = 0  # missing or different
+    is_table_lost: bool = False
+
+
+class _Outcome(Enum):
+    """A reason to mention a table in the result. The values are used in messages."""
+
+    LOST = "is incomplete in the backup; this data existed when the backup started but is missing:"
+    DIFFERENT = "differs from data that predates the backup in"
+    UNKNOWN_AGE = "has missing or different rows that may be newer than the backup:"
+    EXCLUDED = "lacks data that the backup is configured to exclude:"
+    UNREAD = (
+        "has tables that were not compared because they exceed the query limits or their primary key changed:"
+    )
+    SAMPLED = f"is not fully compared in tables with more than {MAX_COMPARED_ROWS:,} rows and no usable primary key:"
+    EXCEPTED = "was compared without the scenario's excepted tables"
+    EPHEMERAL = "was compared without the tables for caches, locks and sessions:"
+    TRUNCATED = f"was compared using only the first {MAX_COMPARED_ROWS:,} rows of"
 
 
 def compare(databases: DatabasePair, scope: ComparisonScope, result: Comparison) -> None:
     """Compare all tables of a database with their restored versions, and add the outcome to `result`."""
-    names_by_kind: dict[str, list[str]] = {}
-    for name, table in sorted(
-        databases.original.items(), key=lambda named: (-(named[1].count or 0), named[0])
-    ):
-        restored_table = databases.copy.get(name)
+    names_by_outcome = defaultdict[_Outcome, list[str]](list)
+    largest_first = sorted(
+        databases.original, key=lambda name: (-(databases.original[name].count or 0), name)
+    )
+    for name in largest_first:
+        table, restored_table = databases.original[name], databases.copy.get(name)
         if matches_table(name, scope.excepted):
-            names_by_kind.setdefault("excepted", []).append(name)
+            names_by_outcome[_Outcome.EXCEPTED].append(name)
             continue
-        if (restored_table and not _are_comparable(table, restored_table)) or table.count is None:
-            names_by_kind.setdefault("unread", []).append(name)
+        if table.count is None or (restored_table and not _are_comparable(table, restored_table)):
+            names_by_outcome[_Outcome.UNREAD].append(name)
             continue
-        verdict = (
-            _compare_rows(databases, table, restored_table)
-            if restored_table
-            else _classify_missing_table(databases, table)
-        )
-        if table.is_sample or (restored_table and restored_table.is_sample):
-            names_by_kind.setdefault("passing" if _EPHEMERAL_TABLE.search(name) else "sampled", []).append(
-                name
-            )
-        result.same += verdict.same
-        result.later += verdict.later
-        for kind, description in _describe_verdict(name, table, verdict, scope):
-            names_by_kind.setdefault(kind, []).append(description)
-    for kind, names in names_by_kind.items():
-        description = f"{databases.name} {_DESCRIPTIONS[kind]} {join_with_and([*dict.fromkeys(names)], 8)}"
-        if kind in {"lost", "different"}:
-            result.losses.append((rules.BACKUP_LACKS_ROWS, description))
+        if restored_table:
+            counts = _compare_rows(databases, table, restored_table)
         else:
-            (result.notes if kind in {"excepted", "passing", "cut"} else result.doubts).append(description)
-    if databases.hint and names_by_kind.keys() & {"lost", "different"}:
+            counts = _classify_missing_table(databases, table)
+        result.same += counts.same
+        result.later += counts.newer
+        if table.is_sample or (restored_table and restored_table.is_sample):
+            outcome = _Outcome.EPHEMERAL if _EPHEMERAL_TABLE.search(name) else _Outcome.SAMPLED
+            names_by_outcome[outcome].append(name)
+        for outcome, description in _list_outcomes(name, table, counts, scope):
+            names_by_outcome[outcome].append(description)
+    _report_outcomes(databases, names_by_outcome, result)
+
+
+def _report_outcomes(
+    databases: DatabasePair, names_by_outcome: Mapping[_Outcome, list[str]], result: Comparison
+) -> None:
+    loss_outcomes = {_Outcome.LOST, _Outcome.DIFFERENT}
+    for outcome, names in names_by_outcome.items():
+        message = f"{databases.name} {outcome.value} {join_with_and([*dict.fromkeys(names)], 8)}"
+        if outcome in loss_outcomes:
+            result.losses.append((rules.BACKUP_LACKS_ROWS, message))
+        elif outcome in {_Outcome.EXCEPTED, _Outcome.EPHEMERAL, _Outcome.TRUNCATED}:
+            result.notes.append(message)
+        else:
+            result.doubts.append(message)
+    if databases.hint and names_by_outcome.keys() & loss_outcomes:
         result.losses.append((rules.BACKUP_LACKS_ROWS, databases.hint))
 
 
-_DESCRIPTIONS = {
-    "lost": "is incomplete in the backup; this data existed when the backup started but is missing:",
-    "different": "differs from data that predates the backup in",
-    "undecided": "has missing or different rows that may be newer than the backup:",
-    "excluded": "lacks data that the backup is configured to exclude:",
-    "unread": "has tables that were not compared because they exceed the query limits or their primary key changed:",
-    "sampled": f"is not fully compared in tables with more than {MAX_COMPARED_ROWS:,} rows and no usable primary key:",
-    "excepted": "was compared without the scenario's excepted tables",
-    "passing": "was compared without the tables for caches, locks and sessions:",
-    "cut": f"was compared using only the first {MAX_COMPARED_ROWS:,} rows of",
-}
-
-
-def _describe_verdict(
-    name: str, table: Table, verdict: _Verdict, scope: ComparisonScope
-) -> Iterable[tuple[str, str]]:
+def _list_outcomes(
+    name: str, table: Table, counts: _RowCounts, scope: ComparisonScope
+) -> Iterable[tuple[_Outcome, str]]:
     total = table.count or 0
     row_count = f"{'at least ' if total == MAX_COUNTED_ROWS else ''}{pluralize(total, 'row')}"
-    if total > len(table.rows) >= MAX_COMPARED_ROWS and not table.is_sample:
-        yield "cut", name
-    if not (verdict.is_lost or verdict.lost or verdict.different or verdict.undecided):
+    if _is_truncated(table) and not table.is_sample:
+        yield _Outcome.TRUNCATED, name
+    mismatches = {
+        _Outcome.LOST: counts.lost,
+        _Outcome.DIFFERENT: counts.different,
+        _Outcome.UNKNOWN_AGE: counts.unknown_age,
+    }
+    if not counts.is_table_lost and not any(mismatches.values()):
         return
     if _EPHEMERAL_TABLE.search(name):
-        yield "passing", name
+        yield _Outcome.EPHEMERAL, name
     elif table.is_excluded and not scope.is_strict:
-        yield "excluded", name
-    elif verdict.is_lost:
-        yield "lost", f"the table {name} ({row_count})"
+        yield _Outcome.EXCLUDED, name
+    elif counts.is_table_lost:
+        yield _Outcome.LOST, f"the table {name} ({row_count})"
     else:
-        for kind in ("lost", "different", "undecided"):
-            if count := getattr(verdict, kind):
-                yield kind, f"{count:,} of {row_count} of {name}"
+        for outcome, count in mismatches.items():
+            if count:
+                yield outcome, f"{count:,} of {row_count} of {name}"
+
+
+def _is_truncated(table: Table) -> bool:
+    return (table.count or 0) > len(table.rows) >= MAX_COMPARED_ROWS
 
 
 def _are_comparable(table: Table, restored_table: Table) -> bool:
@@ -252,114 +270,109 @@ def _is_stale(databases: DatabasePair, missing: Sequence[Row]) -> bool:
     return bool(databases.stale_since) and not any(_is_dated_before(row, before) for row in missing)
 
 
-def _classify_missing_table(databases: DatabasePair, table: Table) -> _Verdict:
+def _classify_missing_table(databases: DatabasePair, table: Table) -> _RowCounts:
     """A missing table is lost if the engine knows that it is old, or if an old row date has supporting evidence."""
-    rows, total = [*table.rows.values()], table.count or 0
-    if any(
-        other.columns == table.columns
-        for name, other in databases.copy.items()
-        if name not in databases.original
-    ):
-        return _Verdict(later=total)  # it was renamed
+    original, restored, rows = databases.original, databases.copy, [*table.rows.values()]
+    was_renamed = any(restored[name].columns == table.columns for name in restored if name not in original)
+    if was_renamed:
+        return _RowCounts(newer=table.count or 0)
     has_old_date = any(_is_dated_before(row, databases.start) for row in rows)
     has_newer_restored_table = any(
-        other.position > table.position
-        and name in databases.copy
-        and databases.copy[name].columns == other.columns
-        for name, other in databases.original.items()
+        original[name].position > table.position and original[name].columns == restored[name].columns
+        for name in original.keys() & restored.keys()
     )
-    if table.existed or (
-        has_old_date and (has_newer_restored_table or not databases.copy or _is_stale(databases, rows))
-    ):
-        return _Verdict(is_lost=True)
-    later = sum(row.date is not None and row.date >= databases.start for row in rows)
-    return _Verdict(later=later, undecided=len(rows) - later)
+    has_supporting_evidence = has_newer_restored_table or not restored or _is_stale(databases, rows)
+    if table.existed or (has_old_date and has_supporting_evidence):
+        return _RowCounts(is_table_lost=True)
+    newer = sum(row.date is not None and row.date >= databases.start for row in rows)
+    return _RowCounts(newer=newer, unknown_age=len(rows) - newer)
 
 
-def _compare_rows(databases: DatabasePair, table: Table, restored_table: Table) -> _Verdict:
-    verdict, highest_restored_id = _Verdict(), _get_highest_id(restored_table)
-    is_truncated = (restored_table.count or 0) > len(restored_table.rows) >= MAX_COMPARED_ROWS
+def _compare_rows(databases: DatabasePair, table: Table, restored_table: Table) -> _RowCounts:
+    counts = _RowCounts()
     missing: list[Row] = []
     for key, row in table.rows.items():
-        if (other := restored_table.rows.get(key)) is None:
-            # If only part of the restored table was read, a row is missing only if its ID lies within that part.
-            if not restored_table.is_sample and (
-                not is_truncated or (row.number is not None and row.number < highest_restored_id)
-            ):
-                missing.append(row)
-        elif other.content == row.content or table.columns != restored_table.columns:
-            verdict.same += 1
+        restored_row = restored_table.rows.get(key)
+        if restored_row is None:
+            missing.append(row)
+        elif restored_row.content == row.content or table.columns != restored_table.columns:
+            counts.same += 1
         elif row.is_old or table.is_unchanged:
-            verdict.different += 1
+            counts.different += 1
         elif table.seems_unchanged:
-            verdict.undecided += 1
+            counts.unknown_age += 1
         else:
-            verdict.later += 1
-    _classify_missing_rows(databases, table, restored_table, missing, verdict)
+            counts.newer += 1
+    # If only part of the restored table was read, a row is missing only if its ID lies within that part.
+    if restored_table.is_sample:
+        missing = []
+    elif _is_truncated(restored_table):
+        highest_id = _get_highest_id(restored_table)
+        missing = [row for row in missing if row.number is not None and row.number < highest_id]
+    _count_missing_rows(databases, table, restored_table, missing, counts)
     if table.is_unchanged:
-        verdict.lost = max(verdict.lost, (table.count or 0) - (restored_table.count or 0))
-    return verdict
+        counts.lost = max(counts.lost, (table.count or 0) - (restored_table.count or 0))
+    return counts
 
 
 def _get_highest_id(table: Table) -> int:
     return max((row.number or 0 for row in table.rows.values()), default=0)
 
 
-def _classify_missing_rows(
-    databases: DatabasePair, table: Table, restored_table: Table, missing: Sequence[Row], verdict: _Verdict
+def _count_missing_rows(
+    databases: DatabasePair, table: Table, restored_table: Table, missing: Sequence[Row], counts: _RowCounts
 ) -> None:
     if table.counter < restored_table.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
-    highest_restored_id = _get_highest_id(restored_table)
-    is_stale, counter = _is_stale(databases, missing), max(restored_table.counter, highest_restored_id)
-    # A server's dump reads its counters after its rows, while further rows are added.
-    last_committed_id, committed_before = (
-        (counter, databases.start)
-        if databases.has_one_writer
-        else (highest_restored_id, databases.start - LONG_TRANSACTION_SECONDS)
-    )
+    highest_id, is_stale = _get_highest_id(restored_table), _is_stale(databases, missing)
+    counter = max(restored_table.counter, highest_id)
     # A schema-only dump has no auto-increment values, so a counter of 0 proves nothing.
     is_counter_reliable = counter > 0 or databases.has_one_writer
-    undecided: list[Row] = []
+    unknown_age: list[Row] = []
     for row in missing:
-        has_old_date, number = _is_dated_before(row, databases.start), row.number
+        has_old_date = _is_dated_before(row, databases.start)
+        has_new_id = is_counter_reliable and row.number is not None and row.number > counter
+        may_be_old = has_old_date or databases.stale_since or table.seems_unchanged
         if row.is_old or table.is_unchanged:
-            verdict.lost += 1
+            counts.lost += 1
         elif row.date is not None and not has_old_date:
-            verdict.later += 1
-        elif (
-            (has_old_date and is_stale)  # indicators 1 and 5 of the module docstring
-            or (  # 1 and 2
-                number is not None and number <= last_committed_id and _is_dated_before(row, committed_before)
-            )
-            or (number is not None and number <= counter and not restored_table.count)  # 2 and 3
-            or (  # 4, and 3 or 2
-                table.seems_unchanged
-                and (not restored_table.count or (number is not None and number < highest_restored_id))
-            )
-        ):
-            verdict.lost += 1
-        elif (  # the ID was assigned after the backup, and no indicator contradicts that
-            number is not None
-            and number > counter
-            and is_counter_reliable
-            and not (has_old_date or databases.stale_since or table.seems_unchanged)
-        ):
-            verdict.later += 1
+            counts.newer += 1
+        elif _has_two_indicators(row, databases, table, restored_table, highest_id, is_stale=is_stale):
+            counts.lost += 1
+        elif has_new_id and not may_be_old:
+            counts.newer += 1
         else:
-            undecided.append(row)
-    newer = _count_children_of_new_rows(databases, undecided)
-    verdict.later += newer
-    verdict.undecided += len(undecided) - newer
+            unknown_age.append(row)
+    newer = _count_children_of_new_rows(databases, unknown_age)
+    counts.newer += newer
+    counts.unknown_age += len(unknown_age) - newer
+
+
+def _has_two_indicators(
+    row: Row, databases: DatabasePair, table: Table, restored_table: Table, highest_id: int, *, is_stale: bool
+) -> bool:
+    """Return whether two indicators of the module docstring apply. `highest_id` is the highest restored ID."""
+    is_within_counter = row.number is not None and row.number <= max(restored_table.counter, highest_id)
+    if is_stale and _is_dated_before(row, databases.start):  # 5 and 1
+        return True
+    if not restored_table.count and (is_within_counter or table.seems_unchanged):  # 3, and 2 or 4
+        return True
+    if row.number is None:
+        return False
+    if table.seems_unchanged and row.number < highest_id:  # 4 and 2
+        return True
+    if databases.has_one_writer:  # 2 and 1
+        return is_within_counter and _is_dated_before(row, databases.start)
+    # 2 and 1 with a margin: a server's dump reads its counters after its rows, while further rows are added.
+    return row.number <= highest_id and _is_dated_before(row, databases.start - LONG_TRANSACTION_SECONDS)
 
 
 def _count_children_of_new_rows(databases: DatabasePair, rows: Sequence[Row]) -> int:
     """Count the undated rows that reference a row whose ID and date are both newer than the backup."""
+    parent_tables = {name for row in rows for name, _ in row.parents}
     new_parents = {
         (name, parent.number)
-        for name in {name for row in rows for name, _ in row.parents}
-        & databases.original.keys()
-        & databases.copy.keys()
+        for name in parent_tables & databases.original.keys() & databases.copy.keys()
         for parent in databases.original[name].rows.values()
         if (parent.number or 0) > databases.copy[name].counter and (parent.date or 0) >= databases.start
     }

@@ -103,20 +103,19 @@ def list_files(shell: Shell, mounts: Sequence[Mount], whose: str) -> FileTree:
     named_entries: list[tuple[str, FileStat]] = []
     for line in process.stdout.removesuffix("end\n").split("\n")[:-1]:
         if match := _ENTRY.fullmatch(line):
-            named_entries.append(
-                (match[5], FileStat(int(match[1]), int(match[2]), int(match[3]), int(match[4], 16)))
-            )
+            ctime, mtime, size, mode, name = match.groups()
+            named_entries.append((name, FileStat(int(ctime), int(mtime), int(size), int(mode, 16))))
         elif named_entries:  # a name with a line break
-            named_entries[-1] = (f"{named_entries[-1][0]}\n{line}", named_entries[-1][1])
+            name, entry = named_entries.pop()
+            named_entries.append((f"{name}\n{line}", entry))
     if not (named_entries and process.stdout.endswith("\nend\n")):
         raise CannotObserve(
             "the files", whose, first_line(process.stderr) or "the file listing is incomplete"
         )
     entries = {path: entry for name, entry in named_entries if (path := _to_pvc_path(mounts, name))}
     errors = [line for line in process.stderr.splitlines() if not _FILE_DELETED_ERROR.search(line)]
-    return FileTree(
-        shell, tuple(mounts), entries, sum(line.startswith(("find:", "stat:")) for line in errors)
-    )
+    unread = sum(line.startswith(("find:", "stat:")) for line in errors)
+    return FileTree(shell, tuple(mounts), entries, unread)
 
 
 def matches_path(path: str, patterns: Iterable[str]) -> bool:
@@ -166,7 +165,9 @@ class FileTreePair:
     def is_ephemeral(self, path: str) -> bool:
         """Whether the path is a cache, lock or session file."""
         name = posixpath.basename(path).lower()
-        return any(fnmatchcase(name, pattern) for pattern in _EPHEMERAL_FILES) or any(
+        if any(fnmatchcase(name, pattern) for pattern in _EPHEMERAL_FILES):
+            return True
+        return any(
             posixpath.basename(folder).lower() in _EPHEMERAL_FOLDERS
             or f"{folder}/{_CACHE_MARK}" in self.original.entries
             for folder in list_parents(path)
@@ -190,9 +191,8 @@ class FileTreePair:
 
     def predates(self, path: str) -> bool:
         """Whether the original had something at this path when the backup began."""
-        return all(
-            map(self._existed_in_parent_at_backup, (path, *list_parents(path)))
-        ) and not self._has_moved(path)
+        existed = all(map(self._existed_in_parent_at_backup, (path, *list_parents(path))))
+        return existed and not self._has_moved(path)
 
     def is_unchanged(self, path: str) -> bool:
         """Whether a file already had its current content when the backup began."""
@@ -227,10 +227,10 @@ class FileTreePair:
         entry, restored_entry = self.original.entries.get(folder), self.copy.entries.get(folder)
         if entry is None or entry.mtime >= self.start:
             return False
-        return entry.ctime < self.start or (
-            entry.mtime > _MIN_TRUSTED_MTIME
-            and (restored_entry is None or restored_entry.mtime == entry.mtime)
-        )
+        if entry.ctime < self.start:
+            return True
+        has_same_mtime = restored_entry is None or restored_entry.mtime == entry.mtime
+        return has_same_mtime and entry.mtime > _MIN_TRUSTED_MTIME
 
     @cached_property
     def _excludes_folders(self) -> bool:
@@ -247,15 +247,16 @@ class FileTreePair:
             if folder in entries
         )
         entry = entries[path]
-        return may_be_renamed and any(
-            entry.mtime >= self.start
-            or (other.size == entry.size and (other.mtime == entry.mtime or not self._preserves_mtimes))
-            for other in self._files_only_in_copy.get(posixpath.basename(path), ())
-        )
+        if not may_be_renamed:
+            return False
+        namesakes = self._files_only_in_copy.get(posixpath.basename(path), ())
+        if entry.mtime >= self.start:  # the file has changed, so only its name can be compared
+            return bool(namesakes)
+        same_size = (other for other in namesakes if other.size == entry.size)
+        return any(other.mtime == entry.mtime or not self._preserves_mtimes for other in same_size)
 
     @cached_property
     def _preserves_mtimes(self) -> bool:
-        """Whether the restore has kept the mtimes."""
         entries = self.original.entries
         return any(
             path in entries and entries[path].mtime == entry.mtime < self.start
