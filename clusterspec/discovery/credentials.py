@@ -97,15 +97,12 @@ def _discover_admin_name(
     known: DiscoveredCluster, name: str, default_name: str, reference: SecretKeyRef
 ) -> Iterator[Fact]:
     """Yield the admin user name if the password's ExternalSecret template has it in plain text."""
-    for external_secret in known.snapshot.all("ExternalSecret", reference[0]):
+    namespace, secret_name, _ = reference
+    for external_secret in known.snapshot.all("ExternalSecret", namespace):
         for key, text in _get_template_data(external_secret).items():
-            if (
-                namespace_and_name(external_secret)[1] == reference[1]
-                and key in _USERNAME_KEYS
-                and "{{" not in text
-                and text != default_name
-            ):
-                source = f"the ExternalSecret {'/'.join(reference[:2])}"
+            is_username = namespace_and_name(external_secret)[1] == secret_name and key in _USERNAME_KEYS
+            if is_username and "{{" not in text and text != default_name:
+                source = f"the ExternalSecret {namespace}/{secret_name}"
                 yield Fact(f"relying_parties.{name}.administrator", str(text), source)
 
 
@@ -134,15 +131,12 @@ def _find_credential(known: DiscoveredCluster, search: CredentialSearch) -> Secr
             if re.fullmatch(pattern, name, re.IGNORECASE):
                 return reference
     used_secrets = {name for _, name, _ in env_references.values()} | set(_list_mounted_secrets(workload))
-    candidates = [
-        candidate
-        for candidate in _list_secret_keys(known, workload.namespace)
-        if candidate[1] in used_secrets or not search.used
-    ]
+    candidates = sorted(_list_secret_keys(known, workload.namespace))
     for pattern in search.secret:
-        for reference in sorted(candidates):
-            if re.fullmatch(pattern, "/".join(reference[1:]), re.IGNORECASE):
-                return reference
+        for namespace, name, key in candidates:
+            is_eligible = name in used_secrets or not search.used
+            if is_eligible and re.fullmatch(pattern, f"{name}/{key}", re.IGNORECASE):
+                return namespace, name, key
     return None
 
 
@@ -150,14 +144,11 @@ def _list_mounted_secrets(workload: Workload) -> Iterator[str]:
     """Yield the names of the Secrets that the pods use as volumes or through `envFrom`."""
     for volume in get_list(workload.pod, "volumes"):
         yield str(get_mapping(volume, "secret").get("secretName"))
-        yield from (
-            str(get_mapping(source, "secret").get("name"))
-            for source in get_list(volume, "projected", "sources")
-        )
+        for source in get_list(volume, "projected", "sources"):
+            yield str(get_mapping(source, "secret").get("name"))
     for container in workload.containers:
-        yield from (
-            str(get_mapping(source, "secretRef").get("name")) for source in get_list(container, "envFrom")
-        )
+        for source in get_list(container, "envFrom"):
+            yield str(get_mapping(source, "secretRef").get("name"))
 
 
 def _list_secret_keys(known: DiscoveredCluster, namespace: str) -> Iterator[SecretKeyRef]:

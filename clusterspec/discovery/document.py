@@ -110,16 +110,16 @@ class InventoryDocument:
         lines, subtables, missing_keys = [f"[{table_path}]"], list[str](), list[str]()
         for name, key in get_table_keys(table).items():
             path = f"{table_path}.{name}"
-            if is_table(key.hint) and path not in self._facts:
+            fact, is_required = self._facts.get(path), key.default is REQUIRED
+            if fact is None and is_table(key.hint):
                 subtables += self._render_table(path, key.hint, required=False)
-            elif path in self._facts:
-                lines += _render_key(name, self._facts[path])
-                missing_keys += [path] if self._facts[path].guess and key.default is REQUIRED else []
-            elif key.default is REQUIRED:
+                continue
+            if fact:
+                lines += _render_key(name, fact)
+            elif is_required or path in LOOKUP_HINTS or path in self._validation_errors:
+                lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
+            if is_required and (fact is None or fact.guess):
                 missing_keys.append(path)
-                lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
-            elif path in LOOKUP_HINTS or path in self._validation_errors:
-                lines.append(f"# {name} = …  # not found; {self._explain_missing(path, table)}")
         lines += ["", *subtables]
         if missing_keys and not required:
             head = f"# Not complete: add {', '.join(missing_keys)}."
@@ -148,13 +148,12 @@ def _render_key(name: str, fact: Fact) -> list[str]:
 
     The comment goes above the assignment if one line would be too long. A guessed value is commented out.
     """
-    remarks = (
-        fact.source,
-        f"it could also be {join_with_and(list(fact.others), _MAX_ALTERNATIVES)}" if fact.others else "",
-    )
-    source = (
-        f"{'check this: ' if fact.needs_review else ''}{sanitize_comment('; '.join(filter(None, remarks)))}"
-    )
+    remarks: list[str] = [fact.source] if fact.source else []
+    if fact.others:
+        remarks.append(f"it could also be {join_with_and(list(fact.others), _MAX_ALTERNATIVES)}")
+    source = sanitize_comment("; ".join(remarks))
+    if fact.needs_review:
+        source = f"check this: {source}"
     line = f"{'# ' if fact.guess else ''}{name} = {format_inline_toml(fact.value)}"
     if not source:
         return [line]

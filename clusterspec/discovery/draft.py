@@ -149,11 +149,9 @@ def collect_facts(sources: DiscoverySources, cluster: Cluster, notes: list[str])
     known = DiscoveredCluster.of(cluster)
     notes += [f"not readable: {kind} ({reason})" for kind, reason in cluster.snapshot.unread.items()]
     facts = [*collect_option_facts(sources, cluster)]
-    slow_results = map_concurrently(_run_task, _list_slow_tasks(sources, known)).values()
-    for new_facts, new_notes in (
-        *slow_results,
-        *(_run_task(partial(finder, known)) for finder in _SNAPSHOT_FINDERS),
-    ):
+    results = list(map_concurrently(_run_task, _list_slow_tasks(sources, known)).values())
+    results += [_run_task(partial(finder, known)) for finder in _SNAPSHOT_FINDERS]
+    for new_facts, new_notes in results:
         facts += new_facts
         notes += new_notes
     return facts
@@ -248,32 +246,40 @@ def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -
     while True:
         text = f"{InventoryDocument(facts_by_key, rejection_reasons).text()}\n{_read_example_footer(facts_by_key)}"
         errors = _validate_draft(text, path)
-        # Drop a whole table only if the error cannot be attributed to a single key.
-        rejected_keys = {key: reason for key, reason in errors.items() if key in facts_by_key} or {
-            table: f"{key}: {reason}"
-            for key, reason in errors.items()
-            if (table := _find_table_to_drop(key, reason, facts_by_key))
-        }
+        rejected_keys = _choose_keys_to_drop(errors, facts_by_key)
         if not rejected_keys:
-            missing = tuple(f"{key}: {reason}" for key, reason in errors.items())
-            guessed = sum(fact.needs_review for fact in facts_by_key.values())
-            unavailable = (
-                facts_by_key[key].value
-                for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY)
-                if key in facts_by_key
-            )
-            out_of_reach = tuple(name for value in unavailable for name in cast("list[str]", value))
-            document = tomllib.loads(text)
-            incomplete = tuple(section for section in discovered_sections if section not in document)
-            return Draft(
-                text, missing, len(facts_by_key), guessed, tuple(notes), out_of_reach, incomplete=incomplete
-            )
+            break
         rejection_reasons |= rejected_keys
-        facts_by_key = {
-            key: fact
-            for key, fact in facts_by_key.items()
-            if not any(_is_within(key, rejected_key) for rejected_key in rejected_keys)
-        }
+        for rejected_key in rejected_keys:
+            facts_by_key = {
+                key: fact for key, fact in facts_by_key.items() if not _is_within(key, rejected_key)
+            }
+
+    out_of_reach = list[str]()
+    for key in (reach.PLACES_KEY, reach.PROGRAMS_KEY):
+        if key in facts_by_key:
+            out_of_reach += cast("list[str]", facts_by_key[key].value)
+    document = tomllib.loads(text)
+    return Draft(
+        text=text,
+        missing=tuple(f"{key}: {reason}" for key, reason in errors.items()),
+        found=len(facts_by_key),
+        guessed=sum(fact.needs_review for fact in facts_by_key.values()),
+        notes=tuple(notes),
+        out_of_reach=tuple(out_of_reach),
+        incomplete=tuple(section for section in discovered_sections if section not in document),
+    )
+
+
+def _choose_keys_to_drop(errors: Mapping[str, str], facts_by_key: Mapping[str, Fact]) -> dict[str, str]:
+    """Return the invalid keys with their errors, or whole tables if no error belongs to a single key."""
+    if invalid_keys := {key: reason for key, reason in errors.items() if key in facts_by_key}:
+        return invalid_keys
+    return {
+        table: f"{key}: {reason}"
+        for key, reason in errors.items()
+        if (table := _find_table_to_drop(key, reason, facts_by_key))
+    }
 
 
 def _choose_facts(facts: Iterable[Fact]) -> dict[str, Fact]:
@@ -290,15 +296,10 @@ def _find_table_to_drop(key: str, reason: str, facts_by_key: Iterable[str]) -> s
     """Return the optional table to drop to resolve an error: one that requires or contains the key."""
     words = key.partition("[")[0].split(".")
     enclosing = (".".join(words[:length]) for length in range(len(words), 0, -1))
-    tables = (*re.findall(r"which \[(\w+)\] needs", reason), *enclosing)
-    return next(
-        (
-            table
-            for table in tables
-            if table != "cluster" and any(_is_within(chosen_key, table) for chosen_key in facts_by_key)
-        ),
-        "",
-    )
+    for table in (*re.findall(r"which \[(\w+)\] needs", reason), *enclosing):
+        if table != "cluster" and any(_is_within(chosen_key, table) for chosen_key in facts_by_key):
+            return table
+    return ""
 
 
 def _is_within(key: str, table: str) -> bool:
@@ -334,8 +335,6 @@ def _read_example_footer(facts_by_key: Mapping[str, Fact]) -> str:
     footer = text[text.index("# Disruptive actions, such as") : text.index("\n# The layers of the checkout")]
     # The example's [nightly] table sets a long deadline, which only DNS scenarios need. Otherwise omit the table, so
     # that users can append their own.
-    return (
-        footer
-        if any(_is_within(key, "dns") for key in facts_by_key)
-        else footer[: footer.index("\n[nightly]") + 1]
-    )
+    if any(_is_within(key, "dns") for key in facts_by_key):
+        return footer
+    return footer[: footer.index("\n[nightly]") + 1]

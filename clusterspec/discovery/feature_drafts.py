@@ -36,8 +36,7 @@ def draft_features(
 ) -> FeatureDrafts:
     """Visit the applications and draft their features. `settings` holds the inventory's values by dotted key."""
     existing_text = "\n".join(_read_features(suite))
-    expanded = re.sub(r"\{([\w.-]+)\}", lambda match: settings.get(match[1], ""), existing_text)
-    mentioned_hosts = set(_STEP_WITH_HOST.findall(re.sub(r"(?m)^\s*#.*", "", expanded).lower()))
+    mentioned_hosts = _find_mentioned_hosts(existing_text, settings)
     new_apps = {app.hosts[0].name: app for app in apps if app.hosts[0].name not in mentioned_hosts}
     # A request could wake an application that is scaled to zero.
     active_hosts = [host for host, app in new_apps.items() if app.active_workloads or not app.workloads]
@@ -56,20 +55,25 @@ def draft_features(
             drafts.notes.append(f"no feature for {host}: no workload or web page was found for this host")
             continue
         label = host.partition(".")[0]
-        for name in _list_names(label if label_counts[label] == 1 else host):
+        for name in _generate_file_names(label if label_counts[label] == 1 else host):
             file = suite.features / FOLDER / f"{name}.feature"
             text = _render_feature(f"app-{name}", app, visits[host])
-            is_taken = (
-                file in drafts.files
-                or file.is_symlink()
-                or file.exists()
-                or suite.get_step_module(file).exists()
-            )
-            if not is_taken and used_ids.isdisjoint(ids := suites.ID_TAG_PATTERN.findall(text)):
+            ids = suites.ID_TAG_PATTERN.findall(text)
+            if file not in drafts.files and not _is_taken(suite, file) and used_ids.isdisjoint(ids):
                 drafts.files[file] = text
                 used_ids.update(ids)
                 break
     return drafts
+
+
+def _find_mentioned_hosts(features: str, settings: Mapping[str, str]) -> set[str]:
+    expanded = re.sub(r"\{([\w.-]+)\}", lambda match: settings.get(match[1], ""), features)
+    without_comments = re.sub(r"(?m)^\s*#.*", "", expanded)
+    return set(_STEP_WITH_HOST.findall(without_comments.lower()))
+
+
+def _is_taken(suite: suites.Suite, file: Path) -> bool:
+    return file.is_symlink() or file.exists() or suite.get_step_module(file).exists()
 
 
 def _read_features(suite: suites.Suite) -> Iterator[str]:
@@ -79,7 +83,7 @@ def _read_features(suite: suites.Suite) -> Iterator[str]:
             yield userfiles.read_text(file)
 
 
-def _list_names(preferred: str) -> Iterator[str]:
+def _generate_file_names(preferred: str) -> Iterator[str]:
     name = re.sub(r"[^a-z0-9]+", "-", preferred)[:_MAX_NAME_LENGTH].strip("-") or "host"
     yield name
     yield from (f"{name}-{number}" for number in itertools.count(2))

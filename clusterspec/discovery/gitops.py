@@ -17,17 +17,15 @@ _CREDENTIAL_NAMES = {"identity": "git-key", "known_hosts": "git-known-hosts", "p
 def discover_flux(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield the `[gitops]` settings and the credentials for the Git repository."""
     roots = _find_roots(known)
-    for root, repository in roots[:1]:
-        source = (
-            f"the Kustomization {'/'.join(namespace_and_name(root))}, which no other Kustomization creates"
-        )
-        alternatives = (
-            namespace_and_name(other)[1]
-            for other, _ in roots
-            if _applies_itself(other) == _applies_itself(root)
-        )
-        yield Fact("gitops.kustomization", namespace_and_name(root)[1], source).tied_with(alternatives)
-        yield from _discover_git_source(known, repository)
+    if not roots:
+        return
+    root, repository = roots[0]
+    namespace, name = namespace_and_name(root)
+    source = f"the Kustomization {namespace}/{name}, which no other Kustomization creates"
+    tied_roots = [other for other, _ in roots if _applies_itself(other) == _applies_itself(root)]
+    alternatives = [namespace_and_name(other)[1] for other in tied_roots]
+    yield Fact("gitops.kustomization", name, source).tied_with(alternatives)
+    yield from _discover_git_source(known, repository)
 
 
 def find_repository_url(known: DiscoveredCluster) -> str:

@@ -98,17 +98,13 @@ def _discover_provider(known: DiscoveredCluster, host: str, redirects: list[Star
     yield Fact("identity.kind", known.provider, str(workload)).tied_with(running_providers)
     if known.provider == "authentik":
         yield Fact("identity.issuer", f"https://{host}/application/o/{{client}}/", "usual for authentik")
-    settings = (
-        setting for name in APPLICATIONS for setting in known.settings(name, ".*") if host in setting.value
-    )
     texts = [
-        *(
-            (redirect.location, f"a login at {redirect.redirect_uri}")
-            for redirect in redirects
-            if redirect.host == host
-        )
+        (start.location, f"a login at {start.redirect_uri}") for start in redirects if start.host == host
     ]
-    texts += [(setting.value, setting.source) for setting in settings]
+    for name in APPLICATIONS:
+        texts += [
+            (setting.value, setting.source) for setting in known.settings(name, ".*") if host in setting.value
+        ]
     for text, source in texts:
         if match := _REALM.search(text):
             yield Fact("identity.issuer", f"https://{host}{match[0]}", source)
@@ -119,17 +115,16 @@ def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Log
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
     configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
-    auth_source_name = next(iter(configured.get("source", _NOT_CONFIGURED)[0]), "")
+    auth_source_names, _ = configured.get("source", _NOT_CONFIGURED)
+    auth_source_name = auth_source_names[0] if auth_source_names else ""
     if name == "matrix" and not auth_source_name:
         auth_source_name = _find_matrix_provider(known, vantage, host)
     if "{source}" in application.sign_in.start and not auth_source_name:
         return None
     if not find_client_secret(known, name) and not any(values for values, _ in configured.values()):
         return None
-    start, redirect_uri = (
-        f"https://{host}{path.format(source=auth_source_name)}"
-        for path in (application.sign_in.start, application.sign_in.back)
-    )
+    start = f"https://{host}{application.sign_in.start.format(source=auth_source_name)}"
+    redirect_uri = f"https://{host}{application.sign_in.back.format(source=auth_source_name)}"
     login = Login(name, start, redirect_uri, configured)
     return replace(login, started=_start_login(known, application, vantage, login))
 
@@ -163,10 +158,12 @@ def _read_setting(
     """Return the values that the application's settings have for a key, and their source."""
     name_pattern, *value_patterns = application.sign_in.settings[key]
     settings = known.settings(application.name.lower(), name_pattern)
-    if value_patterns:
-        matches = ((re.search(value_patterns[0], setting.value), setting.source) for setting in settings)
-        return next((((match[1],), source) for match, source in matches if match), ((), ""))
-    return tuple(setting.value for setting in settings), settings[0].source if settings else ""
+    if settings and not value_patterns:
+        return tuple(setting.value for setting in settings), settings[0].source
+    for setting in settings:
+        if match := re.search(value_patterns[0], setting.value):
+            return (match[1],), setting.source
+    return _NOT_CONFIGURED
 
 
 def _start_login(

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 from typing import Any
@@ -44,28 +45,20 @@ def discover_talos_settings(workstation: Vantage, talosconfig: Path, node: str) 
     """
     source = f"talosctl, at {node}"
     yield Fact("credentials.talosconfig.file", str(talosconfig.absolute()))
-    for resource in parse_json_stream(
-        _run_talosctl(workstation, talosconfig, node, "get", "resolvers", "-o", "json")
-    ):
-        resolvers = [
-            str(address)
-            for address in get_mapping(resource, "spec").get("dnsServers") or ()
-            if is_ipv4(str(address))
-        ]
-        if resolvers:
+    talosctl = partial(_run_talosctl, workstation, talosconfig, node)
+    for resource in parse_json_stream(talosctl("get", "resolvers", "-o", "json")):
+        addresses = map(str, get_mapping(resource, "spec").get("dnsServers") or ())
+        if resolvers := list(filter(is_ipv4, addresses)):
             yield Fact("node.resolvers", resolvers, source)
     specs = [
-        get_mapping(resource, "spec")
-        for resource in parse_json_stream(
-            _run_talosctl(workstation, talosconfig, node, "get", "routes", "-o", "json")
-        )
+        get_mapping(route, "spec") for route in parse_json_stream(talosctl("get", "routes", "-o", "json"))
     ]
     routes = [
         Route(str(spec.get("dst") or ""), str(spec.get("gateway") or ""), str(spec.get("outLinkName") or ""))
         for spec in specs
     ]
     yield from discover_node_network(routes, node, source)
-    listing = _run_talosctl(workstation, talosconfig, node, "list", _MIRROR_CONFIG_DIR)
+    listing = talosctl("list", _MIRROR_CONFIG_DIR)
     names = (line.split()[-1] for line in listing.splitlines() if line.split())
     if registries := sorted(name for name in names if _REGISTRY_HOSTNAME.match(name)):
         yield Fact("registry.mirrored", registries, f"{_MIRROR_CONFIG_DIR}, {source}")

@@ -6,7 +6,6 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import takewhile
 from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
@@ -47,16 +46,15 @@ def _list_configured_zones(known: DiscoveredCluster) -> Iterator[str]:
 
 def _find_common_domain(known: DiscoveredCluster) -> str:
     """Return the longest common parent domain of all published hosts; "" if it is only a TLD or none."""
-    hosts = [name.split(".")[::-1] for name in known.published]
-    if not hosts:
-        return ""
-    # The common prefix of the first and last items in sort order is common to all items.
-    shared = [
-        label
-        for label, _ in takewhile(lambda pair: pair[0] == pair[1], zip(min(hosts), max(hosts), strict=False))
-    ]
-    labels = shared[:-1] if len(hosts) == 1 else shared
-    return ".".join(labels[::-1]) if labels[1:] else ""
+    hosts = [name.split(".")[::-1] for name in known.published]  # with the TLD first
+    common: list[str] = []
+    for labels in zip(*hosts, strict=False):
+        if len(set(labels)) > 1:
+            break
+        common.insert(0, labels[0])
+    if len(hosts) == 1:
+        common = common[1:]
+    return ".".join(common) if len(common) > 1 else ""
 
 
 def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
@@ -70,10 +68,8 @@ def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fa
         lambda server: dns.query(workstation, server, zone, "SOA", timeout=_TIMEOUT_SECONDS),
         _list_dns_servers(known),
     )
-    lookup = ZoneLookup(
-        workstation,
-        tuple(server for server, response in soa_responses.items() if isinstance(response, Answer)),
-    )
+    servers = tuple(server for server, response in soa_responses.items() if isinstance(response, Answer))
+    lookup = ZoneLookup(workstation, servers)
     yield from lookup.timers(zone)
     yield from lookup.parent(zone)
     for setting in known.settings("powerdns", "allow-axfr-ips|allow_axfr_ips"):
@@ -86,11 +82,8 @@ def discover_zone(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fa
     if workload := known.products.get("powerdns"):
         for service in find_services(known.cluster, workload):
             if any(port.get("port") == _API_PORT for port in get_list(service, "spec", "ports")):
-                yield Fact(
-                    "dns.api_service",
-                    namespace_and_name(service)[1],
-                    f"the Service {'/'.join(namespace_and_name(service))}",
-                )
+                namespace, name = namespace_and_name(service)
+                yield Fact("dns.api_service", name, f"the Service {namespace}/{name}")
 
 
 def _to_cidr(address: str) -> str:
@@ -143,9 +136,8 @@ class ZoneLookup:
         for server in self.servers:
             response = dns.query(self.vantage, server, name, kind, timeout=_TIMEOUT_SECONDS)
             if isinstance(response, Answer) and (data := response.data(kind)):
-                return tuple(
-                    value.rstrip(".") for value in data
-                ), f"the {kind} record of {name}, as returned by {server}"
+                values = tuple(value.rstrip(".") for value in data)
+                return values, f"the {kind} record of {name}, as returned by {server}"
         return (), ""
 
     def timers(self, zone: str) -> Iterator[Fact]:
@@ -221,7 +213,8 @@ def _discover_ca_bundle(known: DiscoveredCluster) -> Iterator[Fact]:
             yield Fact("internal_ca.bundle_key", str(key), "the Bundle of trust-manager")
     copies = Counter((name, key) for name, key, _ in find_ca_bundles(known))
     shared = [location for location, number in copies.items() if number > 1]
-    for name, key in sorted(shared, key=lambda location: ("internal" not in location[0], location))[:1]:
+    if shared:
+        name, key = min(shared, key=lambda location: ("internal" not in location[0], location))
         yield Fact(
             "internal_ca.bundle", name, "a ConfigMap with certificates in several namespaces", guess=True
         )

@@ -83,8 +83,8 @@ def discover_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
         for advertisement in known.snapshot.all("L2Advertisement")
         for name in get_mapping(advertisement, "spec").get("interfaces") or ()
     }
-    for name in interfaces if len(interfaces) == 1 else ():
-        yield Fact("node.interface", name, "MetalLB's L2Advertisement")
+    if len(interfaces) == 1:
+        yield Fact("node.interface", interfaces.pop(), "MetalLB's L2Advertisement")
 
 
 def runs_talos(known: DiscoveredCluster) -> bool:
@@ -100,14 +100,11 @@ def list_talos_nodes(known: DiscoveredCluster) -> list[JsonObject]:
 def discover_optional_nodes(known: DiscoveredCluster) -> Iterator[Fact]:
     """Suggest unreachable workers as optional nodes. Only the user knows whether they are broken."""
     workers = (node for node in _sort_nodes(known) if not is_control_plane(node))
-    if unreachable := [
-        namespace_and_name(node)[1]
-        for node in workers
-        if get_condition(node, "Ready").get("status") == "Unknown"
-    ]:
+    unreachable = [node for node in workers if get_condition(node, "Ready").get("status") == "Unknown"]
+    if unreachable:
         yield Fact(
             "cluster.optional_nodes",
-            unreachable,
+            [namespace_and_name(node)[1] for node in unreachable],
             "these nodes are unreachable; list them only if they may be offline, like laptops",
             guess=True,
         )
@@ -237,11 +234,10 @@ def find_enclosing_network(addresses: Iterable[IPv4Address]) -> IPv4Network:
 
 def widen_to_common_prefix(network: IPv4Network) -> IPv4Network:
     """Widen a network to the nearest common prefix length: /24, /16, /12 or /8."""
-    length = next(
-        (prefix_length for prefix_length in _COMMON_PREFIX_LENGTHS if prefix_length <= network.prefixlen),
-        network.prefixlen,
-    )
-    return network.supernet(new_prefix=length)
+    for length in _COMMON_PREFIX_LENGTHS:
+        if length <= network.prefixlen:
+            return network.supernet(new_prefix=length)
+    return network
 
 
 def _list_pool_bounds(known: DiscoveredCluster) -> Iterator[IPv4Address]:

@@ -47,22 +47,12 @@ class _Endpoint:
     others: tuple[str, ...] = ()
 
     def facts(self, section: str) -> Iterator[Fact]:
-        yield Fact(
-            f"{section}.service",
-            "/".join(namespace_and_name(self.service)),
-            str(self.workload),
-            others=self.others,
-        )
+        yield Fact(f"{section}.service", _format_name(self.service), str(self.workload), others=self.others)
         yield Fact(f"{section}.port", self.port)
 
     def setting(self, key: str, pattern: str) -> Iterator[Fact]:
-        return pick_first_candidate(
-            key,
-            (
-                (setting.value, setting.source)
-                for setting in _find_settings(self.known, self.workload, pattern)
-            ),
-        )
+        settings = _find_settings(self.known, self.workload, pattern)
+        return pick_first_candidate(key, ((setting.value, setting.source) for setting in settings))
 
 
 def discover_metrics(known: DiscoveredCluster) -> Iterator[Fact]:
@@ -88,15 +78,9 @@ def discover_alerts(known: DiscoveredCluster) -> Iterator[Fact]:
 
 def _discover_liveness_alert(known: DiscoveredCluster, namespace: str) -> Iterator[Fact]:
     for configmap in known.snapshot.all("ConfigMap", namespace):
-        for name in _LIVENESS_ALERT_PATTERN.findall(
-            "\n".join(map(str, get_mapping(configmap, "data").values()))
-        ):
-            yield Fact(
-                "alerts.failing_pod",
-                name,
-                f"the ConfigMap {'/'.join(namespace_and_name(configmap))}",
-                guess=True,
-            )
+        text = "\n".join(map(str, get_mapping(configmap, "data").values()))
+        for alert in _LIVENESS_ALERT_PATTERN.findall(text):
+            yield Fact("alerts.failing_pod", alert, f"the ConfigMap {_format_name(configmap)}", guess=True)
 
 
 def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
@@ -117,15 +101,18 @@ def discover_logs(known: DiscoveredCluster) -> Iterator[Fact]:
         "logs.collector",
         ((f"{workload.namespace}/{workload.name}", str(workload)) for workload in collectors),
     )
-    for collector in collectors[:1]:
-        for setting in _find_settings(known, collector, "tenant_id"):
-            yield Fact("logs.tenant", setting.value, setting.source)
-        if any(
-            str(word).lstrip("-").startswith("kubernetesCollector")
-            for word in collector.containers[0].get("args") or ()
-        ):
-            for key, name in _VLAGENT_LABELS.items():
-                yield Fact(f"logs.{key}_label", f"kubernetes.{name}", str(collector))
+    if collectors:
+        yield from _discover_collector_settings(known, collectors[0])
+
+
+def _discover_collector_settings(known: DiscoveredCluster, collector: Workload) -> Iterator[Fact]:
+    for setting in _find_settings(known, collector, "tenant_id"):
+        yield Fact("logs.tenant", setting.value, setting.source)
+    args = collector.containers[0].get("args") or ()
+    is_vlagent = any(str(arg).lstrip("-").startswith("kubernetesCollector") for arg in args)
+    if is_vlagent:
+        for key, name in _VLAGENT_LABELS.items():
+            yield Fact(f"logs.{key}_label", f"kubernetes.{name}", str(collector))
 
 
 def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
@@ -142,16 +129,10 @@ def discover_traces(known: DiscoveredCluster) -> Iterator[Fact]:
     others = ("tempo",) if jaeger and _find_endpoint(known, "tempo") else ()
     yield Fact("traces.kind", "jaeger" if jaeger else "tempo", str(store.workload), others=others)
     yield from store.facts("traces")
-    otlp_services.sort(
-        key=lambda service: (
-            _is_headless(service),
-            namespace_and_name(service) == namespace_and_name(store.service),
-        )
-    )
-    for fact in pick_first_candidate(
-        "traces.collector",
-        (("/".join(namespace_and_name(service)), f"its port {_OTLP_HTTP_PORT}") for service in otlp_services),
-    ):
+    store_name = _format_name(store.service)
+    otlp_services.sort(key=lambda service: (_is_headless(service), _format_name(service) == store_name))
+    candidates = [(_format_name(service), f"its port {_OTLP_HTTP_PORT}") for service in otlp_services]
+    for fact in pick_first_candidate("traces.collector", candidates):
         yield replace(fact, guess=bool(fact.others))
 
 
@@ -166,10 +147,13 @@ def _find_settings(known: DiscoveredCluster, workload: Workload, pattern: str) -
     return match_settings(read_settings(known.cluster, workload), pattern)
 
 
+def _format_name(item: JsonObject) -> str:
+    return "/".join(namespace_and_name(item))
+
+
 def _list_product_names(workload: Workload) -> frozenset[str]:
-    return workload.names | {
-        _PRODUCT_BY_IMAGE[name] for name in workload.names & _PRODUCT_BY_IMAGE.keys() - workload.words
-    }
+    image_names = workload.names - workload.words
+    return workload.names | {_PRODUCT_BY_IMAGE[name] for name in image_names if name in _PRODUCT_BY_IMAGE}
 
 
 def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
@@ -177,30 +161,20 @@ def _find_endpoint(known: DiscoveredCluster, product: str) -> _Endpoint | None:
 
     Services with a cluster IP are preferred to headless ones, and then a query frontend to other components.
     """
-    endpoints = [
-        _Endpoint(known, workload, service, port["port"])
-        for workload in known.workloads
-        if product in _list_product_names(workload)
-        and workload.kind != "DaemonSet"
-        and not workload.words & _NON_QUERY_COMPONENTS
-        for service in find_services(known.cluster, workload)
-        for port in get_list(service, "spec", "ports")
-        if _resolve_target_port(workload, port) in _QUERY_PORTS[product]
-    ]
+    endpoints: list[_Endpoint] = []
+    for workload in known.workloads:
+        serves_queries = workload.kind != "DaemonSet" and not workload.words & _NON_QUERY_COMPONENTS
+        if not serves_queries or product not in _list_product_names(workload):
+            continue
+        for service in find_services(known.cluster, workload):
+            for port in get_list(service, "spec", "ports"):
+                if _resolve_target_port(workload, port) in _QUERY_PORTS[product]:
+                    endpoints.append(_Endpoint(known, workload, service, port["port"]))  # noqa: PERF401
     if not endpoints:
         return None
     best = min(endpoints, key=_rank)
-    alternatives = (
-        endpoint
-        for endpoint in endpoints
-        if _rank(endpoint) == _rank(best) and endpoint.workload != best.workload
-    )
-    return replace(
-        best,
-        others=tuple(
-            dict.fromkeys("/".join(namespace_and_name(endpoint.service)) for endpoint in alternatives)
-        ),
-    )
+    tied = [other for other in endpoints if _rank(other) == _rank(best) and other.workload != best.workload]
+    return replace(best, others=tuple(dict.fromkeys(_format_name(other.service) for other in tied)))
 
 
 def _rank(endpoint: _Endpoint) -> tuple[bool, bool]:

@@ -42,7 +42,8 @@ def discover_services(known: DiscoveredCluster) -> Iterator[Fact]:
         if workload.name != service and workload.kind != "StatefulSet":
             yield Fact(f"services.{service}.workload", workload.name)
     sites = list(_find_test_websites(known))
-    for workload, host in sites[:1]:
+    if sites:
+        workload, host = sites[0]
         yield Fact("services.test-app.namespace", workload.namespace, str(workload))
         source = "its name suggests a test website"
         yield Fact("services.test-app.host", host, source, assumed=True).tied_with(host for _, host in sites)
@@ -65,10 +66,10 @@ def _serves_its_api(known: DiscoveredCluster, product: str) -> bool:
 
 def discover_websites(known: DiscoveredCluster) -> Iterator[Fact]:
     """Yield websites that labels do not identify: Matrix federation, and those recognised by image."""
-    matrix = known.products.get("matrix")
-    for host in list_hostnames(known.cluster, matrix) if matrix else ():
-        if matrix and host != known.host("matrix"):
-            yield from _make_website_facts("federation", matrix, host, public=True)
+    if matrix := known.products.get("matrix"):
+        for host in list_hostnames(known.cluster, matrix):
+            if host != known.host("matrix"):
+                yield from _make_website_facts("federation", matrix, host, public=True)
     for workload in known.workloads:
         for name in (_WEBSITES[image] for image in workload.images if image in _WEBSITES):
             for host in list_hostnames(known.cluster, workload):
@@ -91,11 +92,7 @@ def _find_test_websites(known: DiscoveredCluster) -> Iterator[tuple[Workload, st
         hosts = list_hostnames(known.cluster, workload)
         # Check only the first label of each hostname, because the cluster's domain may itself contain "test".
         words = (workload.name, workload.namespace, *(host.partition(".")[0] for host in hosts))
-        if (
-            hosts
-            and (workload.namespace, workload.name) not in products
-            and any("test" in word for word in words)
-        ):
+        if (workload.namespace, workload.name) not in products and any("test" in word for word in words):
             yield from ((workload, host) for host in hosts)
 
 
@@ -158,11 +155,8 @@ def discover_backups(known: DiscoveredCluster) -> Iterator[Fact]:
         pod = get_mapping(cron_job, "spec", "jobTemplate", "spec", "template", "spec")
         for store, command in _BACKUP_COMMANDS.items():
             if re.search(command, _join_commands(pod), re.DOTALL):
-                yield Fact(
-                    f"backups.{store}",
-                    "/".join(namespace_and_name(cron_job)),
-                    f"the CronJob {'/'.join(namespace_and_name(cron_job))}",
-                )
+                name = "/".join(namespace_and_name(cron_job))
+                yield Fact(f"backups.{store}", name, f"the CronJob {name}")
 
 
 def discover_registry(known: DiscoveredCluster) -> Iterator[Fact]:

@@ -45,7 +45,8 @@ def discover_provider_host(
     # A host that redirects to another host for login belongs to an application, not to the provider.
     hosts = [host for host in hosts if not redirects[host]]
     configured_hosts = {host: source for host, source in _find_configured_hosts(known) if host in hosts}
-    for host, source in configured_hosts.items():
+    if configured_hosts:
+        host, source = next(iter(configured_hosts.items()))
         return Fact(PROVIDER_HOST_KEY, host, source).tied_with(configured_hosts)
     if not hosts:
         return None
@@ -56,14 +57,11 @@ def discover_provider_host(
 def _is_outpost_only(known: DiscoveredCluster, host: str) -> bool:
     workload = known.products[known.provider]
     provider_services = {namespace_and_name(service) for service in find_services(known.cluster, workload)}
-    return all(
-        path.value.startswith(_OUTPOST_PATH)
-        for path in known.published[host].paths
-        if any(
-            (backend.service.namespace, backend.service.name) in provider_services
-            for backend in path.backends
-        )
-    )
+    for path in known.published[host].paths:
+        services = {(backend.service.namespace, backend.service.name) for backend in path.backends}
+        if services & provider_services and not path.value.startswith(_OUTPOST_PATH):
+            return False
+    return True
 
 
 def _find_configured_hosts(known: DiscoveredCluster) -> Iterator[tuple[str, str]]:

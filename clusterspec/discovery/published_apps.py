@@ -120,14 +120,15 @@ class AppVisitor:
 
     def _visit_host(self, app: PublishedApp, host: PublishedHost) -> Iterator[Visit]:
         paths = list(entrances.list_start_paths(host))
-        yield from (visits := [self._visit_path(app, host, path) for path in paths])
+        visits = [self._visit_path(app, host, path) for path in paths]
+        yield from visits
         if visits and visits[0].outcome == "unclear" and visits[0].detail.startswith("HTTP"):
-            # An API often has no front page.
-            for path in [
+            # An API often has no front page, so try the path of its readiness probe.
+            probe_paths = [
                 path for path in _list_probe_paths(app) if host.path_for(path) and path not in paths
-            ][:1]:
-                if (visit := self._visit_path(app, host, path)).outcome == "content":
-                    yield visit
+            ]
+            if probe_paths and (visit := self._visit_path(app, host, probe_paths[0])).outcome == "content":
+                yield visit
 
     def _visit_path(self, app: PublishedApp, host: PublishedHost, path: str) -> Visit:
         attempts: list[Visit] = []
@@ -137,10 +138,11 @@ class AppVisitor:
             if isinstance(page, NetworkFailure):
                 hint = "; for a private CA, set cluster.ca_file" if isinstance(page, Untrusted) else ""
                 attempts.append(Visit(url, "unclear", f"{page}{hint}"))
-            elif (visit := self._classify_page(app, host, path, url, page)).outcome == "unclear":
-                attempts.insert(0, visit)
-            else:
+                continue
+            visit = self._classify_page(app, host, path, url, page)
+            if visit.outcome != "unclear":
                 return replace(visit, login_host=self._find_login_host(visit))
+            attempts.insert(0, visit)  # report an HTTP response rather than a network failure
         return attempts[0]
 
     def _classify_page(
@@ -183,9 +185,8 @@ def _has_private_parts(url: str) -> bool:
 def _list_origins(host: PublishedHost) -> list[str]:
     """List the origins to try. An outer proxy may add TLS, but a host with TLS is never expected on plain HTTP."""
     scheme = "https" if host.tls else "http"
-    ports = {listener.port for listener in host.listeners if listener.tls == host.tls} - {
-        _DEFAULT_PORTS[scheme]
-    }
+    ports = {listener.port for listener in host.listeners if listener.tls == host.tls}
+    ports.discard(_DEFAULT_PORTS[scheme])
     origins = [f"https://{host.name}", f"{scheme}://{host.name}"]
     return [*dict.fromkeys(origins), *(f"{scheme}://{host.name}:{port}" for port in sorted(ports))]
 

@@ -106,10 +106,8 @@ def _list_probes(
     known: DiscoveredCluster, workstation: Workstation
 ) -> Iterator[tuple[EndpointName, Callable[[], bool]]]:
     nodes = _ready_nodes(known)
-    node_addresses, control_plane_addresses = (
-        _addresses(nodes),
-        _addresses(filter(is_control_plane, nodes)),
-    )
+    node_addresses = _addresses(nodes)
+    control_plane_addresses = _addresses(filter(is_control_plane, nodes))
     vips = {fact.key: [str(fact.value)] for fact in networks.discover_vips(known)}
     direct_probes: dict[EndpointName, tuple[Callable[[str], bool], list[str]]] = {
         "api-servers": (workstation.can_reach_api, control_plane_addresses),

@@ -64,30 +64,26 @@ def _collect_settings(cluster: Cluster, workload: Workload) -> Iterator[Setting]
     for name in _list_configmaps(workload):
         for key, text in cluster.configmap(workload.namespace, name).items():
             source = f"the ConfigMap {workload.namespace}/{name}"
-            yield from (
-                Setting(setting_name, value, source) for setting_name, value in _parse_config_file(key, text)
-            )
-    release = get_mapping(workload.body, "metadata", "labels").get(flux.RELEASE_NAME_LABEL)
-    for helm_release in cluster.snapshot.all("HelmRelease") if release else ():
-        if namespace_and_name(helm_release)[1] == release:
-            source = f"the HelmRelease {'/'.join(namespace_and_name(helm_release))}"
-            yield from (
-                Setting(name, value, source)
-                for name, value in _flatten(get_mapping(helm_release, "spec", "values"))
-            )
+            for setting_name, value in _parse_config_file(key, text):
+                yield Setting(setting_name, value, source)
+    if release := get_mapping(workload.body, "metadata", "labels").get(flux.RELEASE_NAME_LABEL):
+        yield from _read_helm_values(cluster, release)
+
+
+def _read_helm_values(cluster: Cluster, release: str) -> Iterator[Setting]:
+    for helm_release in cluster.snapshot.all("HelmRelease"):
+        namespace, name = namespace_and_name(helm_release)
+        if name == release:
+            for path, value in _flatten(get_mapping(helm_release, "spec", "values")):
+                yield Setting(path, value, f"the HelmRelease {namespace}/{name}")
 
 
 def _list_configmaps(workload: Workload) -> Iterator[str]:
     """Yield the names of the ConfigMaps that the pods use."""
     for volume in get_list(workload.pod, "volumes"):
-        projected = (
-            get_mapping(reference, "configMap") for reference in get_list(volume, "projected", "sources")
-        )
-        yield from (
-            str(reference["name"])
-            for reference in (get_mapping(volume, "configMap"), *projected)
-            if reference.get("name")
-        )
+        for source in (volume, *get_list(volume, "projected", "sources")):
+            if name := get_mapping(source, "configMap").get("name"):
+                yield str(name)
     for container in workload.containers:
         for source in get_list(container, "envFrom"):
             if name := get_mapping(source, "configMapRef").get("name"):

@@ -32,11 +32,8 @@ _MAX_ISSUERS = 12
 def discover_sign_in(known: DiscoveredCluster, workstation: Vantage) -> Iterator[Fact]:
     """Yield the `[sign_in]` settings. Hosts are probed as in a test run, so that a run gets the same results."""
     client = Stranger(workstation, None, frozenset(known.published), _TIMEOUT_SECONDS)
-    login_pages = list(
-        map_concurrently(
-            client.entrance, entrances.list_start_urls(known.published), most=_MAX_CONCURRENCY
-        ).values()
-    )
+    start_urls = entrances.list_start_urls(known.published)
+    login_pages = map_concurrently(client.entrance, start_urls, most=_MAX_CONCURRENCY).values()
     sso_pages = [entrance for entrance in login_pages if entrance.provider in known.published]
     if sso_pages:
         yield from _discover_from_redirects(client, sso_pages)
@@ -44,9 +41,8 @@ def discover_sign_in(known: DiscoveredCluster, workstation: Vantage) -> Iterator
     responsive_hosts = {entrance.host for entrance in login_pages if entrance.outage is None}
     # Some applications can act as a provider too.
     responsive_hosts -= {known.host(name) for name in APPLICATIONS}
-    yield from _discover_from_settings(client, known, responsive_hosts) or _discover_from_root_urls(
-        client, responsive_hosts
-    )
+    facts = _discover_from_settings(client, known, responsive_hosts)
+    yield from facts or _discover_from_root_urls(client, responsive_hosts)
 
 
 def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Iterator[Fact]:
@@ -73,21 +69,16 @@ def _discover_from_redirects(client: Stranger, sso_pages: list[Entrance]) -> Ite
 
 
 def _discover_from_settings(client: Stranger, known: DiscoveredCluster, hosts: set[str]) -> list[Fact]:
-    sources = {
-        issuer: setting.source
-        for workload in known.workloads
-        for setting in read_settings(known.cluster, workload)
-        if _PROVIDER_SETTING.search(setting.name)
-        for url in _URL.findall(setting.value)[:1]
-        if host_of(url) in hosts
-        for issuer in issuers.list_parent_urls(strip_query(url))
-    }
-    issuer_by_url = _fetch_issuers(client, list(sources)[:_MAX_ISSUERS])
-    return [
-        *pick_first_candidate(
-            "sign_in.issuer", ((issuer, sources[url]) for url, issuer in issuer_by_url.items())
-        )
-    ]
+    source_by_url: dict[str, str] = {}
+    for workload in known.workloads:
+        for setting in read_settings(known.cluster, workload):
+            url_match = _PROVIDER_SETTING.search(setting.name) and _URL.search(setting.value)
+            if url_match and host_of(url_match[0]) in hosts:
+                for url in issuers.list_parent_urls(strip_query(url_match[0])):
+                    source_by_url[url] = setting.source
+    issuer_by_url = _fetch_issuers(client, list(source_by_url)[:_MAX_ISSUERS])
+    candidates = [(issuer, source_by_url[url]) for url, issuer in issuer_by_url.items()]
+    return list(pick_first_candidate("sign_in.issuer", candidates))
 
 
 def _discover_from_root_urls(client: Stranger, hosts: set[str]) -> list[Fact]:
