@@ -126,24 +126,20 @@ class RootCauseMatcher:
         if not scenario.verdict.red:
             return ()
         evidence = self._get_evidence(scenario)
-        breadths = {slug: issue.breadth(evidence.scenario) for slug, issue in self._issues_by_slug.items()}
         # An issue that applies to every scenario counts only if an outage could explain the failure.
         breadth_limit = (
             BREADTH_NO_MATCH if _may_follow_from_an_outage(scenario, evidence) else BREADTH_ANY_SCENARIO
         )
-        matching_slugs = [
-            slug
-            for slug, issue in self._issues_by_slug.items()
-            if breadths[slug] < breadth_limit and issue.matches(evidence)
-        ]
-        breadths |= {
-            slug: -1 for slug in matching_slugs if _is_underlying(self._issues_by_slug[slug], evidence)
-        }
-        closest = min((breadths[slug] for slug in matching_slugs), default=BREADTH_NO_MATCH)
-        is_ambiguous = (
-            closest >= BREADTH_CATEGORY and sum(breadths[slug] == closest for slug in matching_slugs) > 1
-        )
-        return () if is_ambiguous else tuple(sorted(matching_slugs, key=breadths.__getitem__))
+        ranks: dict[str, int] = {}
+        for slug, issue in self._issues_by_slug.items():
+            breadth = issue.breadth(evidence.scenario)
+            if breadth < breadth_limit and issue.matches(evidence):
+                ranks[slug] = -1 if _is_underlying(issue, evidence) else breadth
+        best_rank = min(ranks.values(), default=BREADTH_NO_MATCH)
+        is_tied = list(ranks.values()).count(best_rank) > 1
+        if is_tied and best_rank >= BREADTH_CATEGORY:
+            return ()
+        return tuple(sorted(ranks, key=lambda slug: ranks[slug]))
 
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
         """Return findings for the most specific of the known issues in `slugs`.
@@ -158,8 +154,10 @@ class RootCauseMatcher:
             return []
         breadth = matching[0].breadth(evidence.scenario)
         closest = [issue for issue in matching if issue.breadth(evidence.scenario) == breadth]
+        if _is_underlying(closest[0], evidence):
+            closest = closest[:1]
         by_subject: dict[Ref, Finding] = {}
-        for issue in closest[:1] if _is_underlying(closest[0], evidence) else closest:
+        for issue in closest:
             prevents_observation = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
             is_linked_to_scenario = (
                 breadth < BREADTH_CATEGORY or prevents_observation or issue.slug == self.root(scenario)
@@ -181,9 +179,8 @@ class RootCauseMatcher:
         """
         failed_steps = [step for step in scenario.steps if step.error]
         evidence = self._get_evidence(scenario)
-        if failed_steps and not _has_unreachable_target(
-            replace(evidence, observed=_collect_step_facts(failed_steps))
-        ):
+        failure_evidence = replace(evidence, observed=_collect_step_facts(failed_steps))
+        if failed_steps and not _has_unreachable_target(failure_evidence):
             return ""
         texts = json.dumps([evidence.observed, [step.error for step in failed_steps]], ensure_ascii=False)
         provider_host = _get_provider_host(evidence) if evidence.scenario.matches(_LOGIN_FEATURES) else ""
@@ -261,11 +258,10 @@ def build_evidence(scenario: Scenario, snapshots: Mapping[type, object]) -> Evid
 
 
 def _collect_step_facts(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
-    step_facts = (
-        fact
-        for step in steps
-        for fact in (*(observation.fact for observation in step.observations), step.fact)
-    )
+    step_facts: list[facts.JSON] = []
+    for step in steps:
+        step_facts += [observation.fact for observation in step.observations]
+        step_facts.append(step.fact)
     return tuple(fact for fact in step_facts if fact is not None)
 
 

@@ -93,11 +93,9 @@ def _encode_container(value: object, depth: int) -> JSON:
     if isinstance(value, Mapping):
         pairs = cast("Mapping[object, object]", value).items()
         encoded = {_encode_key(key): encode(child, depth) for key, child in pairs}
-        return (
-            {_TYPE: "dict", _FIELDS: {"items": list(map(list, encoded.items()))}}
-            if _is_typed(encoded)
-            else encoded
-        )
+        if _is_typed(encoded):  # escape a mapping that would be decoded as a typed value
+            encoded = {_TYPE: "dict", _FIELDS: {"items": [list(pair) for pair in encoded.items()]}}
+        return encoded
     if isinstance(value, AbstractSet):
         elements = [encode(element, depth) for element in cast("AbstractSet[object]", value)]
         return sorted(elements, key=lambda element: json.dumps(element, sort_keys=True))
@@ -108,10 +106,9 @@ def _encode_container(value: object, depth: int) -> JSON:
 
 def _tag_with_type(kind: type, fields: Mapping[str, JSON]) -> JSON:
     module, name = former.stored(kind.__module__), kind.__qualname__
-    return {
-        _TYPE: f"{module}.{_STORED_CLASS_NAMES.get(name, name) if module.startswith('diagnosis.') else name}",
-        _FIELDS: fields,
-    }
+    if module.startswith("diagnosis."):
+        name = _STORED_CLASS_NAMES.get(name, name)
+    return {_TYPE: f"{module}.{name}", _FIELDS: fields}
 
 
 def _encode_fields(value: Any, depth: int) -> Iterator[tuple[str, JSON]]:
@@ -166,11 +163,8 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         if issubclass(kind, CannotObserve):
             return kind(*(fields[field_name] for field_name in _CANNOT_OBSERVE_FIELDS))
         if issubclass(kind, Finding):
-            return cause_to_finding(
-                _get_adapter(Cause).validate_python(
-                    _convert_legacy_defect(fields) if name == _LEGACY_FINDING_TYPE_NAME else fields
-                )
-            )
+            cause_fields = _convert_legacy_defect(fields) if name == _LEGACY_FINDING_TYPE_NAME else fields
+            return cause_to_finding(_get_adapter(Cause).validate_python(cause_fields))
         if issubclass(kind, Ref | Evidence):
             return cast("Any", kind)(**fields)
         return _get_adapter(cast("Any", kind)).validate_python(fields)

@@ -19,7 +19,9 @@ from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Violation
 
 T = TypeVar("T")
-# Results of `KnownIssue.breadth`: a pattern matches a category of features, matches every scenario, or does not match.
+# The results of `KnownIssue.breadth`: how much a pattern selects.
+_BREADTH_SCENARIO = 0
+_BREADTH_FEATURE = 1
 BREADTH_CATEGORY = 2
 BREADTH_ANY_SCENARIO = 3
 BREADTH_NO_MATCH = 4
@@ -190,9 +192,9 @@ class KnownIssue:
     def findings(self, evidence: Evidence, settings: Mapping[str, str]) -> tuple[ObjectFinding, ...]:
         """Return one finding per affected object. `settings` maps inventory keys to their values."""
         pattern = fill_template(self.object, settings)
-        values_by_name = {_format_object_name(pattern, value): value for value in self.finds(evidence)} or {
-            pattern.strip(" *"): ""
-        }
+        values_by_name = {_format_object_name(pattern, value): value for value in self.finds(evidence)}
+        if not values_by_name:
+            values_by_name[pattern.strip(" *")] = ""
         message = self.format_message(self.describes(evidence) if self.describes else "")
         return tuple(
             ObjectFinding(
@@ -236,11 +238,7 @@ class KnownIssue:
         return self.breadth(scenario) < BREADTH_NO_MATCH
 
     def breadth(self, scenario: Name) -> int:
-        """Return how specifically `about` matches a scenario; lower is more specific.
-
-        The result is 0 for its ID, 1 for its feature, `BREADTH_CATEGORY` for its category, `BREADTH_ANY_SCENARIO` for
-        "*", and `BREADTH_NO_MATCH` for no match.
-        """
+        """Return how specifically `about` matches a scenario, from 0 for its ID up to `BREADTH_NO_MATCH`."""
         return min(
             (_rank_pattern(pattern) for pattern in self.about if scenario.matches(pattern)),
             default=BREADTH_NO_MATCH,
@@ -279,21 +277,20 @@ def _get_default_value(key: str) -> str:
 
 
 def _format_object_name(pattern: str, resource: object) -> str:
-    name = "/".join(
-        filter(None, (getattr(resource, "namespace", ""), str(getattr(resource, "name", resource))))
-    )
-    return f"{getattr(resource, 'kind', '')} {name}".strip() if pattern == "*" else pattern.replace("*", name)
+    parts = (getattr(resource, "namespace", ""), str(getattr(resource, "name", resource)))
+    name = "/".join(part for part in parts if part)
+    if pattern == OBJECT_PLACEHOLDER:
+        return f"{getattr(resource, 'kind', '')} {name}".strip()
+    return pattern.replace(OBJECT_PLACEHOLDER, name)
 
 
 def _rank_pattern(pattern: str) -> int:
     selector = pattern.partition("[")[0]
-    return (
-        BREADTH_ANY_SCENARIO
-        if selector == "*"
-        else BREADTH_CATEGORY
-        if selector.endswith("*")
-        else int("/" in selector)
-    )
+    if selector == "*":
+        return BREADTH_ANY_SCENARIO
+    if selector.endswith("*"):
+        return BREADTH_CATEGORY
+    return _BREADTH_FEATURE if "/" in selector else _BREADTH_SCENARIO
 
 
 KnownIssues = tuple[KnownIssue, ...]

@@ -54,13 +54,10 @@ class Signature:
         """Return whether the cause, or an object that fails because of it, matches this signature."""
         if self.down:
             return any(link.ready == 0 and self._matches_object(link.subject) for link in cause.path)
+        is_own_object = self._matches_object(cause.object)
         if self.says:
-            return self._matches_object(cause.object) and any(
-                fragment in cause.message for fragment in self.says
-            )
-        matches_directly = self._matches_object(cause.object) and self._matches_reason(
-            cause.rule, cause.reason
-        )
+            return is_own_object and any(fragment in cause.message for fragment in self.says)
+        matches_directly = is_own_object and self._matches_reason(cause.rule, cause.reason)
         return matches_directly or any(map(self._matches_link, cause.path))
 
     def _matches_link(self, link: Link) -> bool:

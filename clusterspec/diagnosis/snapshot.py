@@ -202,13 +202,12 @@ def _collect_snapshots(
     timeout_seconds: float = SNAPSHOT_TIMEOUT_SECONDS,
 ) -> Mapping[str, Any]:
     timed_out = Unavailable(f"{_TIMEOUT_PREFIX} {timeout_seconds:g} s")
-    defaults = {
-        (category, name): timed_out for category, (_, collectors) in categories.items() for name in collectors
-    }
-    collected: dict[tuple[str, str], object] = {**defaults}
+    collected: dict[tuple[str, str], object] = {}
     pending: queue.SimpleQueue[tuple[tuple[str, str], Collector]] = queue.SimpleQueue()
-    for category, name in defaults:
-        pending.put(((category, name), categories[category][1][name]))
+    for category, (_, collectors) in categories.items():
+        for name, collector in collectors.items():
+            collected[category, name] = timed_out  # until a worker stores the result
+            pending.put(((category, name), collector))
 
     def work() -> None:
         with contextlib.suppress(queue.Empty):

@@ -114,12 +114,9 @@ def _api_reports_etcd_failed(snapshot: Observations) -> bool:
 def _find_single_lost_member(evidence: Evidence) -> list[str]:
     """Return the only unreachable etcd member, provided that its node is Ready and the API responds at its VIP."""
     snapshot, node_snapshot = evidence.snapshot(Observations), evidence.snapshot(nodes.Observations)
-    if (
-        snapshot is None
-        or node_snapshot is None
-        or not snapshot.answers
-        or not _can_reach_any_member(snapshot)
-    ):
+    if snapshot is None or node_snapshot is None:
+        return []
+    if not snapshot.answers or not _can_reach_any_member(snapshot):
         return []
     ready = {
         node.name for node in value_or(node_snapshot.nodes, ()) if nodes.get_ready_status(node) == nodes.READY

@@ -47,14 +47,11 @@ def is_transfer_intercepted(snapshot: Observations) -> bool:
 def may_drop_large_packets(evidence: Evidence) -> bool:
     """Return whether the tailnet MTU on the VPS exceeds 1280 bytes, or the PowerDNS pod has MTU probing disabled."""
     snapshot, vps_snapshot = evidence.snapshot(Observations), evidence.snapshot(public_path.Observations)
-    route = value_or(vps_snapshot.route, None) if vps_snapshot else None
-    in_tailnet = (
-        vps_snapshot is not None
-        and isinstance(route, NetworkPath)
-        and route.source == value_or(vps_snapshot.tailnet, "")
-    )
-    is_probing_disabled = snapshot is not None and value_or(snapshot.probing, "1") != "1"
-    return is_probing_disabled or (in_tailnet and isinstance(route, NetworkPath) and route.mtu > TAILNET_MTU)
+    if snapshot is not None and value_or(snapshot.probing, "1") != "1":
+        return True
+    if vps_snapshot is None or not isinstance(route := vps_snapshot.route, NetworkPath):
+        return False
+    return route.source == value_or(vps_snapshot.tailnet, "") and route.mtu > TAILNET_MTU
 
 
 def has_local_traffic_policy(snapshot: Observations) -> bool:

@@ -50,21 +50,19 @@ def _find_edited_tls_secrets(evidence: Evidence) -> list[_IssuedSecret]:
 
 def _find_sources_on_wrong_branch(snapshot: Observations) -> list[Source]:
     """Return the sources whose branch is missing, and the platform's source if it follows an unexpected branch."""
-    gitops_settings = value_or(snapshot.planned, None)
-    platform_source = (
-        gitops_settings
-        and gitops_settings.branch
-        and ("GitRepository", gitops_settings.namespace, gitops_settings.source)
-    )
+    expected = value_or(snapshot.planned, None)
+
+    def follows_unexpected_branch(source: Source) -> bool:
+        if expected is None or not expected.branch or source.kind != "GitRepository":
+            return False
+        is_platform_source = source.namespace == expected.namespace and source.name == expected.source
+        return is_platform_source and source.branch != expected.branch
+
+    sources = value_or(snapshot.sources, ())
     return [
         source
-        for source in value_or(snapshot.sources, ())
-        if source.trouble == troubles.NO_BRANCH
-        or (
-            gitops_settings
-            and (source.kind, source.namespace, source.name) == platform_source
-            and source.branch != gitops_settings.branch
-        )
+        for source in sources
+        if source.trouble == troubles.NO_BRANCH or follows_unexpected_branch(source)
     ]
 
 

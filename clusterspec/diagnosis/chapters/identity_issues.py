@@ -108,10 +108,10 @@ def _find_rejected_redirect_uris(evidence: Evidence) -> list[str]:
         for name, login in logins
         if isinstance(login.arrived, Denied) and login.arrived.why == REASON_REDIRECT_URI
     ]
-    scenario_saw_rejection = evidence.scenario.id != _ALTERED_URI_SCENARIO and any(
-        denial.why == REASON_REDIRECT_URI for denial in evidence.facts(Denied)
-    )
-    return rejected_parties or [evidence.scenario.row.lower()] * scenario_saw_rejection
+    if rejected_parties or evidence.scenario.id == _ALTERED_URI_SCENARIO:
+        return rejected_parties
+    scenario_saw_rejection = any(denial.why == REASON_REDIRECT_URI for denial in evidence.facts(Denied))
+    return [evidence.scenario.row.lower()] if scenario_saw_rejection else []
 
 
 def _find_rejected_clients(snapshot: Observations) -> list[str]:

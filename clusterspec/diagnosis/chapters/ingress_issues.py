@@ -25,10 +25,8 @@ def _lacks_default_class(evidence: Evidence) -> bool:
 
 def _find_missing_tls_secrets(evidence: Evidence) -> dict[str, str]:
     """Return, for each host, the TLS Secret that is missing and that no Certificate will create."""
-    snapshot, certificate_snapshot = (
-        evidence.snapshot(Observations),
-        evidence.snapshot(certificates.Observations),
-    )
+    snapshot = evidence.snapshot(Observations)
+    certificate_snapshot = evidence.snapshot(certificates.Observations)
     resources = value_or(certificate_snapshot.certificates, ()) if certificate_snapshot else ()
     # Also match by host, because fields named "secret" are redacted in the evidence. A Certificate whose Secret is
     # missing is not Ready.

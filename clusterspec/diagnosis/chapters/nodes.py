@@ -84,24 +84,16 @@ class Observations:
     def pairs(self) -> tuple[tuple[Planned, Node], ...]:
         """Each inventory node that exists in the cluster, paired with its Node object."""
         plan = value_or(self.plan, None)
-        nodes_by_name = {cluster_node.name: cluster_node for cluster_node in value_or(self.nodes, ())}
-        return (
-            tuple(
-                (planned_node, nodes_by_name[planned_node.name])
-                for planned_node in plan.nodes
-                if planned_node.name in nodes_by_name
-            )
-            if plan
-            else ()
-        )
+        if plan is None:
+            return ()
+        actual = {cluster_node.name: cluster_node for cluster_node in value_or(self.nodes, ())}
+        return tuple((planned, actual[planned.name]) for planned in plan.nodes if planned.name in actual)
 
     @property
     def complete(self) -> bool:
         """Whether the cluster has exactly the nodes in the inventory."""
-        plan, names = (
-            value_or(self.plan, None),
-            {cluster_node.name for cluster_node in value_or(self.nodes, ())},
-        )
+        plan = value_or(self.plan, None)
+        names = {cluster_node.name for cluster_node in value_or(self.nodes, ())}
         return plan is not None and names == {planned_node.name for planned_node in plan.nodes}
 
     @property

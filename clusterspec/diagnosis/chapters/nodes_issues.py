@@ -133,12 +133,14 @@ def _find_role_mismatches(snapshot: Observations) -> list[str]:
     """Return the nodes whose role or taints differ from the inventory, provided that all nodes are Ready."""
     if _find_unready_nodes(snapshot):
         return []  # a NotReady node has other taints
-    nodes = ((node, planned.role == CONTROLPLANE) for planned, node in snapshot.pairs)
-    return [
-        node.name
-        for node, is_control_plane in nodes
-        if {CONTROL_PLANE_ROLE in node.roles, bool({*node.taints} - TRANSIENT_TAINTS)} != {is_control_plane}
-    ]
+    mismatches: list[str] = []
+    for planned, node in snapshot.pairs:
+        is_control_plane = planned.role == CONTROLPLANE
+        has_role = CONTROL_PLANE_ROLE in node.roles
+        has_lasting_taint = not TRANSIENT_TAINTS.issuperset(node.taints)
+        if has_role != is_control_plane or has_lasting_taint != is_control_plane:
+            mismatches.append(node.name)
+    return mismatches
 
 
 def _find_cordoned_nodes(snapshot: Observations) -> list[str]:
@@ -188,11 +190,9 @@ def _find_unexpected_sysctls(evidence: Evidence) -> list[str]:
 def _find_restarted_services(evidence: Evidence) -> list[NodeService]:
     """Return the node services that were restarted, provided that all services are healthy now."""
     services = evidence.facts(NodeService)
-    return (
-        [service for service in services if service.restarts]
-        if all(service.well for service in services)
-        else []
-    )
+    if not all(service.well for service in services):
+        return []
+    return [service for service in services if service.restarts]
 
 
 def _find_nodes_under_pressure(snapshot: Observations) -> list[str]:

@@ -53,17 +53,13 @@ def _find_nodes_without_fallback(snapshot: Observations) -> list[str]:
 
 def _find_overdue_backups(snapshot: Observations) -> list[str]:
     """Return "etcd", "vault" or both if their backup CronJob is missing, suspended or overdue."""
-    now, jobs = value_or(snapshot.at, None), value_or(snapshot.jobs, {}).items()
+    now = value_or(snapshot.at, None)
+    if now is None:
+        return []
     return [
         name
-        for name, cron_job in jobs
-        if now
-        and (
-            not cron_job
-            or cron_job.suspended
-            or not cron_job.last
-            or now - cron_job.last > _MAX_BACKUP_INTERVAL
-        )
+        for name, job in value_or(snapshot.jobs, {}).items()
+        if not job or job.suspended or not job.last or now - job.last > _MAX_BACKUP_INTERVAL
     ]
 
 
@@ -78,10 +74,10 @@ def _is_schedule_too_infrequent(evidence: Evidence) -> bool:
     """Return whether a CronJob that the scenario observed is not scheduled to run in the next 25 hours."""
     snapshot = evidence.snapshot(Observations)
     now = value_or(snapshot.at, None) if snapshot else None
-    next_runs = [cron_job.next_run(now) for cron_job in evidence.facts(CronJob)] if now else []
-    return now is not None and any(
-        next_run is None or next_run - now > _MAX_BACKUP_INTERVAL for next_run in next_runs
-    )
+    if now is None:
+        return False
+    next_runs = [cron_job.next_run(now) for cron_job in evidence.facts(CronJob)]
+    return any(next_run is None or next_run - now > _MAX_BACKUP_INTERVAL for next_run in next_runs)
 
 
 KNOWN_ISSUES = define_issues(

@@ -40,9 +40,8 @@ def _is_tls_terminated_at_vps(evidence: Evidence) -> bool:
     if path_snapshot is None or snapshot is None:
         return False
     unknown_sni_handshakes = value_or(path_snapshot.unknown_sni, {})
-    if not isinstance(
-        default_handshake := unknown_sni_handshakes.get(VPS), Handshake
-    ) or is_forwarded_to_ingress(unknown_sni_handshakes):
+    default_handshake = unknown_sni_handshakes.get(VPS)
+    if not isinstance(default_handshake, Handshake) or is_forwarded_to_ingress(unknown_sni_handshakes):
         return False
     vps_handshakes = (site.at_vps for site in value_or(snapshot.websites, {}).values() if site.authorities)
     return any(
@@ -71,12 +70,9 @@ def _lacks_tailnet_route(snapshot: Observations) -> bool:
 def _is_tls_broken_at_vps(evidence: Evidence) -> bool:
     """Return whether the VPS accepts connections, but TLS fails there for all websites that work at the VIP."""
     path_snapshot, snapshot = evidence.snapshot(Observations), evidence.snapshot(certificates.Observations)
-    if (
-        path_snapshot is None
-        or snapshot is None
-        or is_port_closed(path_snapshot, PROXY)
-        or _lacks_tailnet_route(path_snapshot)
-    ):
+    if path_snapshot is None or snapshot is None:
+        return False
+    if is_port_closed(path_snapshot, PROXY) or _lacks_tailnet_route(path_snapshot):
         return False
     trusted = [site for site in value_or(snapshot.websites, {}).values() if site.authorities]
     return bool(trusted) and all(isinstance(site.at_vps, Reset | TlsFailed | Truncated) for site in trusted)

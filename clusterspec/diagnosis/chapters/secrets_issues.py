@@ -75,10 +75,8 @@ def _may_have_wrong_key_pair(snapshot: Observations) -> bool:
 
 def _has_extra_key_pair(snapshot: Observations) -> bool:
     """Return whether the cluster has further sealing key pairs besides the pair from layer 00."""
-    pair, keys = (
-        value_or(snapshot.pair, None),
-        {key.certificate.public_key for key in value_or(snapshot.keys, ())},
-    )
+    pair = value_or(snapshot.pair, None)
+    keys = {key.certificate.public_key for key in value_or(snapshot.keys, ())}
     return pair is not None and len(keys) > 1 and pair.certificate.public_key in keys
 
 

@@ -15,14 +15,8 @@ def _find_stuck_rollouts(evidence: Evidence) -> list[object]:
         for rollout in evidence.facts(Rollout)
         if rollout.old and not rollout.paused and not has_rolling_rwo_deployment(evidence)
     ]
-    return [
-        *outdated,
-        *(
-            workload
-            for workload in evidence.facts(Unhealthy)
-            if workload.rolling and workload.ready >= workload.desired
-        ),
-    ]
+    rolling = [workload for workload in evidence.facts(Unhealthy) if workload.rolling]
+    return [*outdated, *(workload for workload in rolling if workload.ready >= workload.desired)]
 
 
 KNOWN_ISSUES = define_issues(
