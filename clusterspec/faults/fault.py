@@ -124,20 +124,12 @@ class Fault:
 
     def must_pass(self, scenario: Name) -> bool:
         """Return whether this scenario must pass."""
-        general_patterns = (
-            ()
-            if self.harmless
-            else (_WORKLOAD_SCENARIO, _LISTENER_SCENARIO, _RISK_SCENARIOS, _WEBSITE_FEATURE)
-        )
-        monitoring_patterns = (
-            (*_MONITORING_FEATURES, *_MONITORING_CANARIES) if self.watched and not self.harmless else ()
-        )
-        return not any(
-            map(
-                scenario.matches,
-                (*self.must_fail, *self.may_fail, *general_patterns, *monitoring_patterns, _HEALTH_FEATURE),
-            )
-        )
+        exempt_patterns = [*self.must_fail, *self.may_fail, _HEALTH_FEATURE]
+        if not self.harmless:
+            exempt_patterns += [_WORKLOAD_SCENARIO, _LISTENER_SCENARIO, _RISK_SCENARIOS, _WEBSITE_FEATURE]
+            if self.watched:
+                exempt_patterns += [*_MONITORING_FEATURES, *_MONITORING_CANARIES]
+        return not any(scenario.matches(pattern) for pattern in exempt_patterns)
 
 
 def _is_id(pattern: str) -> bool:

@@ -373,10 +373,8 @@ def detect_waiting_container(namespace: str, reason: str) -> Gate[Target]:
     """Detect that a container in a namespace is waiting with the given reason."""
 
     def observe(target: Target) -> bool:
-        containers, expected = (
-            identity.list_waiting_pods(context.build_context(target)),
-            (expand_text(target, namespace), reason),
-        )
+        containers = identity.list_waiting_pods(context.build_context(target))
+        expected = (expand_text(target, namespace), reason)
         return any((container.namespace, container.reason) == expected for container in containers)
 
     return _make_gate(f"a container is waiting with reason {reason}", observe)

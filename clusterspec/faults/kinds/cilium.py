@@ -80,10 +80,8 @@ class AgentConfigured(Change):
         return self.value
 
     def _write(self, target: Target, place: str, value: object) -> None:
-        collection, name = (
-            expand_text(target, f"{CILIUM_API_PATH}/namespaces/{NAMESPACE}/ciliumnodeconfigs"),
-            f"{place}-{self.key}",
-        )
+        collection = expand_text(target, f"{CILIUM_API_PATH}/namespaces/{NAMESPACE}/ciliumnodeconfigs")
+        name = f"{place}-{self.key}"
         if value == self.value:
             spec = {
                 "nodeSelector": {"matchLabels": {"kubernetes.io/hostname": place}},
@@ -94,13 +92,8 @@ class AgentConfigured(Change):
         else:
             send_write_request(target, "DELETE", f"{collection}/{name}", None, fine=(NOT_FOUND,))
         if self._read(target, place) != value and (old_pod := (get_agents(target).pods() or {}).get(place)):
-            send_write_request(
-                target,
-                "DELETE",
-                f"/api/v1/namespaces/{old_pod.namespace}/pods/{old_pod.name}",
-                None,
-                fine=(NOT_FOUND,),
-            )
+            pod_path = f"/api/v1/namespaces/{old_pod.namespace}/pods/{old_pod.name}"
+            send_write_request(target, "DELETE", pod_path, None, fine=(NOT_FOUND,))
         eventually(
             lambda: self._find_ready_agent(target, place),
             bool,
@@ -141,10 +134,6 @@ class EndpointRemoved(FaultKind):
         pass
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
-        return (
-            get_object(
-                target,
-                f"{CILIUM_API_PATH}/namespaces/{expand_text(target, self.namespace)}/ciliumendpoints/{self.pod}",
-            )
-            is None
-        )
+        namespace = expand_text(target, self.namespace)
+        path = f"{CILIUM_API_PATH}/namespaces/{namespace}/ciliumendpoints/{self.pod}"
+        return get_object(target, path) is None

@@ -66,9 +66,8 @@ class NetworkChanged(Change):
     def _read(self, target: Target, place: str) -> Any:
         host, setting_type, *arguments = place.split()
         if setting_type == "address":
-            return f" {arguments[0]} " in target_access.run_in_netns(
-                target, host, "ip", "-4", "-oneline", "address"
-            )
+            addresses = target_access.run_in_netns(target, host, "ip", "-4", "-oneline", "address")
+            return f" {arguments[0]} " in addresses
         if setting_type in _ROUTING_RULE_ACTIONS:
             rules = target_access.run_in_netns(target, host, "ip", "rule").splitlines()
             return any(line.startswith(f"{_PRIORITY}:") and arguments[0] in line for line in rules)
@@ -80,11 +79,8 @@ class NetworkChanged(Change):
             )
             return next(map(_format_route, json.loads(output or "[]")), None)
         if setting_type == "mtu":
-            return int(
-                json.loads(
-                    target_access.run_in_netns(target, host, "ip", "-json", "link", "show", *arguments)
-                )[0]["mtu"]
-            )
+            output = target_access.run_in_netns(target, host, "ip", "-json", "link", "show", *arguments)
+            return int(json.loads(output)[0]["mtu"])
         return target_access.run_in_netns(target, host, "sysctl", "-n", *arguments).strip()
 
     def _write(self, target: Target, place: str, value: Any) -> None:
@@ -99,11 +95,8 @@ class NetworkChanged(Change):
         elif setting_type == "iptables":
             argv = _build_iptables_command("-I" if value else "-D", arguments)
         elif setting_type == "route":
-            argv = [
-                "ip",
-                "route",
-                *(("replace", *arguments, *value.split()) if value else ("del", *arguments)),
-            ]
+            change = ("replace", *arguments, *value.split()) if value else ("del", *arguments)
+            argv = ["ip", "route", *change]
         elif setting_type == "mtu":
             argv = ["ip", "link", "set", "dev", *arguments, "mtu", str(value)]
         else:

@@ -51,14 +51,10 @@ def resolve_patch(target: Target, current: Any, patch: Any) -> Any:
     if isinstance(patch, Also):
         additions = expand_json(target, patch.elements)
         names = {element["name"] for element in additions if _is_object(element)}
-        return [
-            *(
-                element
-                for element in current or ()
-                if not _is_object(element) or element["name"] not in names
-            ),
-            *additions,
+        kept = [
+            element for element in current or () if not _is_object(element) or element["name"] not in names
         ]
+        return [*kept, *additions]
     if not _is_object(patch):
         return expand_json(target, patch)
     if EACH_ELEMENT in patch:
@@ -82,11 +78,8 @@ def invert_patch(current: Mapping[str, Any], patch: Mapping[str, Any]) -> Json:
     undo: Json = {}
     for key, new_value in patch.items():
         old_value = current.get(key)
-        undo[key] = (
-            invert_patch(old_value, new_value)
-            if _is_object(old_value) and _is_object(new_value)
-            else old_value
-        )
+        is_nested = _is_object(old_value) and _is_object(new_value)
+        undo[key] = invert_patch(current[key], new_value) if is_nested else old_value
     return undo
 
 

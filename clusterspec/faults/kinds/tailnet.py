@@ -118,9 +118,8 @@ class _InTailnet(FaultKind):
         if peer is None:
             raise LookupError("the VPS sees no Tailscale subnet router")
         standbys = [name for name in survey.plan.routers if name != peer.name]
-        return {ACTIVE_ROUTER: [peer.name], STANDBY_ROUTER: standbys[-1:], ALL_STANDBY_ROUTERS: standbys}[
-            self.on
-        ]
+        routers = {ACTIVE_ROUTER: [peer.name], STANDBY_ROUTER: standbys[-1:], ALL_STANDBY_ROUTERS: standbys}
+        return routers[self.on]
 
 
 @dataclass(frozen=True, slots=True)
@@ -273,9 +272,8 @@ class JoinedAgain(_InTailnet):
         files.delete_backup(self._get_state_file(target, place))
 
     def _is_reverted(self, target: Target, place: str, saved: str) -> bool:
-        return [(member.id, member.online) for member in _list_members(target) if member.name == place] == [
-            (saved, True)
-        ]
+        members = [(member.id, member.online) for member in _list_members(target) if member.name == place]
+        return members == [(saved, True)]
 
     def _list_duplicates(self, target: Target, host: str, node_id: str) -> list[Member]:
         return [member for member in _list_members(target) if member.name == host and member.id != node_id]
@@ -284,10 +282,8 @@ class JoinedAgain(_InTailnet):
         return target_access.require_lab(target).root(host) / clients.STATE.lstrip("/")
 
     def _edit_state_while_stopped(self, target: Target, host: str, change: Callable[[Path], object]) -> None:
-        machine, service = (
-            control.machine_vantage(target_access.require_lab(target), host),
-            f"/run/service/{clients.PROGRAM}",
-        )
+        machine = control.machine_vantage(target_access.require_lab(target), host)
+        service = f"/run/service/{clients.PROGRAM}"
         machine.run(["s6-svc", "-wd", "-d", service])
         try:
             change(self._get_state_file(target, host))

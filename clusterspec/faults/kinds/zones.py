@@ -82,10 +82,8 @@ class ZoneChanged(Change):
     def _alter(self, target: Target, _place: str, saved: Json) -> Json:
         values = saved["values"] if self.changes else [expand_text(target, value) for value in self.values]
         for pattern, replacement in self.changes:
-            expanded_pattern, expanded_replacement = (
-                expand_text(target, pattern, escaped=True),
-                expand_text(target, replacement),
-            )
+            expanded_pattern = expand_text(target, pattern, escaped=True)
+            expanded_replacement = expand_text(target, replacement)
             values = [re.sub(expanded_pattern, expanded_replacement, value) for value in values]
         return {**saved, "values": values}
 
@@ -125,10 +123,9 @@ class ZoneChanged(Change):
 
     def _same(self, first: Json, second: Json) -> bool:
         """Return whether two states of the property have the same values, ignoring the SOA serial."""
-        values = (first["values"], second["values"])
-        left, right = (
-            (map(_strip_serial, soa_values) for soa_values in values) if _is_soa(self.what) else values
-        )
+        left, right = first["values"], second["values"]
+        if _is_soa(self.what):
+            left, right = map(_strip_serial, left), map(_strip_serial, right)
         return list(left) == list(right)
 
 
