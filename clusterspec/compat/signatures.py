@@ -62,21 +62,14 @@ def accept_signatures(function: Any, entries: Sequence[str], load_target: Callab
         return signatures
 
     def call(*args: Any, **kwargs: Any) -> Any:
-        present, *former = list_signatures()
-        positional = present.parameters[: len(args)]
-        if function.__name__ == "__init__" and all(
-            old.parameters[: len(args)] == positional for old in former
-        ):
+        current, *former = list_signatures()
+        positional = current.parameters[: len(args)]
+        has_same_positions = all(old.parameters[: len(args)] == positional for old in former)
+        if function.__name__ == "__init__" and has_same_positions:
             return function(*args, **kwargs)
         renamed = {rename(keyword): value for keyword, value in kwargs.items()}
-        present_arguments = present.bind(args, renamed)
-        best_score = -1 if present_arguments is None else _count_recognized(present_arguments, rename)
-        best = None
-        for signature in former:
-            arguments = signature.bind(args, renamed)
-            if arguments is not None and (score := _count_recognized(arguments, rename)) > best_score:
-                best_score, best = score, (signature, arguments)
-        if best is None:
+        best = _choose_signature([current, *former], args, renamed, rename)
+        if best is None or best[0] is current:
             return function(*args, **kwargs)
         signature, arguments = best
         if signature.implementation:
@@ -86,6 +79,18 @@ def accept_signatures(function: Any, entries: Sequence[str], load_target: Callab
     wrapper = keywords.copy_interface(function, call)
     wrapper.former_signatures = entries
     return wrapper
+
+
+def _choose_signature(
+    signatures: list[_Signature], args: Sequence[Any], kwargs: Mapping[str, Any], rename: Callable[[str], str]
+) -> tuple[_Signature, dict[str, Any]] | None:
+    """Return the first fitting signature with the most recognized arguments, and those arguments by name."""
+    best_score, best = -1, None
+    for signature in signatures:
+        arguments = signature.bind(args, kwargs)
+        if arguments is not None and (score := _count_recognized(arguments, rename)) > best_score:
+            best_score, best = score, (signature, arguments)
+    return best
 
 
 def _read_signature(function: Any) -> _Signature:

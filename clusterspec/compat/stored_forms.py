@@ -12,22 +12,19 @@ from clusterspec.reports.causes import cause_to_finding, hop_to_link
 from clusterspec.reports.model import Cause, Hop
 
 
-def _typed(value: Any) -> Any:
-    """Convert a `Cause` to a `Finding` and a `Hop` to a `Link`. Return other values unchanged."""
-    return (
-        cause_to_finding(value)
-        if isinstance(value, Cause)
-        else hop_to_link(value)
-        if isinstance(value, Hop)
-        else value
-    )
+def _convert_record(value: Any) -> Any:
+    if isinstance(value, Cause):
+        return cause_to_finding(value)
+    if isinstance(value, Hop):
+        return hop_to_link(value)
+    return value
 
 
 def in_a_trace(initialise: Callable[..., None]) -> Callable[..., None]:
     """Wrap `Trace.__init__` to accept stored hops and a stored cause."""
 
     def accept(self: Any, hops: Any, cause: Any = None, *given: Any, **named: Any) -> None:
-        initialise(self, tuple(map(_typed, hops)), _typed(cause), *given, **named)
+        initialise(self, tuple(map(_convert_record, hops)), _convert_record(cause), *given, **named)
 
     return accept
 
@@ -36,6 +33,6 @@ def among_results(of: Callable[..., Any]) -> Any:
     """Wrap `Outcome.of` to accept stored causes among its results."""
 
     def accept(results: Any) -> Any:
-        return of(map(_typed, results))
+        return of(map(_convert_record, results))
 
     return staticmethod(accept)
