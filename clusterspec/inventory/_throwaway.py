@@ -87,19 +87,8 @@ class Throwaway(Table):
 def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:
     if throwaway is None:
         return
-    commands = {"create": throwaway.create, "delete": throwaway.delete}
-    for key, command in commands.items() if any(commands.values()) else ():
-        if not any(NAME_PLACEHOLDER in word for word in command or ()):
-            yield Mistake(
-                f"throwaway.{key}",
-                f"a command without {NAME_PLACEHOLDER}" if command else "nothing",
-                f"a command with {NAME_PLACEHOLDER}, so that it affects only the cluster of this run",
-            )
-    for key in ("image", "kind_config", "egress") if throwaway.create else ():
-        if getattr(throwaway, key):
-            yield Mistake(
-                f"throwaway.{key}", "a value", "nothing: it applies to kind, which `create` replaces"
-            )
+    if throwaway.create or throwaway.delete:
+        yield from _check_commands(throwaway)
     for name in (name for name in throwaway.accept if "*" in name):
         yield Mistake("throwaway.accept", f'"{name}"', "the full name of one object, without *")
     for name in (name for name in throwaway.accept if name in throwaway.skip):
@@ -109,6 +98,18 @@ def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:
             "throwaway.environment", f'"{name}"', "another variable: the commands get a private one"
         )
     yield from _check_patches(throwaway.patches)
+
+
+def _check_commands(throwaway: Throwaway) -> Iterator[Mistake]:
+    for key, command in (("create", throwaway.create), ("delete", throwaway.delete)):
+        if not any(NAME_PLACEHOLDER in word for word in command or ()):
+            actual = f"a command without {NAME_PLACEHOLDER}" if command else "nothing"
+            allowed = f"a command with {NAME_PLACEHOLDER}, so that it affects only the cluster of this run"
+            yield Mistake(f"throwaway.{key}", actual, allowed)
+    for key in ("image", "kind_config", "egress"):
+        if throwaway.create and getattr(throwaway, key):
+            allowed = "nothing: it applies to kind, which `create` replaces"
+            yield Mistake(f"throwaway.{key}", "a value", allowed)
 
 
 def _check_patches(patches: tuple[ThrowawayPatch, ...]) -> Iterator[Mistake]:

@@ -53,15 +53,12 @@ def _check_control_plane_size(cluster: Cluster, nodes: tuple[Node, ...], node: N
 
 
 def _check_service_hosts(cluster: Cluster, services: Mapping[str, Service]) -> Iterator[Mistake]:
+    if not cluster.domain:
+        return
     for name, service in services.items():
-        if (
-            cluster.domain
-            and service.host is not None
-            and not f".{service.host}".endswith(f".{cluster.domain}")
-        ):
-            yield Mistake(
-                f"services.{name}.host", f'"{service.host}"', f'"{cluster.domain}" or a name under it'
-            )
+        if service.host is not None and not f".{service.host}".endswith(f".{cluster.domain}"):
+            allowed = f'"{cluster.domain}" or a name under it'
+            yield Mistake(f"services.{name}.host", f'"{service.host}"', allowed)
 
 
 def _check_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
@@ -221,9 +218,10 @@ def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credent
     has_access = cluster.kubeconfig is not None or cluster.context is not None
     # The default kubeconfig must not silently replace one that the user forgot to refer to.
     is_forgotten = "kubeconfig" in credentials and cluster.name != UNNAMED
-    for key in ("kubeconfig", "context", "identity", "roadmap") if cluster.provider == "none" else ():
-        if getattr(cluster, key) is not None:
-            yield Mistake(f"cluster.{key}", "a value", 'nothing: the provider "none" has no cluster')
+    if cluster.provider == "none":
+        for key in ("kubeconfig", "context", "identity", "roadmap"):
+            if getattr(cluster, key) is not None:
+                yield Mistake(f"cluster.{key}", "a value", 'nothing: the provider "none" has no cluster')
     if cluster.provider == "existing" and not has_access and is_forgotten:
         yield Mistake(
             "cluster.kubeconfig", "nothing", 'a name from [credentials], which the provider "existing" needs'
@@ -233,10 +231,12 @@ def _check_unused_kubeconfig(cluster: Cluster, credentials: Mapping[str, Credent
 def _check_timeout_names(timeout_settings: Mapping[str, Timeouts], dns: Dns | None) -> Iterator[Mistake]:
     """Reject likely misspellings of timeout names. Lab build steps and custom steps may use other names."""
     defaults = timeouts.defaults(dns)
-    for name in (name for name in defaults if timeout_settings.get(name, defaults[name]) is defaults[name]):
-        for similar_name in difflib.get_close_matches(
-            name, timeout_settings.keys() - {*TIMEOUT_NAMES}, n=1, cutoff=0.75
-        ):
+    unknown_names = timeout_settings.keys() - {*TIMEOUT_NAMES}
+    unset_names = [
+        name for name, default in defaults.items() if timeout_settings.get(name, default) is default
+    ]
+    for name in unset_names:
+        for similar_name in difflib.get_close_matches(name, unknown_names, n=1, cutoff=0.75):
             yield Mistake(
                 f"patience.{similar_name}",
                 f'an unknown key (did you mean "{name}"?)',

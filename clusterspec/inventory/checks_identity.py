@@ -45,12 +45,8 @@ def _check_relying_parties(
         key = f"relying_parties.{name}"
         if name not in applications.NAMES:
             suggestions = difflib.get_close_matches(name, applications.NAMES, n=1)
-            description = (
-                f'an unknown application (did you mean "{suggestions[0]}"?)'
-                if suggestions
-                else "an unknown application"
-            )
-            yield Mistake(key, description, "the name of a folder in applications/")
+            hint = f' (did you mean "{suggestions[0]}"?)' if suggestions else ""
+            yield Mistake(key, f"an unknown application{hint}", "the name of a folder in applications/")
         first_owner = owners.setdefault(party.client_id, key)
         if first_owner != key:
             yield Mistake(
@@ -80,22 +76,18 @@ def _check_sign_in(
     if TEST_ACCOUNT not in credentials and user is None:
         allowed = f"a name from [users], or a user name whose password is the credential {TEST_ACCOUNT}"
         yield Mistake("sign_in.account", f'"{sign_in.account}"', allowed)
-    if (
-        user
-        and provider
-        and provider not in (urlsplit(f"//{host.rpartition('//')[2]}").hostname for host in user.hosts)
-    ):
-        listed_hosts = ", ".join(user.hosts)
-        yield Mistake(
-            f"users.{sign_in.account}.hosts",
-            listed_hosts,
-            f"a list with {provider}, the provider of [sign_in]",
-        )
+    if user and provider and not any(_get_hostname(host) == provider for host in user.hosts):
+        allowed = f"a list with {provider}, the provider of [sign_in]"
+        yield Mistake(f"users.{sign_in.account}.hosts", ", ".join(user.hosts), allowed)
     if not provider:
         allowed = (
             "the provider's issuer, or sign_in.provider: the password of sign_in.account is typed only there"
         )
         yield Mistake("sign_in.issuer", "nothing", allowed)
+
+
+def _get_hostname(host: str) -> str | None:
+    return urlsplit(f"//{host.rpartition('//')[2]}").hostname
 
 
 def _check_lab_provider(cluster: Cluster, identity: Identity | None) -> Iterator[Mistake]:

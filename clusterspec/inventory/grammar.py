@@ -40,19 +40,22 @@ def get_type_adapter(hint: Any) -> TypeAdapter[Any]:
 def get_table_keys(table: type[Any]) -> dict[str, Key]:
     """Return the keys of a table, in the order of their declaration."""
     hints = get_type_hints(table, include_extras=True)
-    return {
-        field.name: Key(
-            hints[field.name], field.default if field.default_factory is REQUIRED else field.default_factory()
-        )
-        for field in dataclasses.fields(table)
-    }
+    keys: dict[str, Key] = {}
+    for field in dataclasses.fields(table):
+        default = field.default if field.default_factory is dataclasses.MISSING else field.default_factory()
+        keys[field.name] = Key(hints[field.name], default)
+    return keys
 
 
 def unwrap_type(hint: Any) -> Any:
     """The type without its annotations and without None."""
     while get_origin(hint) in (Annotated, Union, types.UnionType):
-        hint = next(union_member for union_member in get_args(hint) if union_member is not types.NoneType)
+        hint = _unwrap_once(hint)
     return hint
+
+
+def _unwrap_once(hint: Any) -> Any:
+    return next(argument for argument in get_args(hint) if argument is not types.NoneType)
 
 
 def is_table(hint: Any) -> bool:
@@ -76,18 +79,26 @@ def get_type_at(place: KeyPath) -> Any:
     hint: Any = Inventory
     for step in place:
         bare_type = unwrap_type(hint)
-        hint = (
-            get_table_keys(bare_type)[str(step)].hint
-            if is_table(bare_type)
-            else get_args(bare_type)[-is_named(bare_type)]  # a mapping's value type, or a list's item type
-        )
+        if is_table(bare_type):
+            hint = get_table_keys(bare_type)[str(step)].hint
+        elif is_named(bare_type):
+            _key_type, hint = get_args(bare_type)
+        else:
+            hint = get_args(bare_type)[0]
     return hint
 
 
 def list_keys_at(place: KeyPath) -> list[str]:
     """Return the allowed keys of the table at a path."""
-    bare_type = unwrap_type(get_type_at(place))
-    return list(get_args(get_args(bare_type)[0])) if is_named(bare_type) else list(get_table_keys(bare_type))
+    return _list_keys(unwrap_type(get_type_at(place)))
+
+
+def _list_keys(bare_type: Any) -> list[str]:
+    """Return the keys of a table or mapping. The list is empty for a mapping that accepts any key."""
+    if is_named(bare_type):
+        key_type, _value_type = get_args(bare_type)
+        return list(get_args(key_type))
+    return list(get_table_keys(bare_type))
 
 
 def find_enclosing_item(place: KeyPath) -> KeyPath:
@@ -104,18 +115,14 @@ def _is_collection(place: KeyPath) -> bool:
 def describe(hint: Any) -> str:
     """The allowed values of a type, as the end of the sentence "allowed: …"."""
     if get_origin(hint) is Annotated:
-        descriptions = [
-            annotation.description for annotation in get_args(hint) if isinstance(annotation, FieldInfo)
-        ]
-        return descriptions[-1] or "" if descriptions else describe(get_args(hint)[0])
-    bare_type = unwrap_type(hint)
-    if bare_type is not hint:
-        return describe(
-            next(union_member for union_member in get_args(hint) if union_member is not types.NoneType)
-        )
-    if get_origin(bare_type) is Literal:
-        return " or ".join(f'"{word}"' for word in get_args(bare_type))
-    if is_list(bare_type):
-        return f"a list, each item {describe(get_args(bare_type)[0])}"
-    names = get_args(get_args(bare_type)[0]) if is_named(bare_type) else get_table_keys(bare_type)
+        fields = [annotation for annotation in get_args(hint) if isinstance(annotation, FieldInfo)]
+        if fields:
+            return fields[-1].description or ""
+    if unwrap_type(hint) is not hint:
+        return describe(_unwrap_once(hint))
+    if get_origin(hint) is Literal:
+        return " or ".join(f'"{word}"' for word in get_args(hint))
+    if is_list(hint):
+        return f"a list, each item {describe(get_args(hint)[0])}"
+    names = _list_keys(hint)
     return f"a table with {', '.join(names)}" if names else "a table"

@@ -80,13 +80,8 @@ def _add_default_name(document: dict[str, object]) -> dict[str, object]:
 def describes_cluster(path: Path) -> bool:
     """Return whether a file has more than settings for checks and nightly runs. Raises InventoryErrors."""
     document = _read_toml(path)
-    sections = get_table_keys(Inventory).keys() - {
-        VERSION_KEY,
-        "cluster",
-        "accepted",
-        "nightly",
-        "credentials",
-    }
+    settings_sections = {VERSION_KEY, "cluster", "accepted", "nightly", "credentials"}
+    sections = get_table_keys(Inventory).keys() - settings_sections
     cluster_keys = mapping_or_empty(document, "cluster").keys()
     return bool(sections & document.keys() or cluster_keys - _CHECK_KEYS.keys())
 
@@ -126,9 +121,8 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
     document = _read_toml(path)
     _refuse_newer(document, path)
     cluster_table = mapping_or_empty(document, "cluster")
-    mistakes = find_key_errors(
-        spellings.normalize_section_names(document)[0], Origin(path.absolute().parent, destroyed=True)
-    )
+    fields, _duplicates = spellings.normalize_section_names(document)
+    mistakes = find_key_errors(fields, Origin(path.absolute().parent, destroyed=True))
     # The timeout tables accept any key, so a misplaced ca_file would otherwise go unnoticed there.
     mistakes += [
         Mistake(f"{table}.ca_file", f'{UNKNOWN_KEY} (did you mean "cluster.ca_file"?)', "a timeout")
@@ -136,14 +130,10 @@ def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -
         if "ca_file" in mapping_or_empty(document, table)
     ]
     # A partial inventory may be shared with another program, such as Ansible's inventory.toml.
-    foreign = [
-        mistake
-        for mistake in mistakes
-        if "name" not in cluster_table and _is_foreign_section(mistake, document)
-    ]
-    if fatal_mistakes := [
-        mistake for mistake in mistakes if mistake not in foreign or len(mistakes) > MAX_ERRORS
-    ]:
+    foreign: list[Mistake] = []
+    if "name" not in cluster_table and len(mistakes) <= MAX_ERRORS:
+        foreign = [mistake for mistake in mistakes if _is_foreign_section(mistake, document)]
+    if fatal_mistakes := [mistake for mistake in mistakes if mistake not in foreign]:
         raise _build_errors(fatal_mistakes, document, path)
     if foreign:
         note(f"{path}: ignoring unknown keys: {join_with_and([mistake.key for mistake in foreign])}")
@@ -162,8 +152,9 @@ def _is_foreign_section(mistake: Mistake, document: dict[str, object]) -> bool:
 
 def _warn_about_extra(document: dict[str, object], path: Path, note: Callable[[str], object]) -> None:
     """Warn about settings that landed in `[extra]`, typically by being appended to the file."""
-    for key in filter(_CHECK_KEYS.__contains__, mapping_or_empty(document, "extra")):
-        note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_CHECK_KEYS[key]}"?')
+    for key in mapping_or_empty(document, "extra"):
+        if key in _CHECK_KEYS:
+            note(f'{path}: only your own scenarios read extra.{key}; did you mean "{_CHECK_KEYS[key]}"?')
 
 
 def _read_toml(path: Path) -> dict[str, object]:

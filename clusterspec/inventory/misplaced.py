@@ -41,18 +41,16 @@ def suggest_other_table(place: KeyPath, value: object) -> str:
     name = str(place[-1])
     if name in _OTHER_FILE_HINTS and isinstance(value, list) and _keys_of(cast("object", value)):
         return _OTHER_FILE_HINTS[name]
-    if suggest_similar_key(place, _VERY_SIMILAR) and name not in _index_key_paths():
+    paths_by_key = _index_key_paths()
+    if suggest_similar_key(place, _VERY_SIMILAR) and name not in paths_by_key:
         return ""
     # A quoted TOML key, such as "cluster.name", can contain dots. Match only its last segment.
     last_segment = name.rpartition(".")[2]
-    candidates = [
-        path
-        for similar_key in _find_closest(last_segment, [*_index_key_paths()], _VERY_SIMILAR)
-        for path in _index_key_paths()[similar_key]
-    ]
+    candidates: list[str] = []
     # A typo in this table beats an inexact match elsewhere. The last resort is a table with the value's own keys.
-    if last_segment not in _index_key_paths() and suggest_similar_key(place):
-        candidates = []
+    if last_segment in paths_by_key or not suggest_similar_key(place):
+        for similar_key in _find_closest(last_segment, [*paths_by_key], _VERY_SIMILAR):
+            candidates += paths_by_key[similar_key]
     candidates = candidates or _find_tables_by_keys(cast("object", value))
     if not 0 < len(candidates) <= _MAX_SUGGESTIONS:
         return ""

@@ -53,6 +53,7 @@ from clusterspec.applications.support import get_unsupported_reason as applicati
 from clusterspec.inventory.errors import MISSING_KEY_PREFIX, LeftOut
 from clusterspec.inventory.grammar import (
     get_table_keys,
+    get_type_at,
     is_list,
     is_named,
     is_table,
@@ -127,12 +128,9 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
 def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
     """Return the reason for the first unmet need, or "" if the inventory meets them all."""
     explicit_needs = tuple(needs)
+    implied_needs = [implied for need in explicit_needs for implied in _IMPLIED_NEEDS.get(need, ())]
     try:
-        _require_all(
-            inventory,
-            *explicit_needs,
-            *(implied for need in explicit_needs for implied in _IMPLIED_NEEDS.get(need, ())),
-        )
+        _require_all(inventory, *explicit_needs, *implied_needs)
     except (LeftOut, _UnmetNeed) as reason:
         return str(reason)
     return ""
@@ -141,21 +139,16 @@ def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
 def explain_all_unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
     """Return the reasons for all unmet needs, including implied ones."""
     all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED_NEEDS.get(need, ())))
-    return tuple(
-        dict.fromkeys(reason for need in all_needs if (reason := explain_first_unmet(inventory, [need])))
-    )
+    reasons = [explain_first_unmet(inventory, [need]) for need in all_needs]
+    return tuple(dict.fromkeys(filter(None, reasons)))
 
 
 def explain_missing_capability(capabilities: Collection[str], required: Iterable[str]) -> str:
     """Return a message about the first capability that the target lacks, or "" if it has them all."""
-    return next(
-        (
-            f"this target does not allow: {capability}"
-            for capability in required
-            if capability not in capabilities
-        ),
-        "",
-    )
+    for capability in required:
+        if capability not in capabilities:
+            return f"this target does not allow: {capability}"
+    return ""
 
 
 def count_reasons(reasons: Iterable[str]) -> list[tuple[str, int]]:
@@ -164,10 +157,9 @@ def count_reasons(reasons: Iterable[str]) -> list[tuple[str, int]]:
     left_out = [reason for reason, _ in counts.most_common() if reason.startswith(MISSING_KEY_PREFIX)]
     if len(left_out) > 1:
         names = [reason.removeprefix(MISSING_KEY_PREFIX).removesuffix(".") for reason in left_out]
-        more = f" and {len(names) - _MAX_LISTED_KEYS} more" if names[_MAX_LISTED_KEYS:] else ""
-        counts[f"{MISSING_KEY_PREFIX}{', '.join(names[:_MAX_LISTED_KEYS])}{more}."] = sum(
-            map(counts.pop, left_out)
-        )
+        more = f" and {len(names) - _MAX_LISTED_KEYS} more" if len(names) > _MAX_LISTED_KEYS else ""
+        merged_reason = f"{MISSING_KEY_PREFIX}{', '.join(names[:_MAX_LISTED_KEYS])}{more}."
+        counts[merged_reason] = sum(counts.pop(reason) for reason in left_out)
     return counts.most_common()
 
 
@@ -178,7 +170,9 @@ def _get_sort_key(need: str) -> tuple[int, int, str]:
         return -1, 0, need
     if equals and PREREQUISITES_WITH_VALUE[name].values is APPLICATIONS:
         return 0, list(PREREQUISITES_WITH_VALUE).index(name), need
-    return 2 if equals or name in NAMED_PREREQUISITES else 1, need.count("."), need
+    if equals or name in NAMED_PREREQUISITES:
+        return 2, need.count("."), need
+    return 1, need.count("."), need
 
 
 @cache
@@ -207,29 +201,21 @@ def _validate_key_path(need: str, key_path: tuple[str, ...]) -> None:
         allowed_names = list_keys_at(key_path[:depth]) if is_table(type_hint) or is_named(type_hint) else []
         is_free_name = is_named(type_hint) and not allowed_names and re.fullmatch(r"[\w-]+", name)
         if not is_free_name and name not in allowed_names:
-            allowed_names += (
-                []
-                if depth
-                else [*NAMED_PREREQUISITES, *(f"{prefix}=…" for prefix in PREREQUISITES_WITH_VALUE)]
-            )
-            matches = difflib.get_close_matches(name, allowed_names, n=1)
-            suggestion = (
-                f"did you mean @{TAG_PREFIX}{'.'.join((*key_path[:depth], *matches))}?" if matches else ""
-            )
-            parent = ".".join(key_path[:depth])
-            choices = (
-                f"{parent or f'@{TAG_PREFIX}'} is followed by one of {', '.join(allowed_names)}"
-                if allowed_names
-                else ""
-            )
-            raise UnknownNeed(
-                f"the tag @{TAG_PREFIX}{need} is not known; {suggestion or choices or f'{parent} has no such key'}"
-            )
-        type_hint = (
-            get_table_keys(unwrap_type(type_hint))[name].hint
-            if is_table(type_hint)
-            else get_args(unwrap_type(type_hint))[1]
-        )
+            advice = _suggest_key(key_path[:depth], name, allowed_names)
+            raise UnknownNeed(f"the tag @{TAG_PREFIX}{need} is not known; {advice}")
+        type_hint = get_type_at(key_path[: depth + 1])
+
+
+def _suggest_key(parent_path: tuple[str, ...], name: str, allowed_names: list[str]) -> str:
+    if not parent_path:
+        with_value = [f"{prefix}=…" for prefix in PREREQUISITES_WITH_VALUE]
+        allowed_names = [*allowed_names, *NAMED_PREREQUISITES, *with_value]
+    if matches := difflib.get_close_matches(name, allowed_names, n=1):
+        return f"did you mean @{TAG_PREFIX}{'.'.join((*parent_path, *matches))}?"
+    parent = ".".join(parent_path) or f"@{TAG_PREFIX}"
+    if allowed_names:
+        return f"{parent} is followed by one of {', '.join(allowed_names)}"
+    return f"{parent} has no such key"
 
 
 def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
@@ -245,7 +231,9 @@ def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
             value, type_hint = getattr(value, name), get_table_keys(unwrap_type(type_hint))[name].hint
         if value is False:
             raise _UnmetNeed(_DISABLED_REASONS.get(path, f"{path} is false in the inventory"))
-        if _is_empty(value, type_hint) and not (is_named(type_hint) and key_path[depth:]):
+        # Of an empty section, report the missing entry: "[services.wiki]" rather than "[services]".
+        names_an_entry = is_named(type_hint) and depth < len(key_path)
+        if _is_empty(value, type_hint) and not names_an_entry:
             raise LeftOut(_format_key(key_path[:depth], type_hint))
 
 

@@ -52,17 +52,14 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
     except ValidationError as error:
         details = error.errors(include_url=False)
     else:
-        return {name: getattr(inventory, name) for name in get_table_keys(Inventory)}, [
-            *_find_duplicate_names(document)
-        ]
+        sections = {name: getattr(inventory, name) for name in get_table_keys(Inventory)}
+        return sections, list(_find_duplicate_names(document))
     if len(details) > MAX_ERRORS:
         # Explaining them all would take minutes, and the cross-section checks would only add more.
-        return {}, _explain_errors(document, details[: MAX_ERRORS + 1])[1]
-    invalid_paths, mistakes = _explain_errors(document, details)
-    return _read_sections(_remove_paths(document, invalid_paths), origin), [
-        *mistakes,
-        *_find_duplicate_names(document),
-    ]
+        return {}, _ErrorReport(document, details[: MAX_ERRORS + 1]).mistakes
+    report = _ErrorReport(document, details)
+    sections = _read_sections(_remove_paths(document, report.invalid_paths), origin)
+    return sections, [*report.mistakes, *_find_duplicate_names(document)]
 
 
 def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
@@ -73,10 +70,9 @@ def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake
         details = [
             detail
             for detail in error.errors(include_url=False)
-            if detail["type"] in {_UNKNOWN_KEY_ERROR, *_CONTAINER_TYPE_ERRORS}
-            or detail["loc"][-1] == _INVALID_NAME_MARKER
+            if _is_unknown_key(detail) or detail["type"] in _CONTAINER_TYPE_ERRORS
         ]
-        return _explain_errors(document, details[: MAX_ERRORS + 1])[1]
+        return _ErrorReport(document, details[: MAX_ERRORS + 1]).mistakes
     return []
 
 
@@ -92,59 +88,53 @@ def _read_sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any
     return sections
 
 
-def _explain_errors(
-    document: Mapping[str, Any], details: list[ErrorDetails]
-) -> tuple[set[KeyPath], list[Mistake]]:
-    """Return the paths to remove from the document, and the errors.
+class _ErrorReport:
+    """Converts pydantic's errors to `mistakes`, and collects the `invalid_paths` to remove from the document."""
 
-    Unknown keys are handled first, so that the correct spelling of a misspelt key is not also reported as missing.
-    """
-    invalid_paths: set[KeyPath] = set()
-    reported_paths: set[KeyPath] = set()
-    mistakes: list[Mistake] = []
-    for detail in sorted(
-        details,
-        key=lambda detail: detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"][-1] != _INVALID_NAME_MARKER,
-    ):
-        key_path = detail["loc"][:-1] if detail["loc"][-1] == _INVALID_NAME_MARKER else detail["loc"]
-        if any(key_path[: len(prefix)] == prefix for prefix in reported_paths):
-            continue
-        if detail["type"] != _UNKNOWN_KEY_ERROR and detail["loc"] == key_path:  # a bad or missing value
-            invalid_paths.add(find_enclosing_item(key_path))
-            mistakes.append(_explain_invalid_value(document, detail))
-            continue
-        name, allowed = str(key_path[-1]), list_keys_at(key_path[:-1])
-        hint = misplaced.suggest_other_table(key_path, _get_value(document, key_path))
-        suggestions = [] if hint else misplaced.suggest_similar_key(key_path)
-        is_secret = looks_secret(name) and isinstance(_get_value(document, key_path), str)
+    def __init__(self, document: Mapping[str, Any], details: list[ErrorDetails]) -> None:
+        self.mistakes: list[Mistake] = []
+        self.invalid_paths: set[KeyPath] = set()
+        self._reported_paths: set[KeyPath] = set()
+        # Unknown keys come first, so that the correct spelling of a misspelt key is not also reported as missing.
+        for detail in sorted(details, key=_is_unknown_key, reverse=True):
+            key_path = detail["loc"][:-1] if detail["loc"][-1] == _INVALID_NAME_MARKER else detail["loc"]
+            if any(key_path[: len(prefix)] == prefix for prefix in self._reported_paths):
+                continue
+            if _is_unknown_key(detail):
+                self._add_unknown_key(document, key_path)
+            else:
+                self.invalid_paths.add(find_enclosing_item(key_path))
+                self.mistakes.append(_explain_invalid_value(document, detail))
+
+    def _add_unknown_key(self, document: Mapping[str, Any], key_path: KeyPath) -> None:
+        table_path, value = key_path[:-1], _get_value(document, key_path)
+        self.invalid_paths.add(key_path)
+        self._reported_paths.add(key_path)
+        hint = misplaced.suggest_other_table(key_path, value)
+        similar_keys = [] if hint else misplaced.suggest_similar_key(key_path)
+        if similar_keys:
+            hint = f'did you mean "{similar_keys[0]}"?'
+            if similar_keys[0] not in _get_value(document, table_path):
+                self._reported_paths.add((*table_path, similar_keys[0]))
         # An unknown key invalidates its whole table only if it looks like a misspelling or a literal secret.
-        invalid_paths |= {
-            key_path,
-            *([find_enclosing_item(key_path[:-1])] if key_path[1:] and (is_secret or suggestions) else []),
-        }
-        reported_paths |= {
-            key_path,
-            *(
-                (*key_path[:-1], suggestion)
-                for suggestion in suggestions
-                if suggestion not in _get_value(document, key_path[:-1])
-            ),
-        }
-        hint = f'did you mean "{suggestions[0]}"?' if suggestions else hint
-        description = f"{UNKNOWN_KEY} ({hint})" if hint else UNKNOWN_KEY
+        is_secret = looks_secret(str(key_path[-1])) and isinstance(value, str)
+        if table_path and (is_secret or similar_keys):
+            self.invalid_paths.add(find_enclosing_item(table_path))
         key = _format_key(document, key_path)
-        mistakes.append(
-            _report_literal_secret(key) if is_secret else Mistake(key, description, ", ".join(allowed))
-        )
-    return invalid_paths, mistakes
+        if is_secret:
+            self.mistakes.append(_report_literal_secret(key))
+        else:
+            description = f"{UNKNOWN_KEY} ({hint})" if hint else UNKNOWN_KEY
+            self.mistakes.append(Mistake(key, description, ", ".join(list_keys_at(table_path))))
+
+
+def _is_unknown_key(detail: ErrorDetails) -> bool:
+    return detail["type"] == _UNKNOWN_KEY_ERROR or detail["loc"][-1] == _INVALID_NAME_MARKER
 
 
 def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) -> Mistake:
-    key, raw_value, type_hint = (
-        _format_key(document, detail["loc"]),
-        detail["input"],
-        get_type_at(detail["loc"]),
-    )
+    key, raw_value = _format_key(document, detail["loc"]), detail["input"]
+    type_hint = get_type_at(detail["loc"])
     context: Mapping[str, str] = detail.get("ctx", {}) if detail["type"] == "wrong" else {}
     if detail["type"] == "missing":
         return Mistake(key, "nothing", describe(type_hint))
@@ -156,16 +146,12 @@ def _explain_invalid_value(document: Mapping[str, Any], detail: ErrorDetails) ->
         )
     if is_list(type_hint):
         is_table_list = is_table(get_args(unwrap_type(type_hint))[0])
-        return Mistake(
-            key, format_value(key, raw_value), f"tables, each under [[{key}]]" if is_table_list else "a list"
-        )
+        allowed = f"tables, each under [[{key}]]" if is_table_list else "a list"
+        return Mistake(key, format_value(key, raw_value), allowed)
     if is_named(type_hint):
         return Mistake(key, format_value(key, raw_value), f"a table, under [{key}]")
-    return Mistake(
-        key,
-        context.get("found") or format_value(key, raw_value),
-        context.get("allowed") or describe(type_hint),
-    )
+    actual = context.get("found") or format_value(key, raw_value)
+    return Mistake(key, actual, context.get("allowed") or describe(type_hint))
 
 
 def _report_literal_secret(key: str) -> Mistake:
@@ -200,7 +186,8 @@ def _format_key(document: Mapping[str, Any], key_path: KeyPath) -> str:
     for depth, segment in enumerate(key_path):
         if isinstance(segment, int):
             names = _list_table_names(_get_value(document, key_path[:depth]))
-            key += f"[{names[segment] if names[segment] and names.count(names[segment]) == 1 else segment}]"
+            name = names[segment]
+            key += f"[{name}]" if name and names.count(name) == 1 else f"[{segment}]"
         else:
             key += f".{segment}" if key else segment
     return key

@@ -65,7 +65,8 @@ def iter_table_classes(hint: Any = Inventory) -> Iterator[type[Any]]:
         for key in get_table_keys(kind).values():
             yield from iter_table_classes(key.hint)
     elif is_list(kind) or is_named(kind):
-        yield from iter_table_classes(get_args(kind)[-is_named(kind)])
+        item_type = get_args(kind)[1] if is_named(kind) else get_args(kind)[0]
+        yield from iter_table_classes(item_type)
 
 
 def format_rows(table: type[Any]) -> str:
@@ -74,25 +75,31 @@ def format_rows(table: type[Any]) -> str:
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in get_table_keys(table).items():
         toml_name = TIMEOUTS if (table, name) == (Inventory, LEGACY_TIMEOUTS) else name
-        default_cell = (
-            "●" if key.default is REQUIRED else f"`{default}`" if (default := _format_default(key)) else ""
-        )
-        default_cell = "`1`" if name == "schema" else default_cell
-        default_cell = (
-            "" if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")} else default_cell
-        )
+        default_cell = _format_default_cell(table, name, key)
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
         lines.append(f"| `{toml_name}` | {default_cell} | {allowed} | {descriptions[name]} |")
     return "\n".join(lines)
 
 
+def _format_default_cell(table: type[Any], name: str, key: Key) -> str:
+    # The loader supplies the defaults of `schema` and `cluster.name`.
+    if name == "schema":
+        return "`1`"
+    if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")}:
+        return ""
+    if key.default is REQUIRED:
+        return "●"
+    default = _format_default(key)
+    return f"`{default}`" if default else ""
+
+
 @functools.cache
 def read_field_docs(table: type[Any]) -> Mapping[str, str]:
     """Return the docstring of each field. Raises KeyError if a field has none."""
-    (body,) = ast.parse(inspect.getsource(table)).body
+    (definition,) = ast.parse(inspect.getsource(table)).body
     docstrings: dict[str, str] = {}
-    lines = body.body if isinstance(body, ast.ClassDef) else []
-    for field, next_statement in itertools.pairwise(lines):
+    statements = definition.body if isinstance(definition, ast.ClassDef) else []
+    for field, next_statement in itertools.pairwise(statements):
         if isinstance(field, ast.AnnAssign) and isinstance(next_statement, ast.Expr):
             docstrings[ast.unparse(field.target)] = " ".join(ast.literal_eval(next_statement.value).split())
     return {name: docstrings[name] for name in get_table_keys(table)}
@@ -121,13 +128,11 @@ def build_json_schema() -> dict[str, Any]:
     for table in iter_table_classes():
         table_schema = json_schema if table is Inventory else json_schema["$defs"][table.__name__]
         for name, key in get_table_keys(table).items():
-            default = (
-                f" Default: {_format_default(key)}."
-                if key.default is not REQUIRED and _format_default(key)
-                else ""
-            )
-            allowed = "" if is_table(key.hint) or is_named(key.hint) else f" Allowed: {describe(key.hint)}."
-            description = f"{read_field_docs(table)[name]}.{allowed}{default}"
+            description = f"{read_field_docs(table)[name]}."
+            if not (is_table(key.hint) or is_named(key.hint)):
+                description += f" Allowed: {describe(key.hint)}."
+            if key.default is not REQUIRED and _format_default(key):
+                description += f" Default: {_format_default(key)}."
             table_schema["properties"][name].pop("title", None)
             table_schema["properties"][name]["description"] = description
     json_schema["properties"][TIMEOUTS] = json_schema["properties"][LEGACY_TIMEOUTS]

@@ -23,15 +23,13 @@ def normalize_section_names(document: Mapping[str, Any]) -> tuple[dict[str, Any]
     if TIMEOUTS not in document:
         return fields, []
     timeouts_table, legacy_table = document[TIMEOUTS], document.get(LEGACY_TIMEOUTS, {})
-    if not (isinstance(timeouts_table, dict) and isinstance(legacy_table, dict)):
-        return {
-            **fields,
-            LEGACY_TIMEOUTS: legacy_table if isinstance(timeouts_table, dict) else timeouts_table,
-        }, []
-    timeouts_table, legacy_table = (
-        cast("dict[str, Any]", timeouts_table),
-        cast("dict[str, Any]", legacy_table),
-    )
+    # Pass a value that is not a table on, so that validation reports it.
+    if not isinstance(timeouts_table, dict):
+        return {**fields, LEGACY_TIMEOUTS: timeouts_table}, []
+    if not isinstance(legacy_table, dict):
+        return fields, []
+    timeouts_table = cast("dict[str, Any]", timeouts_table)
+    legacy_table = cast("dict[str, Any]", legacy_table)
     duplicates = [
         Mistake(
             f"{LEGACY_TIMEOUTS}.{name}",

@@ -45,12 +45,15 @@ def is_allowed(url: str, hosts: Iterable[str]) -> bool:
     # URL parsers disagree about the host if the authority contains one of these characters.
     if parts.scheme not in _DEFAULT_PORTS or "\\" in parts.netloc or "@" in parts.netloc:
         return False
-    return any(
-        entry.hostname == parts.hostname
-        and entry.port in {None, parts.port or _DEFAULT_PORTS[parts.scheme]}
-        and (parts.scheme in {"https", entry.scheme} or (not entry.scheme and parts.hostname in _LOOPBACK))
-        for entry in (urlsplit(host if "//" in host else f"//{host}") for host in hosts)
-    )
+    for host in hosts:
+        entry = urlsplit(host if "//" in host else f"//{host}")
+        if entry.hostname != parts.hostname:
+            continue
+        is_port_allowed = entry.port in {None, parts.port or _DEFAULT_PORTS[parts.scheme]}
+        allows_http = entry.scheme == "http" or (not entry.scheme and parts.hostname in _LOOPBACK)
+        if is_port_allowed and (parts.scheme == "https" or allows_http):
+            return True
+    return False
 
 
 def _check_users(users: Mapping[str, User], credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
