@@ -74,7 +74,7 @@ class Application:
     @property
     def compared(self) -> list[Source]:
         """The sources at the last compared revisions. A failed comparison has no revisions."""
-        return _parse_sources(mapping_or_empty(self.item, "spec"), self._sync)
+        return _parse_sources(self._spec, self._sync_status)
 
     @property
     def applied(self) -> list[Source]:
@@ -99,7 +99,7 @@ class Application:
     @property
     def compared_to(self) -> JsonObject:
         """The Application's sources as they were declared at the last comparison."""
-        return mapping_or_empty(self._sync, "comparedTo")
+        return mapping_or_empty(self._sync_status, "comparedTo")
 
     @property
     def compared_at(self) -> str:
@@ -135,11 +135,9 @@ class Application:
     @property
     def comparison_error(self) -> JsonObject:
         """The ComparisonError condition if manifest generation failed; otherwise {}."""
-        return (
-            {}
-            if any(map(commit_of, _list_revisions(self._sync)))
-            else get_condition(self.item, "ComparisonError")
-        )
+        if any(map(commit_of, _list_revisions(self._sync_status))):
+            return {}
+        return get_condition(self.item, "ComparisonError")
 
     @property
     def is_automated(self) -> bool:
@@ -161,10 +159,10 @@ class Application:
     @property
     def has_synced_all(self) -> bool:
         """Whether the last full sync, including hooks, applied the last compared revision."""
-        was_full_sync = self._phase == "Succeeded" and not self._was_partial
-        return any(
-            map(self._matches_comparison, (*self.syncs[:1], *([self.result] if was_full_sync else ())))
-        )
+        full_syncs = self.syncs[:1]
+        if self._phase == "Succeeded" and not self._was_partial:
+            full_syncs.append(self.result)
+        return any(map(self._matches_comparison, full_syncs))
 
     @property
     def is_operation_overtaken(self) -> bool:
@@ -175,12 +173,9 @@ class Application:
         """
         if self._is_syncing or not (self._is_synced or self._only_needs_pruning):
             return False
-        attempted_revisions = (
-            _list_revisions(self.result) if self.result else _list_revisions(self._sync_request)
-        )
-        if any(attempted_revisions) and (
-            attempted_revisions != _list_revisions(self._sync) or not self._has_same_settings(self.result)
-        ):
+        attempted_revisions = _list_revisions(self.result or self._sync_request)
+        has_new_revision = attempted_revisions != _list_revisions(self._sync_status)
+        if any(attempted_revisions) and (has_new_revision or not self._has_same_settings(self.result)):
             return True
         failed = [entry for entry in filter_mappings(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
@@ -192,10 +187,10 @@ class Application:
         """
         if isinstance(number := entry.get(_SETTINGS_NUMBER_KEY), int):
             return number
-        sections = (mapping_or_empty(self.item, "spec"), self.compared_to, self.result, *self.syncs, entry)
-        return [_without_defaults(_list_declared_sources(section)) for section in sections].index(
-            _without_defaults(_list_declared_sources(entry))
-        )
+        sections = (self._spec, self.compared_to, self.result, *self.syncs, entry)
+        all_settings = [_without_defaults(_list_declared_sources(section)) for section in sections]
+        entry_settings = all_settings[-1]
+        return all_settings.index(entry_settings)
 
     def stage(self, *, lags: bool) -> tuple[SyncStage, str]:
         """Return the sync stage and its reason. `lags` means that the revision has not been compared yet."""
@@ -204,17 +199,15 @@ class Application:
             for app_condition in list_conditions(self.item)
             if str(app_condition.get("type")).endswith("Error")
         ]
-        skip_annotation = mapping_or_empty(self.item, "metadata", "annotations").get(
-            f"argocd.{GROUP}/skip-reconcile"
-        )
-        if str(skip_annotation).lower() in _TRUE_STRINGS:
+        annotations = mapping_or_empty(self.item, "metadata", "annotations")
+        if str(annotations.get(f"argocd.{GROUP}/skip-reconcile")).lower() in _TRUE_STRINGS:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             return "syncing", "it is syncing"
         # An invalid spec prevents Argo CD from comparing any revision.
         if "InvalidSpecError" in errors:
             return "failed", "it fails with InvalidSpecError"
-        if not self._sync.get("status") or self._has_new_settings:
+        if not self._sync_status.get("status") or self._has_new_settings:
             return "under way", "it has not been compared with its spec yet"
         if lags:
             return "behind", "it has not been compared with the revision yet"
@@ -239,39 +232,38 @@ class Application:
         return "under way", "it has not been synced yet"
 
     def _select_sources(self, status: JsonObject) -> list[Source]:
-        return (
-            self.compared if self._is_synced else _parse_sources(mapping_or_empty(self.item, "spec"), status)
-        )
+        return self.compared if self._is_synced else _parse_sources(self._spec, status)
 
     def _matches_comparison(self, entry: JsonObject) -> bool:
-        return _list_revisions(entry) == _list_revisions(self._sync) and self._has_same_settings(entry)
+        return _list_revisions(entry) == _list_revisions(self._sync_status) and self._has_same_settings(entry)
 
     def _has_same_settings(self, entry: JsonObject) -> bool:
         """Whether an entry has the compared settings. Chart values can change without a new revision."""
-        both_have_sources = all(any(_list_declared_sources(section)) for section in (entry, self.compared_to))
-        return not both_have_sources or self.settings(entry) == self.settings(self.compared_to)
+        if not (_has_sources(entry) and _has_sources(self.compared_to)):
+            return True
+        return self.settings(entry) == self.settings(self.compared_to)
 
     def _has_sync_option(self, option: str) -> bool:
         return (
-            self.is_automated
-            and mapping_or_empty(self.item, "spec", "syncPolicy", "automated").get(option) is True
+            self.is_automated and mapping_or_empty(self._spec, "syncPolicy", "automated").get(option) is True
         )
 
     @property
     def _has_new_settings(self) -> bool:
-        both_have_sources = all(
-            any(_list_declared_sources(section))
-            for section in (mapping_or_empty(self.item, "spec"), self.compared_to)
-        )
+        both_have_sources = _has_sources(self._spec) and _has_sources(self.compared_to)
         return both_have_sources and self.settings(self.compared_to) != 0
 
     @property
-    def _sync(self) -> JsonObject:
+    def _spec(self) -> JsonObject:
+        return mapping_or_empty(self.item, "spec")
+
+    @property
+    def _sync_status(self) -> JsonObject:
         return mapping_or_empty(self.item, "status", "sync")
 
     @property
     def _is_synced(self) -> bool:
-        return self._sync.get("status") == "Synced"
+        return self._sync_status.get("status") == "Synced"
 
     @property
     def _out_of_sync(self) -> list[JsonObject]:
@@ -339,6 +331,10 @@ def _parse_resource(entry: JsonObject) -> AppliedObject:
 
 def _has_failed(result: JsonObject) -> bool:
     return result.get("status") == "SyncFailed" or result.get("hookPhase") in {"Failed", "Error"}
+
+
+def _has_sources(section: JsonObject) -> bool:
+    return any(_list_declared_sources(section))
 
 
 def _list_declared_sources(spec: JsonObject) -> list[JsonObject]:

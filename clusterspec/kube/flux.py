@@ -40,25 +40,19 @@ _EXEMPTIONS = {
 
 def find_exemption(item: JsonObject, action: Literal["apply", "update", "prune"]) -> str:
     """Return the label or annotation that exempts an object from the action, such as "ssa: Ignore"."""
-    labels_and_annotations = (
-        mapping_or_empty(item, "metadata", "labels"),
-        mapping_or_empty(item, "metadata", "annotations"),
-    )
-    candidates = (
-        (key, value, str(mapping.get(f"kustomize.{FLUX_GROUP}/{key}")))
-        for mapping in labels_and_annotations
-        for key, value in _EXEMPTIONS[action]
-    )
-    return next((f"{key}: {actual}" for key, value, actual in candidates if actual.lower() == value), "")
+    for section in ("labels", "annotations"):
+        for key, value in _EXEMPTIONS[action]:
+            actual = str(mapping_or_empty(item, "metadata", section).get(f"kustomize.{FLUX_GROUP}/{key}"))
+            if actual.lower() == value:
+                return f"{key}: {actual}"
+    return ""
 
 
 def kustomization_of(labels: Mapping[str, str]) -> Ref | None:
     """Return the Kustomization that has applied an object with these labels."""
-    return (
-        Ref("Kustomization", labels.get(OWNER_NAMESPACE_LABEL, ""), labels[OWNER_NAME_LABEL])
-        if OWNER_NAME_LABEL in labels
-        else None
-    )
+    if OWNER_NAME_LABEL not in labels:
+        return None
+    return Ref("Kustomization", labels.get(OWNER_NAMESPACE_LABEL, ""), labels[OWNER_NAME_LABEL])
 
 
 def get_flux_owner(item: JsonObject) -> Ref | None:
@@ -71,10 +65,8 @@ def get_flux_owner(item: JsonObject) -> Ref | None:
 
 def list_applied_objects(item: JsonObject) -> list[AppliedObject]:
     """Return the objects that a Kustomization or a HelmRelease has applied."""
-    ids = (
-        str(entry.get("id"))
-        for entry in filter_mappings(mapping_or_empty(item, "status", "inventory").get("entries"))
-    )
+    entries = filter_mappings(mapping_or_empty(item, "status", "inventory").get("entries"))
+    ids = [str(entry.get("id")) for entry in entries]
     return [parse_inventory_entry(entry_id) for entry_id in ids if entry_id.count("_") >= _MIN_ID_UNDERSCORES]
 
 
@@ -133,10 +125,9 @@ class Resource:
     def is_ready(self) -> bool:
         """Whether the resource is Ready at its latest generation."""
         # A HelmRepository of type oci is only an address: it has no conditions.
-        is_static = mapping_or_empty(self.item, "spec").get("type") == "oci" and not list_conditions(
-            self.item
-        )
-        return is_static or (is_observed(self.item) and self.ready.get("status") == "True")
+        if mapping_or_empty(self.item, "spec").get("type") == "oci" and not list_conditions(self.item):
+            return True
+        return is_observed(self.item) and self.ready.get("status") == "True"
 
     @property
     def has_failed(self) -> bool:
@@ -151,19 +142,15 @@ class Resource:
     @property
     def has_seen_its_spec(self) -> bool:
         """Whether the Ready condition describes the latest generation."""
-        return self.ready.get("observedGeneration") in {
-            mapping_or_empty(self.item, "metadata").get("generation"),
-            None,
-        }
+        generation = mapping_or_empty(self.item, "metadata").get("generation")
+        return self.ready.get("observedGeneration") in {generation, None}
 
     @property
     def reconciled(self) -> datetime | None:
         """When the last reconciliation ended; None while one is in progress."""
-        return (
-            parse_timestamp(self.ready.get("lastTransitionTime"))
-            if self.ready.get("status") in {"True", "False"}
-            else None
-        )
+        if self.ready.get("status") not in {"True", "False"}:
+            return None
+        return parse_timestamp(self.ready.get("lastTransitionTime"))
 
     @property
     def is_stalled(self) -> bool:
@@ -194,11 +181,9 @@ class Source(Resource):
     @property
     def branch(self) -> str:
         """The tracked branch; "" unless this is a GitRepository."""
-        return (
-            get_tracked_branch(mapping_or_empty(self.item, "spec"))
-            if self.item.get("kind") == "GitRepository"
-            else ""
-        )
+        if self.item.get("kind") != "GitRepository":
+            return ""
+        return get_tracked_branch(mapping_or_empty(self.item, "spec"))
 
     @property
     def reference(self) -> str:
@@ -277,27 +262,21 @@ class Kustomization(Resource):
     @property
     def substitutes_from(self) -> list[Ref]:
         """The ConfigMaps and Secrets that provide variables for post-build substitution."""
-        return [
-            *map(
-                self.resolve_reference,
-                filter_mappings(mapping_or_empty(self.item, "spec", "postBuild").get("substituteFrom")),
-            )
-        ]
+        entries = filter_mappings(mapping_or_empty(self.item, "spec", "postBuild").get("substituteFrom"))
+        return [self.resolve_reference(entry) for entry in entries]
 
     @property
     def duration(self) -> timedelta:
         """The duration of the last reconciliation; zero before Flux 2.7."""
-        latest = filter_mappings(mapping_or_empty(self.item, "status").get("history"))[:1]
-        return next((extract_timedelta(entry.get("lastReconciledDuration")) for entry in latest), timedelta())
+        history = filter_mappings(mapping_or_empty(self.item, "status").get("history"))
+        return extract_timedelta(history[0].get("lastReconciledDuration")) if history else timedelta()
 
     @property
     def due(self) -> datetime | None:
         """The earliest time of the next scheduled reconciliation; None unless the last one succeeded."""
-        return (
-            self.reconciled + self.interval * _MIN_INTERVAL_FACTOR
-            if self.reconciled and self.is_ready
-            else None
-        )
+        if not (self.reconciled and self.is_ready):
+            return None
+        return self.reconciled + self.interval * _MIN_INTERVAL_FACTOR
 
     def is_overtaken(self, source: Source) -> bool:
         """Whether the reported failure concerns an older revision than the source's current one."""
@@ -336,38 +315,34 @@ class Kustomization(Resource):
 
     def stage(self, revision: str) -> tuple[SyncStage, str]:
         """Return the stage of applying the source's `revision` ("" if unknown), and the reason."""
-        item, ready = self.item, self.ready
-        reason = ready.get("reason") if self.has_failed else None
-        is_generation_observed = is_observed(item)
-        is_current = is_generation_observed or ready.get("observedGeneration") == item["metadata"].get(
-            "generation"
-        )
-        is_attempted = is_current and self.attempted == revision
-        checks_health = (
-            get_condition(item, "Healthy").get("status") == "Unknown" or reason == "HealthCheckFailed"
-        )
-        # Without permission to list sources, rely on the Kustomization's own status.
-        is_applied = (self.applied == revision and self.attempted in {revision, ""}) or (
-            not revision and ready.get("status") == "True"
-        )
-        if is_applied and is_generation_observed and (revision or not reason):
+        failure = self.ready.get("reason") if self.has_failed else None
+        if revision:
+            is_applied = self.applied == revision and self.attempted in {revision, ""}
+        else:
+            # Without permission to list sources, rely on the Kustomization's own status.
+            is_applied = self.ready.get("status") == "True" or not (self.applied or self.attempted or failure)
+        if is_applied and is_observed(self.item):
             return "applied", ""
         if self.is_suspended:
             return "held", "it is suspended"
-        if reason == "DependencyNotReady":
+        if self.waits_for_dependency:
             return "waiting", "it waits for a Kustomization that it depends on"
-        if is_attempted and checks_health:
+        return self._classify_attempt(revision, failure)
+
+    def _classify_attempt(self, revision: str, failure: object) -> tuple[SyncStage, str]:
+        generation = mapping_or_empty(self.item, "metadata").get("generation")
+        is_current = is_observed(self.item) or self.ready.get("observedGeneration") == generation
+        is_attempted = is_current and self.attempted == revision
+        is_health_unknown = get_condition(self.item, "Healthy").get("status") == "Unknown"
+        if is_attempted and (is_health_unknown or failure == "HealthCheckFailed"):
             return "checking", "it is waiting for its health checks"
         # If the path or source is missing, Flux fails before it records the attempted revision.
-        failed_before_attempt = reason == "ArtifactFailed" or is_condition_true(item, "Stalled")
-        if reason and (is_attempted or (is_current and failed_before_attempt)):
-            return "failed", f"it fails with {reason}"
-        is_checking_older_revision = checks_health and not reason
-        return "under way", (
-            "it still waits for the health checks of an earlier revision"
-            if is_checking_older_revision
-            else "it has not applied the revision of its source yet"
-        )
+        failed_before_attempt = failure == "ArtifactFailed" or is_condition_true(self.item, "Stalled")
+        if failure and (is_attempted or (is_current and failed_before_attempt)):
+            return "failed", f"it fails with {failure}"
+        if is_health_unknown and not failure:
+            return "under way", "it still waits for the health checks of an earlier revision"
+        return "under way", "it has not applied the revision of its source yet"
 
 
 @dataclass(frozen=True, slots=True)
@@ -396,15 +371,9 @@ class HelmRelease(Resource):
         """The source in `chartRef`, or the HelmChart generated from the chart template."""
         if reference := mapping_or_empty(self.item, "spec", "chartRef"):
             return self.resolve_reference(reference)
-        source, metadata = (
-            mapping_or_empty(self.item, "spec", "chart", "spec", "sourceRef"),
-            mapping_or_empty(self.item, "metadata"),
-        )
-        return Ref(
-            "HelmChart",
-            self.resolve_reference(source).namespace,
-            f"{metadata.get('namespace')}-{metadata.get('name')}",
-        )
+        source = self.resolve_reference(mapping_or_empty(self.item, "spec", "chart", "spec", "sourceRef"))
+        metadata = mapping_or_empty(self.item, "metadata")
+        return Ref("HelmChart", source.namespace, f"{metadata.get('namespace')}-{metadata.get('name')}")
 
     @property
     def values_from(self) -> list[tuple[Ref, str]]:
@@ -425,13 +394,10 @@ class HelmRelease(Resource):
 
     def has_tried(self, chart: Source) -> bool:
         """Whether the last attempt used the source's current revision, which for a HelmChart is its version."""
-        digest = get_string(self.item, "status", "lastAttemptedRevisionDigest")
+        if digest := get_string(self.item, "status", "lastAttemptedRevisionDigest"):
+            return chart.revision.endswith(digest)
         version = get_string(self.item, "status", "lastAttemptedRevision")
-        return (
-            chart.revision.endswith(digest)
-            if digest
-            else chart.revision.partition("@")[0].removeprefix("v") == version.removeprefix("v")
-        )
+        return chart.revision.partition("@")[0].removeprefix("v") == version.removeprefix("v")
 
     @property
     def history(self) -> list[Release]:
@@ -451,10 +417,10 @@ class HelmRelease(Resource):
 
 def last_change_time(item: JsonObject) -> str:
     """Return when a Kustomization or HelmRelease last changed its objects, in ISO 8601; "" if unknown."""
-    latest = filter_mappings(mapping_or_empty(item, "status").get("history"))[:1]
-    return next(
-        (get_string(entry, "firstReconciled") or get_string(entry, "lastDeployed") for entry in latest), ""
-    )
+    history = filter_mappings(mapping_or_empty(item, "status").get("history"))
+    if not history:
+        return ""
+    return get_string(history[0], "firstReconciled") or get_string(history[0], "lastDeployed")
 
 
 def get_string(holder: JsonObject, *keys: str) -> str:

@@ -42,18 +42,12 @@ class Derived(flux.Source):
     @property
     def includes(self) -> list[Include]:
         """The other repositories that a GitRepository includes."""
-        entries = [
-            (entry, mapping_or_empty(entry, "repository"))
-            for entry in filter_mappings(mapping_or_empty(self.item, "spec").get("include"))
-        ]
-        return [
-            Include(
-                self.resolve_reference(repository, "GitRepository"),
-                flux.get_string(entry, "fromPath"),
-                flux.get_string(entry, "toPath") or flux.get_string(repository, "name"),
-            )
-            for entry, repository in entries
-        ]
+        includes: list[Include] = []
+        for entry in filter_mappings(mapping_or_empty(self.item, "spec").get("include")):
+            source = self.resolve_reference(mapping_or_empty(entry, "repository"), "GitRepository")
+            to = flux.get_string(entry, "toPath") or flux.get_string(entry, "repository", "name")
+            includes.append(Include(source, flux.get_string(entry, "fromPath"), to))
+        return includes
 
     @property
     def revisions_read(self) -> set[str]:
@@ -98,10 +92,8 @@ class Generator(flux.Resource):
     @property
     def is_suspended(self) -> bool:
         """Whether reconciliation is disabled. ArtifactGenerators use an annotation for this."""
-        return (
-            str(mapping_or_empty(self.item, "metadata", "annotations").get(f"{GROUP}/reconcile")).lower()
-            == "disabled"
-        )
+        annotations = mapping_or_empty(self.item, "metadata", "annotations")
+        return str(annotations.get(f"{GROUP}/reconcile")).lower() == "disabled"
 
     @property
     def sources(self) -> dict[str, Ref]:
@@ -119,17 +111,14 @@ class Generator(flux.Resource):
             )
 
         for output in filter_mappings(mapping_or_empty(self.item, "spec").get("artifacts")):
-            for copy in (
-                filter_mappings(output.get("copy"))
-                if substitute_captures(output.get("name")) == metadata.get("name")
-                else ()
-            ):
+            if substitute_captures(output.get("name")) != metadata.get("name"):
+                continue
+            for copy in filter_mappings(output.get("copy")):
                 alias, _, pattern = substitute_captures(copy.get("from")).removeprefix("@").partition("/")
                 if source := self.sources.get(alias):
                     to = substitute_captures(copy.get("to")).removeprefix("@artifact/")
-                    yield Operation(
-                        source, pattern, to, tuple(map(substitute_captures, copy.get("exclude") or ()))
-                    )
+                    excluded = tuple(map(substitute_captures, copy.get("exclude") or ()))
+                    yield Operation(source, pattern, to, excluded)
 
     def has_generated(self, artifact: flux.Source, objects: Mapping[Ref, JsonObject]) -> bool:
         """Whether an artifact was generated from the current revisions of its sources in `objects`."""
@@ -137,9 +126,12 @@ class Generator(flux.Resource):
         if self._has_observed_sources(inputs):
             return True
         # The controller writes the sources digest last, and not at all if another artifact fails.
-        commit, commits = commit_of(artifact.origin), [commit_of(source.origin) for source in inputs.values()]
-        if commit and (commit not in commits or len(commits) == 1):
-            return commit in commits
+        commit = commit_of(artifact.origin)
+        source_commits = [commit_of(source.origin) for source in inputs.values()]
+        if commit and commit not in source_commits:
+            return False
+        if commit and len(source_commits) == 1:
+            return True
         updated_at = artifact.fetched
         return updated_at is not None and all(
             source.fetched and source.fetched < updated_at for source in inputs.values()

@@ -55,12 +55,8 @@ class Revision:
 
 def commit_of(revision: object) -> str:
     """Return the commit hash in a revision; "" for a chart version or an OCI digest."""
-    parsed_revision = Revision.read(revision)
-    return (
-        parsed_revision.digest
-        if parsed_revision.algorithm == "sha1" and _COMMIT.fullmatch(parsed_revision.digest)
-        else ""
-    )
+    parsed = Revision.read(revision)
+    return parsed.digest if parsed.algorithm == "sha1" and _COMMIT.fullmatch(parsed.digest) else ""
 
 
 def normalize_repository_url(url: object) -> str:

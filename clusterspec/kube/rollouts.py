@@ -105,17 +105,13 @@ class RolloutStatus:
     @property
     def revision(self) -> str:
         """The revision of the latest pod template; "" if unknown."""
-        annotations, status = (
-            mapping_or_empty(self.item, "metadata", "annotations"),
-            mapping_or_empty(self.item, "status"),
-        )
-        if self.kind in {"Deployment", "DaemonSet"}:
+        annotations = mapping_or_empty(self.item, "metadata", "annotations")
+        if self.kind == "Deployment":
+            return str(annotations.get(_REVISION_ANNOTATION, ""))
+        if self.kind == "DaemonSet":
             # A DaemonSet's metadata.generation also increases with changes outside the pod template.
-            return str(
-                annotations.get(
-                    _REVISION_ANNOTATION if self.kind == "Deployment" else _TEMPLATE_GENERATION, ""
-                )
-            )
+            return str(annotations.get(_TEMPLATE_GENERATION, ""))
+        status = mapping_or_empty(self.item, "status")
         return str(status.get("currentPodHash" if self.kind == "Rollout" else "updateRevision") or "")
 
     def revision_of(self, pod: JsonObject, replica_set: JsonObject | None = None) -> str:
@@ -126,11 +122,8 @@ class RolloutStatus:
             "DaemonSet": "pod-template-generation",
             "Rollout": "rollouts-pod-template-hash",
         }
-        return str(
-            mapping_or_empty(pod, "metadata", "labels").get(
-                revision_label_by_kind.get(self.kind, "controller-revision-hash"), ""
-            )
-        )
+        label = revision_label_by_kind.get(self.kind, "controller-revision-hash")
+        return str(mapping_or_empty(pod, "metadata", "labels").get(label, ""))
 
     def is_outdated(self, pod: JsonObject, replica_set: JsonObject | None = None) -> bool:
         """Whether a pod of this workload is known to use an older pod template."""
@@ -142,10 +135,8 @@ class RolloutStatus:
         return mapping_or_empty(self.item, "spec", "updateStrategy", "rollingUpdate")
 
     def _count(self, field: str, daemon_set_field: str) -> int:
-        return (
-            mapping_or_empty(self.item, "status").get(daemon_set_field if self.kind == "DaemonSet" else field)
-            or 0
-        )
+        key = daemon_set_field if self.kind == "DaemonSet" else field
+        return mapping_or_empty(self.item, "status").get(key) or 0
 
     def _resolve_node_count(self, amount: object) -> int:
         """Convert a count or a percentage such as "25%" to nodes, rounding up as DaemonSets do."""

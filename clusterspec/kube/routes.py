@@ -154,16 +154,14 @@ def tls_secrets(item: JsonObject) -> dict[str, str]:
     entries = list_tls_entries(item)
     secret_by_host = {host: entry.secret for entry in entries for host in entry.hosts}
     default_secrets = [entry.secret for entry in entries if not entry.hosts]
+    if not default_secrets:
+        return secret_by_host
     uncovered_hosts = (
         host
         for host in list_hostnames(item)
         if not any(matches_hostname(name, host) for name in secret_by_host)
     )
-    return (
-        {**secret_by_host, **dict.fromkeys(uncovered_hosts, default_secrets[0])}
-        if default_secrets
-        else secret_by_host
-    )
+    return secret_by_host | dict.fromkeys(uncovered_hosts, default_secrets[0])
 
 
 def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[IngressPath]:
@@ -172,10 +170,8 @@ def ingress_paths(item: JsonObject, *, with_default: bool = False) -> Iterator[I
     If `with_default` is true, a rule without paths yields "/" with the default backend.
     """
     for rule in filter_mappings(mapping_or_empty(item, "spec").get("rules")):
-        host, entries = (
-            str(rule.get("host") or ""),
-            filter_mappings(mapping_or_empty(rule, "http").get("paths")),
-        )
+        host = str(rule.get("host") or "")
+        entries = filter_mappings(mapping_or_empty(rule, "http").get("paths"))
         for entry in entries:
             path, path_type = str(entry.get("path") or "/"), str(entry.get("pathType") or "")
             yield IngressPath(
@@ -216,10 +212,8 @@ def gateway_rules(item: JsonObject) -> Iterator[RouteRule]:
 def ingress_route_rules(item: JsonObject) -> Iterator[RouteRule]:
     """Yield the rules of an IngressRoute, each with the matches that name a host."""
     for rule in filter_mappings(mapping_or_empty(item, "spec").get("routes")):
-        alternatives, references = (
-            traefik_rules.parse_alternatives(str(rule.get("match") or "")),
-            filter_mappings(rule.get("services")),
-        )
+        alternatives = traefik_rules.parse_alternatives(str(rule.get("match") or ""))
+        references = filter_mappings(rule.get("services"))
         yield RouteRule(
             "",
             tuple(

@@ -48,12 +48,10 @@ def compile_query(labels: str, fields: str) -> Callable[[JsonObject], bool] | No
         return None
 
     def is_selected(item: JsonObject) -> bool:
-        return all(
-            meets_requirement(requirement, mapping_or_empty(item, "metadata", "labels"))
-            for requirement in by_label
-        ) and all(
-            meets_requirement(requirement, _read_field(item, requirement["key"])) for requirement in by_field
-        )
+        item_labels = mapping_or_empty(item, "metadata", "labels")
+        if not all(meets_requirement(requirement, item_labels) for requirement in by_label):
+            return False
+        return all(meets_requirement(term, _read_field(item, term["key"])) for term in by_field)
 
     return is_selected
 
