@@ -40,12 +40,11 @@ def report_features(
         monitor, result = monitors[selector], results[selector]
         if result is None:
             return []
-        return [
-            *try_channel(
-                f"monitor of {selector}",
-                lambda: heartbeat.report_outcome(monitor, config.read_credential(monitor.credential), result),
-            )
-        ]
+        errors = try_channel(
+            f"monitor of {selector}",
+            lambda: heartbeat.report_outcome(monitor, config.read_credential(monitor.credential), result),
+        )
+        return list(errors)
 
     with ThreadPoolExecutor(_MAX_PARALLEL_REQUESTS) as pool:
         _raise_for_errors([error for errors in pool.map(send, monitors) for error in errors])
@@ -66,24 +65,27 @@ def evaluate_feature(
         if (suites.matches_selector(selector, status.name) or status.id in files)
         and status.verdict is not Verdict.PLANNED
     ]
-    failed = sorted(
-        (status for status in recorded if status.verdict is not Verdict.PASS),
-        key=lambda status: status.verdict is not Verdict.FAIL,
-    )
-    reasons = [f"{status.id}: {status.verdict.value}: {status.reason}" for status in failed]
-    if not (expected or recorded):
+    failed = [status for status in recorded if status.verdict is Verdict.FAIL]
+    inconclusive = [status for status in recorded if status.verdict not in {Verdict.PASS, Verdict.FAIL}]
+    reasons = [f"{status.id}: {status.verdict.value}: {status.reason}" for status in (*failed, *inconclusive)]
+    if not expected and not recorded:
         reasons = [f"No scenario, feature or category is called {selector}, or its file is not valid."]
-    elif not (reasons or nightly_run.scenarios) and _is_selected(config, expected):
+    elif not reasons and not nightly_run.scenarios and _is_selected(config, expected):
         # The run recorded no scenario at all, so its own first reason applies to this feature.
         reasons = [text.first_line(reason) for reason in nightly_run.reasons[:1]]
     is_complete = bool(expected) and {*map(str, expected)} <= {status.id for status in statuses}
-    if not (reasons or (is_complete and recorded)):
+    if failed:
+        outcome = Outcome.RED
+    elif reasons:
+        outcome = Outcome.UNKNOWN
+    elif is_complete and recorded:
+        outcome = Outcome.GREEN
+    else:
         return None
-    is_red = any(status.verdict is Verdict.FAIL for status in failed)
     return NightlyRun(
         cluster=selector,
         tier=nightly_run.tier,
-        outcome=Outcome.RED if is_red else Outcome.UNKNOWN if reasons else Outcome.GREEN,
+        outcome=outcome,
         started=nightly_run.finished - sum(status.seconds for status in recorded),
         finished=nightly_run.finished,
         reasons=tuple(reasons),

@@ -61,10 +61,12 @@ def _repeats_previous_run(config: NightlyConfig, run_id: str) -> bool:
     """
     target = config.inventory.cluster.name, config.file.stem
     match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
-        case [latest, previous] if latest.id == run_id and store.get_run_day(
-            previous.id
-        ) == store.get_run_day(run_id):
-            return (latest.verdicts, latest.findings) == (previous.verdicts, previous.findings)
+        case [latest, previous] if latest.id == run_id:
+            is_same_day = store.get_run_day(previous.id) == store.get_run_day(run_id)
+            return is_same_day and (latest.verdicts, latest.findings) == (
+                previous.verdicts,
+                previous.findings,
+            )
         case _:
             return False
 

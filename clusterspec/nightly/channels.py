@@ -96,50 +96,47 @@ class _Reporter:
         A new reminder to update the expected results (`to_pin`) is also sent. The addresses are read from the named
         credential. Raises ``NotDelivered`` or ``UserError``.
         """
-        addresses, outcome = (
-            notifications.parse_addresses(self.config.read_credential(credential_name)),
-            nightly_run.outcome.word,
-        )
-        last_outcomes = {
-            address.fingerprint: self.state.get_last_outcome(address.fingerprint) for address in addresses
+        addresses = notifications.parse_addresses(self.config.read_credential(credential_name))
+        changes = {
+            address.fingerprint: self._compare_findings(address.fingerprint, nightly_run)
+            for address in addresses
         }
-        changes = {recipient: self._compare_findings(recipient, nightly_run) for recipient in last_outcomes}
-        # Group the addresses by the changes that their message lists. An empty comparison sends only the outcome.
-        addresses_by_changes: dict[FindingComparison[RunFinding], list[Secret]] = {}
+        has_new_reminder = nightly_run.to_pin and nightly_run.to_pin != self.state.to_pin
+        outcome_only = FindingComparison[RunFinding]()
+        addresses_by_message: dict[FindingComparison[RunFinding], list[Secret]] = {}
         for address in addresses:
             findings = changes[address.fingerprint]
-            if last_outcomes[address.fingerprint] != outcome:
-                addresses_by_changes.setdefault(FindingComparison[RunFinding](), []).append(address)
+            if self.state.get_last_outcome(address.fingerprint) != nightly_run.outcome.word:
+                addresses_by_message.setdefault(outcome_only, []).append(address)
             elif findings.new or findings.mended:
-                addresses_by_changes.setdefault(findings, []).append(address)
-            elif nightly_run.to_pin and nightly_run.to_pin != self.state.to_pin:
-                addresses_by_changes.setdefault(FindingComparison[RunFinding](), []).append(address)
+                addresses_by_message.setdefault(findings, []).append(address)
+            elif has_new_reminder:
+                addresses_by_message.setdefault(outcome_only, []).append(address)
         failed: dict[Secret, str] = {}
-        for findings, recipients in addresses_by_changes.items():
+        for findings, recipients in addresses_by_message.items():
             failed |= notifications.try_notify(recipients, news.prepend_changes(nightly_run, findings))
-        # An address that failed keeps its previous state, so that it is notified after the next run.
-        undelivered = {address.fingerprint for address in failed}
-        kept_findings = {
-            recipient: findings
-            for recipient, findings in self.state.findings.items()
-            if recipient in {*undelivered, _ISSUE_RECIPIENT}
-        }
-        self.state = replace(
-            self.state,
-            told={
-                recipient: last_outcome if recipient in undelivered else outcome
-                for recipient, last_outcome in last_outcomes.items()
-            },
-            announced=self.state.announced if failed else outcome,
-            to_pin=self.state.to_pin if failed or not nightly_run.run_id else nightly_run.to_pin,
-            findings=kept_findings
-            | {
-                recipient: news.list_open_findings(changes[recipient])
-                for recipient in last_outcomes
-                if recipient not in undelivered
-            },
-        )
+        self._record_notifications(nightly_run, changes, {address.fingerprint for address in failed})
         notifications.raise_for_failures(failed)
+
+    def _record_notifications(
+        self, nightly_run: NightlyRun, changes: Mapping[str, FindingComparison[RunFinding]], failed: set[str]
+    ) -> None:
+        """Record what each address now knows. A failed one keeps its state, and is notified after the next run."""
+        outcome, unchanged = nightly_run.outcome.word, {*failed, _ISSUE_RECIPIENT}
+        findings = {
+            recipient: known for recipient, known in self.state.findings.items() if recipient in unchanged
+        }
+        last_outcomes: dict[str, str] = {}
+        for recipient, comparison in changes.items():
+            if recipient in failed:
+                last_outcomes[recipient] = self.state.get_last_outcome(recipient)
+            else:
+                last_outcomes[recipient] = outcome
+                findings[recipient] = news.list_open_findings(comparison)
+        self.state = replace(self.state, told=last_outcomes, findings=findings)
+        if not failed:
+            reminder = nightly_run.to_pin if nightly_run.run_id else self.state.to_pin
+            self.state = replace(self.state, announced=outcome, to_pin=reminder)
 
     def update_issue(self, tracker: Issues, nightly_run: NightlyRun) -> None:
         """Open, comment on or close the issue. Raises ``NotDelivered`` or ``UserError``."""
@@ -208,11 +205,10 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
         )
     if monitor := settings.heartbeat:
         channel_errors = tuple(problems)
-        is_success = (
-            not (previous_state.alarmed or channel_errors)
-            if nightly_run.maintenance
-            else heartbeat.is_successful(nightly_run, channel_errors)
-        )
+        if nightly_run.maintenance:
+            is_success = not (previous_state.alarmed or channel_errors)
+        else:
+            is_success = heartbeat.is_successful(nightly_run, channel_errors)
         reporter.state = replace(reporter.state, alarmed=not is_success)
         problems += reporter.deliver(
             "heartbeat",
@@ -231,16 +227,14 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
 def send_test_messages(config: NightlyConfig) -> Mapping[str, str]:
     """Send a test message through every channel, and return each channel's result."""
     results = _test_channels(config)
-    if monitor := config.inventory.nightly.heartbeat:
-        product = "Gatus" if monitor.kind == "gatus" else "Uptime Kuma"
-        results["heartbeat"] = (
-            f"not tried: {product} would record a test message as a real result"
-            if monitor.kind != "healthchecks"
-            else _get_channel_result(
-                "heartbeat",
-                lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential)),
-            )
+    monitor = config.inventory.nightly.heartbeat
+    if monitor and monitor.kind == "healthchecks":
+        results["heartbeat"] = _get_channel_result(
+            "heartbeat", lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential))
         )
+    elif monitor:
+        product = "Gatus" if monitor.kind == "gatus" else "Uptime Kuma"
+        results["heartbeat"] = f"not tried: {product} would record a test message as a real result"
     return results
 
 
@@ -261,10 +255,8 @@ def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
         return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
     if not _all_work(results):
         return {**results, "heartbeat": "not sent"} if monitor else results
-    reporter, message = (
-        _Reporter.load(config),
-        f"Nightly runs of {config.inventory.cluster.name} are installed.",
-    )
+    reporter = _Reporter.load(config)
+    message = f"Nightly runs of {config.inventory.cluster.name} are installed."
     is_success = not reporter.state.alarmed
     if monitor:
         results["heartbeat"] = _get_channel_result(

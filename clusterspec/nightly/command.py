@@ -105,12 +105,10 @@ def run(config: NightlyConfig, *, test: bool = False, first: bool = False) -> Co
     config = own_pins.configure_pins(config)
 
     def dispatch() -> CommandResult:
-        if test or first:
-            return (
-                _send_first_heartbeat(config)
-                if first
-                else _report_channels(channels.send_test_messages(config))
-            )
+        if first:
+            return _send_first_heartbeat(config)
+        if test:
+            return _report_channels(channels.send_test_messages(config))
         if config.shard and config.shard.number:
             return _run_shard(config, config.shard)
         with config.hold_lock():

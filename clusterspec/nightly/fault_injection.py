@@ -56,19 +56,16 @@ def plan_injection(
     """
     sorted_faults = sorted(faults, key=lambda fault: fault.slug)
     start_index = day.toordinal() % len(sorted_faults) if sorted_faults else 0
-    passing = sorted(
-        filter(_is_passing_conformance, green.results), key=lambda result: result.scenario.seconds
-    )
+    passing = [result.scenario for result in green.results if _is_passing_conformance(result)]
+    passing.sort(key=lambda scenario: scenario.seconds)
     for fault in (*sorted_faults[start_index:], *sorted_faults[:start_index]):
         detectors = [
-            result.scenario
-            for result in passing
-            if fault.is_expected_to_fail(get_scenario_name(result.scenario))
+            scenario for scenario in passing if fault.is_expected_to_fail(get_scenario_name(scenario))
         ]
         controls = [
-            result.scenario
-            for result in passing
-            if not fault.alone and fault.must_pass(get_scenario_name(result.scenario))
+            scenario
+            for scenario in passing
+            if not fault.alone and fault.must_pass(get_scenario_name(scenario))
         ]
         if detectors and _can_inject(fault, target):
             return InjectionPlan(fault, tuple(detectors[:MAX_DETECTORS]), tuple(controls[:CONTROL_COUNT]))
@@ -99,16 +96,11 @@ def check_detection(plan: InjectionPlan, run: Run) -> Sequence[str]:
     failed_controls = [
         scenario.id for scenario in plan.witnesses if verdicts.get(scenario.id) is not Verdict.PASS
     ]
-    errors = (
-        [f"The fault {plan.fault.slug} was injected, but not detected by {text.join_with_and(undetected)}."]
-        if undetected
-        else []
-    )
-    errors += (
-        [
-            f"The fault {plan.fault.slug} should not affect {text.join_with_and(failed_controls)}, which did not pass."
-        ]
-        if failed_controls
-        else []
-    )
+    errors: list[str] = []
+    if undetected:
+        names = text.join_with_and(undetected)
+        errors.append(f"The fault {plan.fault.slug} was injected, but not detected by {names}.")
+    if failed_controls:
+        names = text.join_with_and(failed_controls)
+        errors.append(f"The fault {plan.fault.slug} should not affect {names}, which did not pass.")
     return errors

@@ -34,31 +34,15 @@ def open_or_close_issue(
     posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
     title = _format_title(nightly_run.cluster, nightly_run.tier)
-    body = (
-        messages.wrap_in_code_fence(messages.truncate_message(nightly_run.text, _MAX_BODY_BYTES))
-        if nightly_run.reasons
-        else nightly_run.text
-    )
+    body = _format_code_block(nightly_run.text) if nightly_run.reasons else nightly_run.text
     if nightly_run.outcome is Outcome.RED:
         if news and (numbers := find_open_issues(issues, token, title)):
-            comment = {
-                "body": messages.wrap_in_code_fence(messages.truncate_message(news.text, _MAX_BODY_BYTES))
-            }
-            _require_created(
-                run_with_retries(lambda: _call_api(issues, token, "POST", f"/{numbers[0]}/comments", comment))
-            )
+            _add_comment(issues, token, numbers[0], _format_code_block(news.text))
         else:
             ensure_open_issue(issues, token, title, body)
     if nightly_run.outcome is Outcome.GREEN:
-        close(
-            issues,
-            token,
-            [
-                _format_title(nightly_run.cluster, profile)
-                for profile in list_covered_profiles(nightly_run.tier)
-            ],
-            body,
-        )
+        profiles = list_covered_profiles(nightly_run.tier)
+        close(issues, token, [_format_title(nightly_run.cluster, profile) for profile in profiles], body)
 
 
 def ensure_open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
@@ -98,6 +82,10 @@ def _format_title(cluster: str, profile: str) -> str:
     return f"The nights of {cluster} are red ({profile})"
 
 
+def _format_code_block(text: str) -> str:
+    return messages.wrap_in_code_fence(messages.truncate_message(text, _MAX_BODY_BYTES))
+
+
 def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:
     if next(_iter_issue_numbers(issues, token, [title]), None) is None:
         issue = _require_created(_call_api(issues, token, "POST", "", {"title": title, "body": body}))
@@ -110,6 +98,10 @@ def _close_issue(issues: Issues, token: Secret, number: int, comment: str) -> No
     response = run_with_retries(lambda: _call_api(issues, token, "PATCH", f"/{number}", {"state": "closed"}))
     if _require_created(response).get("state") != "closed":
         raise NotDelivered(f"issue {number} is still open")
+    _add_comment(issues, token, number, comment)
+
+
+def _add_comment(issues: Issues, token: Secret, number: int, comment: str) -> None:
     _require_created(
         run_with_retries(lambda: _call_api(issues, token, "POST", f"/{number}/comments", {"body": comment}))
     )

@@ -45,16 +45,8 @@ def truncate_message(message: str, limit: int, size: SizeFunction = count_bytes)
 
     def join_with_footer(fitting_lines: list[str]) -> str:
         omitted_count = len(lines) - len(fitting_lines)
-        return "\n".join(
-            [
-                *fitting_lines,
-                *(
-                    [f"… and {text.pluralize(omitted_count, 'more line')} in the report"]
-                    if omitted_count
-                    else []
-                ),
-            ]
-        )
+        footer = f"… and {text.pluralize(omitted_count, 'more line')} in the report"
+        return "\n".join([*fitting_lines, footer] if omitted_count else fitting_lines)
 
     line_count = _find_largest_fit(
         len(lines) - 1, lambda number: size(join_with_footer(lines[:number])) <= limit
@@ -72,7 +64,8 @@ def truncate_line(line: str, limit: int, size: SizeFunction = count_bytes) -> st
     """Truncate a line to fit within a limit."""
     if size(line) <= limit:
         return line
-    return f"{line[: _find_largest_fit(len(line), lambda number: size(f'{line[:number]}…') <= limit)]}…"
+    length = _find_largest_fit(len(line), lambda number: size(f"{line[:number]}…") <= limit)
+    return f"{line[:length]}…"
 
 
 def _find_largest_fit(highest: int, fits: Callable[[int], bool]) -> int:

@@ -99,9 +99,8 @@ def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
         file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):
             is_frequent = _scenario_metrics.INTERVAL.encode() in file.read_bytes()
-            if (
-                other in list_covered_profiles(profile) and not is_frequent
-            ) or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
+            is_covered = other in list_covered_profiles(profile) and not is_frequent
+            if is_covered or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
                 file.unlink()
 
 

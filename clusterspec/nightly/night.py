@@ -66,37 +66,22 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
             with timer.phase("preflight"):
                 preflight_errors = config.preflight()
             with timer.phase("run"):
-                evaluation = (
-                    shards.join_shards(config, config.shard, timer.seconds_left)
-                    if config.shard
-                    else run_specification(
-                        config, timer.seconds_left, how=config.build_restore_test_options(str(timer.started))
-                    )
-                )
+                evaluation = _run_scenarios(config, timer)
             doubts = evaluation.blind
-            if (
-                evaluation.outcome is Outcome.GREEN
-                and config.plants
-                and not _describe_maintenance(config, timer)
-            ):
+            is_green = evaluation.outcome is Outcome.GREEN
+            if is_green and config.plants and not _describe_maintenance(config, timer):
                 with timer.phase("fault"):
                     # This doubt remains if the injection raises an exception.
                     doubts = ("The self-test with an injected fault did not finish.",)
                     fault, doubts = _run_fault_injection(config, evaluation, timer.seconds_left)
                 evaluation = _add_reasons(evaluation, doubts)
             if not _describe_maintenance(config, timer):
-                evaluation = _add_reasons(
-                    evaluation, own_pins.write_first_pins(config, evaluation, timer.seconds_left)
-                )
+                pin_errors = own_pins.write_first_pins(config, evaluation, timer.seconds_left)
+                evaluation = _add_reasons(evaluation, pin_errors)
         if evaluation.outcome is not Outcome.GREEN:  # preflight errors only help to explain another problem
             evaluation = _add_reasons(evaluation, preflight_errors)
         if evaluation.run is not None:
-            publication_errors = publish_reports(
-                config.out, evaluation.run.id, config.inventory.nightly.pages
-            )
-            evaluation = _add_reasons(
-                evaluation, (*publication_errors, *bucket.upload_reports(config, evaluation.run.id))
-            )
+            evaluation = _add_reasons(evaluation, _publish_run(config, evaluation.run.id))
         _prune_runs(config)
     except Refused as refused:
         evaluation = RunEvaluation(Outcome.REFUSED, (str(refused),))
@@ -110,7 +95,31 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
         )
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
         evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
+    return _build_nightly_run(config, timer, evaluation, fault, doubt=doubts[0] if doubts else "")
+
+
+def _run_scenarios(config: NightlyConfig, timer: _PhaseTimer) -> RunEvaluation:
+    if config.shard:
+        return shards.join_shards(config, config.shard, timer.seconds_left)
+    restore_options = config.build_restore_test_options(str(timer.started))
+    return run_specification(config, timer.seconds_left, how=restore_options)
+
+
+def _publish_run(config: NightlyConfig, run_id: str) -> tuple[str, ...]:
+    errors = publish_reports(config.out, run_id, config.inventory.nightly.pages)
+    return (*errors, *bucket.upload_reports(config, run_id))
+
+
+def _build_nightly_run(
+    config: NightlyConfig, timer: _PhaseTimer, evaluation: RunEvaluation, fault: str, doubt: str
+) -> NightlyRun:
     run_digest, finished = evaluation.short, time.time()
+    results = evaluation.judged.results if evaluation.judged else ()
+    statuses = ()
+    if evaluation.run and evaluation.judged:
+        statuses = build_statuses(
+            evaluation.run, results, finished, doubt=doubt, is_selection=bool(config.schedule)
+        )
     return NightlyRun(
         cluster=config.inventory.cluster.name,
         tier=config.tier,
@@ -125,21 +134,11 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
         maintenance=_describe_maintenance(config, timer),
         remarks=(*own_pins.describe_pins(config, evaluation), *evaluation.remarks),
         findings=news.findings_of(evaluation.judged) if evaluation.judged else (),
-        verdicts={result.scenario.id: result.verdict for result in evaluation.judged.results}
-        if evaluation.judged
-        else {},
+        verdicts={result.scenario.id: result.verdict for result in results},
         scope=run_digest.scope if run_digest else "",
         to_pin=run_digest.to_pin if run_digest and not config.schedule else "",
         schedule=config.schedule,
-        scenarios=build_statuses(
-            evaluation.run,
-            evaluation.judged.results,
-            finished,
-            doubt=next(iter(doubts), ""),
-            is_selection=bool(config.schedule),
-        )
-        if evaluation.run and evaluation.judged
-        else (),
+        scenarios=statuses,
     )
 
 
@@ -152,12 +151,8 @@ def _prune_runs(config: NightlyConfig) -> None:
 
 def _describe_maintenance(config: NightlyConfig, timer: _PhaseTimer) -> str:
     """Describe the maintenance window that the run has overlapped so far, or return ""."""
-    now = time.time()
-    overlapping = [
-        candidate
-        for candidate in config.inventory.nightly.maintenance
-        if candidate.touches(timer.started, now)
-    ]
+    now, windows = time.time(), config.inventory.nightly.maintenance
+    overlapping = [window for window in windows if window.touches(timer.started, now)]
     return str(max(overlapping, key=lambda window: window.end)) if overlapping else ""
 
 
@@ -176,9 +171,9 @@ def _run_fault_injection(
     """Inject today's fault. Return its name, and any reasons why the suite cannot be trusted."""
     target = config.provider.attach()
     faults = [fault for fault in discover().values() if config.is_lab or fault.harmless]
-    if evaluation.judged is None or not (
-        plan := fault_injection.plan_injection(faults, date.today(), evaluation.judged, target)  # noqa: DTZ011 - the local date
-    ):
+    today = date.today()  # noqa: DTZ011 - the local date
+    plan = evaluation.judged and fault_injection.plan_injection(faults, today, evaluation.judged, target)
+    if not plan:
         return "", (
             "No fault could be injected: no available fault is detectable by the scenarios in this run.",
         )

@@ -70,13 +70,10 @@ def run(config: NightlyConfig, shard: Shard) -> RunEvaluation:
             f"--durations-path={_prepare_durations(config, shard)}",
             "--splitting-algorithm=least_duration",
         )
-        timeout_seconds, restore_options = (
-            config.inventory.nightly.deadline,
-            config.build_restore_test_options(shard.night),
-        )
+        restore_options = config.build_restore_test_options(shard.night)
         evaluation = run_specification(
             replace(config, out=folder),
-            timeout_seconds,
+            config.inventory.nightly.deadline,
             _build_selection(config, shard),
             (*split_options, *restore_options),
         )

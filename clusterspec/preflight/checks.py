@@ -62,11 +62,9 @@ class Check:
         """Return the scenarios that cannot be evaluated if this check fails."""
         if self.rights:
             return specification.find_by_permissions(self.rights)
-        return (
-            specification.find_newly_unsupported(self.without)
-            if self.without
-            else specification.find_users(self.uses)
-        )
+        if self.without:
+            return specification.find_newly_unsupported(self.without)
+        return specification.find_users(self.uses)
 
 
 class Denied(Exception):
@@ -242,11 +240,9 @@ def _group_permissions() -> Mapping[tuple[str, str], frozenset[str]]:
     already_covered = frozenset[str]()
     for profile in rights.PROFILES:
         for permission in sorted(rights.get_profile_permissions(recorded, profile) - already_covered):
-            parsed_permission = Permission.of(permission)
-            if parsed_permission.role != rights.SECRETS_ROLE and not parsed_permission.resource.startswith(
-                "/"
-            ):
-                key = profile, parsed_permission.role
+            parsed = Permission.of(permission)
+            if parsed.role != rights.SECRETS_ROLE and not parsed.resource.startswith("/"):
+                key = profile, parsed.role
                 by_role[key] = by_role.get(key, frozenset()) | {permission}
         already_covered |= rights.get_profile_permissions(recorded, profile)
     return by_role
@@ -257,9 +253,8 @@ def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
         parsed_permission = Permission.of(permission)
         return can_perform(api, parsed_permission.verb, parsed_permission.resource, parsed_permission.group)
 
-    if denied := {
-        permission for permission, granted in map_concurrently(is_allowed, permissions).items() if not granted
-    }:
+    results = map_concurrently(is_allowed, permissions)
+    if denied := {permission for permission, granted in results.items() if not granted}:
         raise Denied(frozenset(denied))
 
 

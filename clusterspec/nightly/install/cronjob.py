@@ -120,13 +120,8 @@ class CronJob:
 
     def _build_roles(self, profile: str) -> list[Manifest]:
         permissions = rbac.get_profile_permissions(rbac.load_recorded_permissions(), profile)
-        return list(
-            yaml.safe_load_all(
-                rbac.render_manifest(
-                    permissions, rbac.locate_credential_secrets(flatten_inventory(self.plan.inventory))
-                )
-            )
-        )
+        secrets = rbac.locate_credential_secrets(flatten_inventory(self.plan.inventory))
+        return list(yaml.safe_load_all(rbac.render_manifest(permissions, secrets)))
 
     def schedule(self) -> Manifest:
         """Build the CronJob manifest."""
@@ -139,7 +134,8 @@ class CronJob:
                 "schedule": intervals.format_cron(plan.every),
                 "startingDeadlineSeconds": plan.every * 60,
             }
-        manifest["spec"] |= {"timeZone": plan.zone} if plan.zone else {}
+        if plan.zone:
+            manifest["spec"]["timeZone"] = plan.zone
         job, pod_count = manifest["spec"]["jobTemplate"]["spec"], self.shards + 1
         job |= {"completions": pod_count, "parallelism": pod_count, "activeDeadlineSeconds": plan.longest}
         (container,) = job["template"]["spec"]["containers"]
@@ -147,9 +143,9 @@ class CronJob:
         options = [option.replace("$", "$$") for option in plan.options]
         container |= {"image": self.image, "args": [*_strip_shard_argument(container), *options, *shard]}
         for volume in job["template"]["spec"]["volumes"]:
-            if reference := _PER_SCHEDULE_VOLUMES.get(volume["name"]):
-                source, key = volume[reference[0]], reference[1]
-                source[key] = _names.get_object_name(plan, source[key])
+            if volume["name"] in _PER_SCHEDULE_VOLUMES:
+                source, name_key = _PER_SCHEDULE_VOLUMES[volume["name"]]
+                volume[source][name_key] = _names.get_object_name(plan, volume[source][name_key])
             if volume["name"] == "inventory":
                 volume["configMap"]["items"] = [
                     {"key": key, "path": name} for name, key in self._config_map_keys.items()
@@ -177,16 +173,9 @@ class CronJob:
 
     def files(self) -> dict[str, str]:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
-        objects = {
-            f"{_names.get_object_name(self.plan, 'clusterspec-nightly')}.yaml": [
-                *self.build_prerequisites(),
-                self.schedule(),
-            ]
-        }
-        return {
-            name: yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)
-            for name, manifests in objects.items()
-        }
+        name = _names.get_object_name(self.plan, "clusterspec-nightly")
+        manifests = [*self.build_prerequisites(), self.schedule()]
+        return {f"{name}.yaml": yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)}
 
     def by_hand(self) -> list[str]:
         """List the manual steps that remain after ``--write-to``."""

@@ -60,11 +60,9 @@ class MountedFiles:
 
 def _resolve_command(name: str, credential: Credential) -> Credential:
     """Replace a credential command with its output, because a pod has neither the program nor its keyring."""
-    return (
-        Credential(file=printed.capture_to_file(name, credential.command), hosts=credential.hosts)
-        if credential.command
-        else credential
-    )
+    if not credential.command:
+        return credential
+    return Credential(file=printed.capture_to_file(name, credential.command), hosts=credential.hosts)
 
 
 def build_contents(plan: InstallPlan) -> MountedFiles:
@@ -72,14 +70,13 @@ def build_contents(plan: InstallPlan) -> MountedFiles:
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
         raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] instead")
-    kubeconfig_name = inventory.cluster.kubeconfig
     vantages = {name: vantage for name, vantage in inventory.vantages.items() if name != "workstation"}
     pod_inventory = dataclasses.replace(
         inventory,
         credentials={
             name: _resolve_command(name, credential)
             for name, credential in inventory.credentials.items()
-            if name != kubeconfig_name
+            if name != inventory.cluster.kubeconfig
         },
         vantages=vantages,
         rebuild=None,
@@ -89,34 +86,41 @@ def build_contents(plan: InstallPlan) -> MountedFiles:
     document = _rewrite_paths(
         tomllib.loads(write(pod_inventory)), {str(file): key for key, file in secret_files.items()}
     )
+    variables = _uppercase_variables(document)
+    _adapt_to_pod(document, plan)
+    files = {"cluster.toml": tomli_w.dumps(document).encode()}
+    if plan.pins.exists():
+        files["cluster.pins"] = _adapt_pins(plan.pins).encode()
+    if (baseline_file := baseline.locate_baseline(plan.file)).is_file():
+        files[baseline.locate_baseline(Path("cluster.toml")).name] = baseline_file.read_bytes()
+    known_hosts = [_read_known_host(name, vantage) for name, vantage in vantages.items()]
+    files["known_hosts"] = "".join(known_hosts).encode()
+    if plan.suite:
+        files |= _read_suite(plan.suite)
+    _check_size(files, "the inventory, its pins file and your own scenarios")
+    return MountedFiles(files, secret_files, variables)
+
+
+def _uppercase_variables(document: dict[str, Any]) -> dict[str, str]:
+    """Rename the credentials' environment variables in place. Return the original name for each new one."""
     variables: dict[str, str] = {}
     for credential in document.setdefault("credentials", {}).values():
         if "environment" in credential:
             variables[credential["environment"].upper()] = credential["environment"]
             credential["environment"] = credential["environment"].upper()
-    document["cluster"] = {key: value for key, value in document["cluster"].items() if key != "context"}
-    if inventory.cluster.provider != "none":
-        document["credentials"][kubeconfig_name or _KUBECONFIG] = {"environment": "KUBECONFIG"}
-        document["cluster"]["kubeconfig"] = kubeconfig_name or _KUBECONFIG
+    return variables
+
+
+def _adapt_to_pod(document: dict[str, Any], plan: InstallPlan) -> None:
+    """Make an inventory use the pod's kubeconfig, network and metrics folder."""
+    document["cluster"].pop("context", None)
+    if plan.inventory.cluster.provider != "none":
+        kubeconfig_name = plan.inventory.cluster.kubeconfig or _KUBECONFIG
+        document["credentials"][kubeconfig_name] = {"environment": "KUBECONFIG"}
+        document["cluster"]["kubeconfig"] = kubeconfig_name
     document.setdefault("vantages", {})["workstation"] = {"kind": "local"}
-    document["nightly"] |= {"metrics": str(STATE_DIR)} if settings.metrics else {}
-    settings_file = baseline.locate_baseline(plan.file)
-    files = {
-        "cluster.toml": tomli_w.dumps(document).encode(),
-        **({"cluster.pins": _adapt_pins(plan.pins).encode()} if plan.pins.exists() else {}),
-        **(
-            {baseline.locate_baseline(Path("cluster.toml")).name: settings_file.read_bytes()}
-            if settings_file.is_file()
-            else {}
-        ),
-        "known_hosts": "".join(
-            _read_known_host(name, vantage) for name, vantage in vantages.items()
-        ).encode(),
-        **(_read_suite(plan.suite) if plan.suite else {}),
-    }
-    return MountedFiles(
-        _check_size(files, "the inventory, its pins file and your own scenarios"), secret_files, variables
-    )
+    if plan.inventory.nightly.metrics:
+        document["nightly"]["metrics"] = str(STATE_DIR)
 
 
 def _adapt_pins(file: Path) -> str:

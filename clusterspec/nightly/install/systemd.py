@@ -142,13 +142,10 @@ class Service:
     def _build_access_settings(self) -> Iterator[str]:
         """Yield the settings that relax the template's sandbox for this installation."""
         settings, user = self.plan.inventory.nightly, self.user
-        yield from (
-            f"Environment={_quote_word(f'{name}={value}')}"
-            for name, value in self._get_inherited_environment().items()
-        )
-        yield from (
-            f"ReadWritePaths={_quote_word(str(path))}" for path in (settings.metrics, settings.pages) if path
-        )
+        for name, value in self._get_inherited_environment().items():
+            yield f"Environment={_quote_word(f'{name}={value}')}"
+        for path in filter(None, (settings.metrics, settings.pages)):
+            yield f"ReadWritePaths={_quote_word(str(path))}"
         if self.needs_root:
             return
         if self._reads_from(_TEMP_DIRS):
@@ -157,16 +154,10 @@ class Service:
             # systemd gives these folders to the user of the service, so two users cannot share them.
             subdirectory = f"clusterspec-nightly/{self.plan.name}"
             yield from (f"User={user}", "ProtectHome=read-only", "RemoveIPC=no")
-            yield from (
-                "StateDirectory=",
-                f"StateDirectory={subdirectory}",
-                "CacheDirectory=",
-                f"CacheDirectory={subdirectory}",
-            )
-            yield (
-                f"Environment={_quote_word(f'HOME={pwd.getpwnam(user).pw_dir}')} "
-                f"XDG_STATE_HOME=%S/{subdirectory}/state"
-            )
+            yield from ("StateDirectory=", f"StateDirectory={subdirectory}")
+            yield from ("CacheDirectory=", f"CacheDirectory={subdirectory}")
+            home = _quote_word(f"HOME={pwd.getpwnam(user).pw_dir}")
+            yield f"Environment={home} XDG_STATE_HOME=%S/{subdirectory}/state"
             yield f"Environment=XDG_CACHE_HOME=%C/{subdirectory} CLUSTERSPEC_CACHE=%C/{subdirectory}"
 
     def _get_inherited_environment(self) -> Mapping[str, str]:
@@ -180,26 +171,14 @@ class Service:
 
     def _reads_from(self, folders: Sequence[str]) -> bool:
         """Whether any file that a run reads is under one of these folders."""
-        inventory_files = [
-            credential.file for credential in self.plan.inventory.credentials.values() if credential.file
-        ]
-        inventory_files += filter(None, [self.plan.inventory.cluster.ca_file])
-        environment_files = [
-            Path(path)
-            for value in self._get_inherited_environment().values()
-            for path in value.split(os.pathsep)
-        ]
-        input_files = (
-            self.plan.file,
-            self.python,
-            self.folder,
-            self.plan.suite or self.plan.file,
-            *inventory_files,
-            *environment_files,
-        )
+        plan, credentials = self.plan, self.plan.inventory.credentials.values()
+        input_files = [plan.file, self.python, self.folder, plan.suite]
+        input_files += [*(credential.file for credential in credentials), plan.inventory.cluster.ca_file]
+        for value in self._get_inherited_environment().values():
+            input_files += map(Path, value.split(os.pathsep))
         return any(
             candidate.is_relative_to(folder)
-            for path in input_files
+            for path in filter(None, input_files)
             for candidate in (path, path.resolve())
             for folder in folders
         )
@@ -277,13 +256,9 @@ def _send_first_heartbeat(service: Service) -> list[str]:
         )
         if process.returncode or service.plan.proof not in output_lines:
             state = _run_command("systemctl", "show", name, "--property=Result,ExecMainStatus").split()
+            details = output_lines[-20:] or [f"the service ended with {' '.join(state)}"]
             raise NoHeartbeat(
-                "\n  ".join(
-                    [
-                        "no heartbeat has arrived:",
-                        *(output_lines[-20:] or [f"the service ended with {' '.join(state)}"]),
-                    ]
-                ),
+                "\n  ".join(["no heartbeat has arrived:", *details]),
                 f"fix this error and install again; to see the log, run journalctl -u {name}",
             )
     finally:
