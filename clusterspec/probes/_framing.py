@@ -11,7 +11,7 @@ import re
 import secrets
 import shlex
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, ClassVar, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol, TypeVar
 
 from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
@@ -42,6 +42,14 @@ class _Process(Protocol):
 
 
 _ProcessT = TypeVar("_ProcessT", bound=_Process)
+
+
+class _Stream(NamedTuple):
+    """The `output` between a stream's markers, the exit `status` in the end marker, and the text after that marker."""
+
+    output: str
+    status: int
+    late_output: str
 
 
 def detach_stdin(prefix: Sequence[str]) -> tuple[str, ...]:
@@ -90,26 +98,26 @@ class Frame:
             CannotObserve: the command did not run, or a part of its result is missing.
 
         """
-        stdout, stderr = self._split(process.stdout), self._split(process.stderr)
-        if stdout is None or stderr is None or stdout[1] != stderr[1]:
+        stdout, stderr = self._parse_stream(process.stdout), self._parse_stream(process.stderr)
+        if stdout is None or stderr is None or stdout.status != stderr.status:
             raise CannotObserve(
                 relay.format_command(process.argv), vantage, self._explain_missing_output(process)
             )
-        output, status, late_output = stdout
         # Only a background process of the command writes to standard output after the marker.
-        return replace(process, returncode=status, stdout=output + late_output, stderr=stderr[0])
+        output = stdout.output + stdout.late_output
+        return replace(process, returncode=stdout.status, stdout=output, stderr=stderr.output)
 
-    def _split(self, stream: str) -> tuple[str, int, str] | None:
-        """Return the text between the markers, the status, and the text after them. None if a marker is missing."""
+    def _parse_stream(self, stream: str) -> _Stream | None:
         _, _, framed = stream.partition(f"--started-{self.token}--\n")
         output, marker, rest = framed.rpartition(f"--ended-{self.token}-")
         status = re.match(r"(\d+)--\n", rest) if marker else None
-        return (output, int(status[1]), rest[status.end() :]) if status else None
+        return _Stream(output, int(status[1]), rest[status.end() :]) if status else None
 
     def _explain_missing_output(self, process: _Process) -> str:
         """Explain a missing marker. Standard output is not quoted, because it may contain a key."""
-        messages = re.sub(rf"--\w+-{self.token}[-\d]*\n?", "", _COMMAND_QUERY.sub("", process.stderr)).strip()
-        if self.token in process.stdout or f"-{self.token}-" in _COMMAND_QUERY.sub("", process.stderr):
+        stderr = _COMMAND_QUERY.sub("", process.stderr)
+        messages = re.sub(rf"--\w+-{self.token}[-\d]*\n?", "", stderr).strip()
+        if self.token in process.stdout or f"-{self.token}-" in stderr:
             last_line = messages.rpartition("\n")[2]
             return f"the command started, but a part of its output was lost{last_line and f' ({last_line})'}"
         if not process.returncode:

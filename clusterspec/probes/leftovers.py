@@ -144,12 +144,15 @@ class _LeftoverScanner:
         for pid in (candidate for candidate in pids if candidate not in {1, os.getpid()}):
             environment = self._read(self.proc / str(pid) / "environ")
             groups = self._read(self.proc / str(pid) / "cgroup").decode(errors="replace")
-            known_by = "environment" if mark in environment.split(b"\0") else ""
-            known_by = known_by or ("cgroup" if group.search(groups) else "")
-            if known_by:
-                command_line = self._read(self.proc / str(pid) / "cmdline").replace(b"\0", b" ").strip()
-                name = self._read(self.proc / str(pid) / "comm").strip()
-                yield Process(pid, (command_line or b"[%b]" % name).decode(errors="replace")[:200], known_by)
+            if mark in environment.split(b"\0"):
+                yield Process(pid, self._read_command(pid), "environment")
+            elif group.search(groups):
+                yield Process(pid, self._read_command(pid), "cgroup")
+
+    def _read_command(self, pid: int) -> str:
+        command_line = self._read(self.proc / str(pid) / "cmdline").replace(b"\0", b" ").strip()
+        name = self._read(self.proc / str(pid) / "comm").strip()
+        return (command_line or b"[%b]" % name).decode(errors="replace")[:200]
 
     def namespaces(self) -> list[str]:
         return sorted(entry.name for entry in self._children(self.netns) if self._is_lab_name(entry.name))
@@ -200,7 +203,7 @@ class _LeftoverScanner:
 
     def _is_lab_mount(self, mount: _Mount) -> bool:
         paths = (mount.point, mount.root, mount.source)
-        inside = any(f"{path}/".find(f"{self.state}/") >= 0 for path in paths)
+        inside = any(f"{self.state}/" in f"{path}/" for path in paths)
         return inside or f"{self.state}/" in mount.options
 
     def _mountinfo(self) -> list[_Mount]:

@@ -323,12 +323,8 @@ class PageActivity:
         request, status = response.request, response.status
         if request.method != "GET" and request.resource_type in {"document", "xhr", "fetch"}:
             self._write_responses.append(response)
-        if status >= HTTPStatus.BAD_REQUEST and request.resource_type in {
-            "document",
-            "xhr",
-            "fetch",
-            "script",
-        }:
+        is_relevant = request.resource_type in {"document", "xhr", "fetch", "script"}
+        if status >= HTTPStatus.BAD_REQUEST and is_relevant:
             is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
             # HTTP 501 is a normal response when a page probes for an optional feature.
             is_broken = _is_server_error(response) and status != HTTPStatus.NOT_IMPLEMENTED

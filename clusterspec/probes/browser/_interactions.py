@@ -118,7 +118,8 @@ class ElementSearch:
             return self._problem
         if time.monotonic() - self._hinted_at >= _SUGGESTION_SECONDS:
             self._hints, self._hinted_at = self._build_hints(), time.monotonic()
-        return f"no such element was found{self._hints or f'; {page_checks.describe_text(screen)}'}"
+        details = self._hints or f"; {page_checks.describe_text(screen)}"
+        return f"no such element was found{details}"
 
     def _build_hints(self) -> str:
         page = self._window.page
@@ -131,7 +132,7 @@ class ElementSearch:
             # Some libraries hide an open dialog from the accessibility tree.
             buttons = ", ".join(map(_quote, page.evaluate(_NAME_DIALOG_BUTTONS_SCRIPT)))
             suggestions = buttons and f"its buttons are {buttons}"
-        return f"{describe_open_dialog(page)}{'; ' * bool(suggestions)}{suggestions}"
+        return describe_open_dialog(page) + (f"; {suggestions}" if suggestions else "")
 
 
 def _explain_obstacle(match: Match, kind: Kind) -> str:
@@ -139,23 +140,24 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
     if kind == "field":
         if match.is_disabled:
             return "the field is disabled or read-only"
-        is_blocked = (match.dialog or match.is_inert) and match.locator.evaluate(
-            _IS_DENIED_FOCUS_SCRIPT, match.is_inert
-        )
+        looks_blocked = match.dialog or match.is_inert
+        is_blocked = looks_blocked and match.locator.evaluate(_IS_DENIED_FOCUS_SCRIPT, match.is_inert)
     elif kind == "checkbox":
         is_blocked = match.is_inert and not match.locator.is_checked()
     elif kind == "file field" or match.tag.startswith("select"):
         is_blocked = False
     else:
         is_disabled = match.is_disabled and kind != "element"
-        is_blocked = (match.cover or match.is_inert or is_disabled) and not _accepts_pointer(
-            match.locator, kind
-        )
+        looks_blocked = match.cover or match.is_inert or is_disabled
+        is_blocked = looks_blocked and not _accepts_pointer(match.locator, kind)
         if is_blocked and is_disabled and not match.is_inert:
             empty_fields = ", ".join(map(_quote, match.locator.evaluate(_NAME_EMPTY_FIELDS_SCRIPT)))
-            return f"the element is disabled{empty_fields and f'; these required fields are empty: {empty_fields}'}"
-    if not is_blocked:
-        return ""
+            hint = f"; these required fields are empty: {empty_fields}" if empty_fields else ""
+            return f"the element is disabled{hint}"
+    return _describe_blocker(match, kind) if is_blocked else ""
+
+
+def _describe_blocker(match: Match, kind: Kind) -> str:
     if match.dialog and (match.is_dialog_blocking or kind == "field"):
         return f"the dialog {_quote(match.dialog)} blocks it; add a step that closes the dialog"
     obstacle = f"it is covered by {match.cover}" if match.cover else "that part of the page is inert"
@@ -234,10 +236,8 @@ def click(window: Window, match: Match, button: Literal["left", "right"] = "left
         match.locator.click(button=button, click_count=count)
     if is_plain_text and not wait_briefly(window, lambda: window.activity.has_reacted(page)):
         suggestions = _accessibility.suggest_controls(page, "button or link", match.name)
-        raise ActionFailed(
-            f"that is plain text ({match.tag}), and the click caused no request, navigation or change"
-            f"{'; ' * bool(suggestions)}{suggestions}"
-        )
+        problem = f"that is plain text ({match.tag}), and the click caused no request, navigation or change"
+        raise ActionFailed(f"{problem}; {suggestions}" if suggestions else problem)
 
 
 def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -> None:
@@ -245,10 +245,9 @@ def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -
 
     def has_taken_text() -> bool:
         with suppress(BrowserError):  # the field has submitted its form
+            is_accepted = field.evaluate(_HAS_ACCEPTED_TEXT_SCRIPT, [text, previous_value])
             # A field for tags or recipients moves the text into new elements.
-            return field.evaluate(
-                _HAS_ACCEPTED_TEXT_SCRIPT, [text, previous_value]
-            ) or window.activity.has_reacted(window.page, ignore_attributes=True)
+            return is_accepted or window.activity.has_reacted(window.page, ignore_attributes=True)
         return True
 
     window.activity.typed_texts.add(text)
@@ -337,13 +336,11 @@ def dismiss_dialog(window: Window, dialog: ElementHandle) -> None:
             return not dialog.evaluate(_IS_OPEN_SCRIPT)
         return True
 
-    for names in (_CLOSE_NAMES, _DECLINE_NAMES, ""):
-        if not names:
-            window.page.keyboard.press("Escape")
-        elif button := dialog.evaluate_handle(_FIND_BUTTON_SCRIPT, names).as_element():
+    for names in (_CLOSE_NAMES, _DECLINE_NAMES):
+        if button := dialog.evaluate_handle(_FIND_BUTTON_SCRIPT, names).as_element():
             button.click()
-        else:
-            continue
-        if wait_briefly(window, is_closed):
-            return
-    raise ActionFailed('neither a close button nor Escape closes it; use `clicks "NAME" if it appears`')
+            if wait_briefly(window, is_closed):
+                return
+    window.page.keyboard.press("Escape")
+    if not wait_briefly(window, is_closed):
+        raise ActionFailed('neither a close button nor Escape closes it; use `clicks "NAME" if it appears`')

@@ -18,11 +18,13 @@ def format_url(url: str) -> str:
     rest, _, fragment = url.partition("#")
     base, _, query = rest.partition("?")
     parameters = "&".join(dict.fromkeys(map(_format_parameter, filter(None, query.split("&")))))
+    safe_url = f"{base}?{parameters}" if parameters else base
+    # Keep a fragment only if it is the route of a single-page application, such as "#/settings" or "#!/settings".
     route = fragment.partition("?")[0]
     if not route.startswith(("/", "!/")) or "=" in route:
-        return f"{base}{'?' * bool(parameters)}{parameters}"
+        return safe_url
     segments = (part if part == "!" or _PLAIN_VALUE.fullmatch(part) else "…" for part in route.split("/"))
-    return f"{base}{'?' * bool(parameters)}{parameters}#{'/'.join(segments)}"
+    return f"{safe_url}#{'/'.join(segments)}"
 
 
 def _format_parameter(parameter: str) -> str:

@@ -91,12 +91,8 @@ def _select_login_form(screen: Screen) -> Screen:
     groups: list[list[Control]] = [[]]
     for control in screen.controls:
         groups[-1].append(control)
-        if (
-            control.type == "button"
-            and control.submits
-            and control.label
-            and not _FIELD_TOOLS.search(control.label)
-        ):
+        is_submit_button = control.type == "button" and control.submits and control.label
+        if is_submit_button and not _FIELD_TOOLS.search(control.label):
             groups.append([])
     logins = [group for group in groups if [control.type for control in group].count("password") == 1]
     labelled = [group for group in logins if offers.SIGN_IN.fullmatch(group[-1].label)]
@@ -160,9 +156,8 @@ def find_consent_button(screen: Screen, pressed: Collection[str]) -> Control | N
     if screen.fields or _detect_second_factor(screen):
         return None
     safe_buttons = [button for button in _list_safe_buttons(screen) if button in buttons]
-    return _find_continue_button(
-        [button for button in safe_buttons if not button.url], buttons
-    ) or _find_continue_button(safe_buttons, [])
+    non_links = [button for button in safe_buttons if not button.url]
+    return _find_continue_button(non_links, buttons) or _find_continue_button(safe_buttons, [])
 
 
 def describe_extra_input(screen: Screen, *, after_password: bool) -> str:
@@ -252,8 +247,8 @@ def is_other_login_method(button: Control) -> bool:
 
 def _find_continue_button(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
     """Return the first candidate with a label such as "Continue", or else the page's only submit button."""
+    for button in candidates:
+        if _CONTINUE_LABELS.search(button.label):
+            return button
     submit_buttons = [button for button in buttons if button.submits]
-    sole_submit = [button for button in submit_buttons if len(submit_buttons) == 1 and button in candidates]
-    return next(
-        iter([button for button in candidates if _CONTINUE_LABELS.search(button.label)] or sole_submit), None
-    )
+    return submit_buttons[0] if len(submit_buttons) == 1 and submit_buttons[0] in candidates else None

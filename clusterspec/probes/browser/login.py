@@ -94,33 +94,33 @@ def sign_out(
     The old cookies or token are sent again afterwards: deleting them in the browser does not invalidate them.
     """
     try:
-        was_signed_in = application.signed_in(visitor.page, site)
-        old_session = application.held(visitor.page, site)
-        if isinstance(was_signed_in, Stuck) or not (was_signed_in and old_session):
-            return (
-                was_signed_in
-                if isinstance(was_signed_in, Stuck)
-                else report_stuck(visitor.page, "there is no session to sign out of")
-            )
-        application.sign_out(visitor.page, site)
-        provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")
-        has_session = application.signed_in(visitor.page, site)
-        accepts_old_session = application.accepts(visitor.page, site, old_session)
-        prompts_for_password = has_session is not True and _is_password_requested(
-            visitor, application, provider, site
-        )
+        return _sign_out_and_verify(visitor, application, provider, site, issuer, client_id)
     except BrowserError as error:
         return _classify_browser_error(visitor, error)
-    if (
-        isinstance(has_session, Stuck)
-        or isinstance(accepts_old_session, Stuck)
-        or isinstance(prompts_for_password, Stuck)
-    ):
-        return next(
-            outcome
-            for outcome in (has_session, accepts_old_session, prompts_for_password)
-            if isinstance(outcome, Stuck)
-        )
+
+
+def _sign_out_and_verify(
+    visitor: Visitor, application: Pages, provider: Provider, site: Site, issuer: str, client_id: str
+) -> SignedOut | Stuck:
+    was_signed_in = application.signed_in(visitor.page, site)
+    old_session = application.held(visitor.page, site)
+    if isinstance(was_signed_in, Stuck):
+        return was_signed_in
+    if not (was_signed_in and old_session):
+        return report_stuck(visitor.page, "there is no session to sign out of")
+    application.sign_out(visitor.page, site)
+    provider.sign_out(visitor.page, issuer, client_id, f"{site.url}/")
+    has_session = application.signed_in(visitor.page, site)
+    accepts_old_session = application.accepts(visitor.page, site, old_session)
+    prompts_for_password = False
+    if has_session is not True:
+        prompts_for_password = _is_password_requested(visitor, application, provider, site)
+    if isinstance(has_session, Stuck):
+        return has_session
+    if isinstance(accepts_old_session, Stuck):
+        return accepts_old_session
+    if isinstance(prompts_for_password, Stuck):
+        return prompts_for_password
     return SignedOut(has_session, accepts_old_session, prompts_for_password)
 
 

@@ -80,9 +80,8 @@ def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
 def _build_layout(screen: Screen) -> Layout:
     """Describe a rendered page, including its shadow DOM, as plain HTML."""
     fields, labels = forms.classify_fields(screen), {control.label for control in screen.controls}
-    inputs = ["<input>"] * bool(fields.name) + ["<input type=password>"] * (
-        bool(fields.password) + fields.new_password
-    )
+    inputs = ["<input>"] if fields.name else []
+    inputs += ["<input type=password>" for is_present in (fields.password, fields.new_password) if is_present]
     buttons = [
         button for button in screen.buttons if not (button.url or _LOGIN_PAGE_EXTRAS.search(button.label))
     ]
@@ -195,9 +194,8 @@ def _explain_no_denial_text(window: Window, screen: Screen) -> str:
     if button := find_way_forward(screen):
         return f"the page mentions a denial, but offers the button {button.label!r}"
     is_in_main = forms.shows_access_denied(replace(screen, lines=(content.main,)))
-    length = (
-        min(sum(map(len, screen.lines)), len(content.main)) if is_in_main else sum(map(len, screen.lines))
-    )
+    page_length = sum(map(len, screen.lines))
+    length = min(page_length, len(content.main)) if is_in_main else page_length
     if length > MAX_DENIAL_LENGTH:
         return (
             f"the page mentions a denial, but not as its main heading, and has {length} characters; the limit is "

@@ -47,10 +47,8 @@ def measure_quotas(objects: Objects) -> Iterator[Level]:
     """Yield the usage of each resource of each ResourceQuota."""
     for item in objects.all("ResourceQuota"):
         for key, hard in get_mapping(item, "status", "hard").items():
-            used, unit = (
-                parse_quantity(get_mapping(item, "status", "used").get(key)),
-                BYTES_UNIT * key.endswith(("memory", "storage")),
-            )
+            used = parse_quantity(get_mapping(item, "status", "used").get(key))
+            unit = BYTES_UNIT if key.endswith(("memory", "storage")) else ""
             yield Level(
                 ref_of(item), key, used, parse_quantity(hard), QUOTA_NEARLY_FULL, "Raise the quota.", unit
             )
@@ -83,18 +81,9 @@ def measure_nodes(objects: Objects, ranges: PodCidrsByNode | None = None) -> Ite
             ref_of(node), "pods", pods[name], max_pods, TOO_MANY_PODS, "Raise maxPods, or add a node."
         )
         if cidrs := ", ".join(ranges.get(name, ())):
-            size, advice = (
-                sum(ip_network(cidr).num_addresses - _RESERVED_ADDRESS_COUNT for cidr in ranges[name]),
-                "Give nodes larger pod CIDRs, or add a node.",
-            )
-            yield Level(
-                ref_of(node),
-                f"addresses of {cidrs}",
-                pod_ip_counts[name],
-                size,
-                POD_RANGE_NEARLY_FULL,
-                advice,
-            )
+            size = sum(ip_network(cidr).num_addresses - _RESERVED_ADDRESS_COUNT for cidr in ranges[name])
+            used, advice = pod_ip_counts[name], "Give nodes larger pod CIDRs, or add a node."
+            yield Level(ref_of(node), f"addresses of {cidrs}", used, size, POD_RANGE_NEARLY_FULL, advice)
 
 
 def measure_networks(
@@ -109,25 +98,13 @@ def measure_networks(
     ]
     if pods is not None and (cidr_sizes := [cidr.num_addresses for cidr in node_cidrs if cidr[0] in pods]):
         used, limit = len(cidr_sizes), pods.num_addresses // max(cidr_sizes)
-        yield Level(
-            Ref("Network", "", str(pods)),
-            "ranges for nodes",
-            used,
-            limit,
-            POD_RANGE_NEARLY_FULL,
-            "Widen the network.",
-        )
+        network = Ref("Network", "", str(pods))
+        yield Level(network, "ranges for nodes", used, limit, POD_RANGE_NEARLY_FULL, "Widen the network.")
     specs = [get_mapping(service, "spec") for service in objects.all("Service")]
     if services is not None:
-        used, advice = sum(spec.get("clusterIP", "None") != "None" for spec in specs), "Add a ServiceCIDR."
-        yield Level(
-            Ref("Network", "", str(services)),
-            "addresses",
-            used,
-            services.num_addresses - 2,
-            POOL_NEARLY_FULL,
-            advice,
-        )
+        used = sum(spec.get("clusterIP", "None") != "None" for spec in specs)
+        network, limit = Ref("Network", "", str(services)), services.num_addresses - 2
+        yield Level(network, "addresses", used, limit, POOL_NEARLY_FULL, "Add a ServiceCIDR.")
     ports = {port.get("nodePort") for spec in specs for port in get_list(spec, "ports")} - {None}
     advice = "Widen --service-node-port-range."
     yield Level(

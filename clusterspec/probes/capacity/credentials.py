@@ -60,7 +60,8 @@ def list_object_expiries(
         is_rotated = bool(get_list(item, "metadata", "ownerReferences")) or ref_of(item) in rotated
         for key, value in decode_data(item).items():
             for description, valid_from, expires_at in _parse_lifetimes(value):
-                if not (is_rotated and expires_at - valid_from < window and expires_at > now):
+                is_short_lived = expires_at - valid_from < window
+                if not (is_rotated and is_short_lived and expires_at > now):
                     yield Expiry(ref_of(item), f"{description} in its key {key}", expires_at)
 
 
@@ -72,10 +73,8 @@ def _parse_lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
     for payload in _JWT.findall(value):
         with suppress(KeyError, OverflowError, TypeError, ValueError):
             claims = parse_json_object(urlsafe_b64decode(payload + b"==")) or {}
-            times = (
-                datetime.fromtimestamp(timestamp, UTC) for timestamp in (claims.get("iat", 0), claims["exp"])
-            )
-            yield "the JWT", next(times), next(times)
+            issued_at = datetime.fromtimestamp(claims.get("iat", 0), UTC)
+            yield "the JWT", issued_at, datetime.fromtimestamp(claims["exp"], UTC)
 
 
 def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
@@ -85,11 +84,10 @@ def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, d
         with suppress(ValueError):
             certificates.append(x509.load_pem_x509_certificate(pem))
     if certificates:
-        limiting_certificate = (max if _is_ca(certificates[0]) else min)(
-            certificates, key=lambda certificate: certificate.not_valid_after_utc
-        )
-        description = f"the certificate {limiting_certificate.subject.rfc4514_string()}".rstrip()
-        yield description, limiting_certificate.not_valid_before_utc, limiting_certificate.not_valid_after_utc
+        choose = max if _is_ca(certificates[0]) else min
+        limiting = choose(certificates, key=lambda certificate: certificate.not_valid_after_utc)
+        description = f"the certificate {limiting.subject.rfc4514_string()}".rstrip()
+        yield description, limiting.not_valid_before_utc, limiting.not_valid_after_utc
 
 
 def _is_ca(certificate: x509.Certificate) -> bool:
@@ -113,9 +111,7 @@ def look_up_vault_tokens(api: Api, vault: VaultReader) -> tuple[list[Expiry], li
                 body = parse_json_object(reply.content) or {}
                 if reply.status_code == HTTPStatus.OK:
                     expiries += _get_token_expiry(ref_of(item), key, get_mapping(body, "data"))
-                elif re.search(r"(bad|invalid) token", str(body.get("errors"))) and vault.get(
-                    "auth/token/lookup-self"
-                ):
+                elif _reports_bad_token(body) and vault.get("auth/token/lookup-self"):
                     message = f"Vault does not know the token in its key {key}: it has expired or was revoked"
                     invalid.append(Finding.of(TOKEN_INVALID, ref_of(item), message))
                 else:
@@ -123,17 +119,17 @@ def look_up_vault_tokens(api: Api, vault: VaultReader) -> tuple[list[Expiry], li
     return expiries, invalid
 
 
+def _reports_bad_token(body: JsonObject) -> bool:
+    return bool(re.search(r"(bad|invalid) token", str(body.get("errors"))))
+
+
 def _get_token_expiry(secret: Ref, key: str, details: JsonObject) -> Iterator[Expiry]:
     if details.get("expire_time"):
         expires_at = datetime.fromisoformat(details["expire_time"]).astimezone(UTC)
         # A periodic token counts as being renewed while more than a quarter of its period remains.
         period = details.get("period") or 0
-        if not (
-            period
-            and details.get("last_renewal_time")
-            and not details.get("explicit_max_ttl")
-            and details["ttl"] > period / 4
-        ):
+        is_renewed = period and details.get("last_renewal_time") and not details.get("explicit_max_ttl")
+        if not (is_renewed and details["ttl"] > period / 4):
             yield Expiry(secret, f"the Vault token in its key {key}", expires_at)
 
 
@@ -141,9 +137,8 @@ def list_vault_expiries(vault: VaultReader) -> Iterator[Expiry]:
     """Yield the expiry dates of default PKI issuers and of values subject to `delete_version_after`."""
     for mount, details in vault.mounts("sys/mounts").items():
         if details["type"] == "pki" and vault.names(f"{mount}/issuers"):
-            for description, _, expires_at in _parse_certificate_lifetime(
-                str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
-            ):
+            pem = str(vault.get(f"{mount}/cert/ca").get("certificate")).encode()
+            for description, _, expires_at in _parse_certificate_lifetime(pem):
                 yield Expiry(Ref("Vault", "", f"engine {mount}"), description, expires_at)
         elif details["type"] == "kv" and get_mapping(details, "options").get("version") == "2":
             yield from _list_scheduled_deletions(vault, mount, "")
@@ -157,13 +152,12 @@ def _list_scheduled_deletions(vault: VaultReader, mount: str, folder: str) -> It
                 yield from _list_scheduled_deletions(vault, mount, path)
             continue
         details = vault.get(f"{mount}/metadata/{path}")
-        deletion_time = get_mapping(details, "versions", str(details.get("current_version"))).get(
-            "deletion_time"
-        )
+        current_version = get_mapping(details, "versions", str(details.get("current_version")))
+        if not current_version.get("deletion_time"):
+            continue
+        expires_at = datetime.fromisoformat(current_version["deletion_time"]).astimezone(UTC)
         # Ignore past deletion times: the value may have been deleted on purpose.
-        if deletion_time and (
-            expires_at := datetime.fromisoformat(deletion_time).astimezone(UTC)
-        ) > datetime.now(UTC):
+        if expires_at > datetime.now(UTC):
             yield Expiry(
                 Ref("Vault", "", f"secret {mount}/{path}"), "its value (delete_version_after)", expires_at
             )

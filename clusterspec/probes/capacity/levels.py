@@ -92,7 +92,7 @@ class Level:
 def extend_history(history: Mapping[str, Series], levels: Iterable[Level], now: float) -> dict[str, Series]:
     """Return the history with the current levels added and expired samples removed."""
     updated = {
-        name: [sample for sample in series if 0 < now - sample[0] < _RETENTION]
+        name: [(time, used) for time, used in series if 0 < now - time < _RETENTION]
         for name, series in history.items()
     }
     for level in levels:
@@ -109,15 +109,20 @@ def estimate_growth_rate(series: Series) -> float:
     Uses the Theil-Sen estimator, the median slope between all samples. A single jump, or growth that has stopped, is
     not a trend.
     """
-    cleanup_indexes = (
-        index for index in range(1, len(series)) if series[index][1] < _CLEANUP_RATIO * series[index - 1][1]
-    )
-    recent = series[max(cleanup_indexes, default=0) :]
-    if len(recent) < _MIN_TREND_SAMPLES or recent[-1][0] - recent[0][0] < _MIN_TREND_SECONDS:
+    recent: Series = []
+    previous_used = None
+    for time, used in series:
+        if previous_used is not None and used < _CLEANUP_RATIO * previous_used:
+            recent.clear()
+        recent.append((time, used))
+        previous_used = used
+    times = [time for time, _ in recent]
+    if len(times) < _MIN_TREND_SAMPLES or times[-1] - times[0] < _MIN_TREND_SECONDS:
         return 0.0
-    slopes = [(later[1] - earlier[1]) / (later[0] - earlier[0]) for earlier, later in combinations(recent, 2)]
-    rises = [later[1] > earlier[1] for earlier, later in pairwise(recent)]
-    return max(statistics.median(slopes), 0.0) if sum(rises) > 1 and any(rises[-2:]) else 0.0
+    slopes = [(after - before) / (end - start) for (start, before), (end, after) in combinations(recent, 2)]
+    rises = [after > before for (_, before), (_, after) in pairwise(recent)]
+    is_still_growing = sum(rises) > 1 and any(rises[-2:])
+    return max(statistics.median(slopes), 0.0) if is_still_growing else 0.0
 
 
 def forecast_exhaustion(

@@ -91,7 +91,8 @@ def read_kubelet_levels(api: Api, objects: Objects, node: str) -> list[Level]:
     for stats in get_list(summary, "pods"):
         if pod := objects.get(Ref("Pod", stats["podRef"]["namespace"], stats["podRef"]["name"])):
             owner = next((template.workload for template in workloads if template.owns(pod)), ref_of(pod))
-            levels += _measure_pod(owner, pod, stats)
+            levels += _measure_volumes(owner, pod, stats)
+            levels += _measure_containers(owner, pod, stats)
     return levels
 
 
@@ -107,13 +108,10 @@ def _measure_node(node: Ref, stats: JsonObject, eviction: Mapping[str, str]) -> 
             )
             # For imagefs, `usedBytes` counts only the images, so derive the usage from the free space.
             used = disk.get("usedBytes", 0) if name == "nodefs" else size - disk.get("availableBytes", 0)
-            usable, resource_name = (
-                max(used + disk.get("availableBytes", 0) - reserve, 1),
-                f"{name} until eviction",
-            )
+            usable = max(used + disk.get("availableBytes", 0) - reserve, 1)
             yield Level(
                 node,
-                resource_name,
+                f"{name} until eviction",
                 used,
                 usable,
                 DISK_NEARLY_FULL,
@@ -137,7 +135,11 @@ def _measure_inodes(owner: Ref, resource_name: str, stats: JsonObject) -> Iterat
         )
 
 
-def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
+def _build_volume_level(owner: Ref, resource_name: str, used: float, limit: float) -> Level:
+    return Level(owner, resource_name, used, limit, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES_UNIT)
+
+
+def _measure_volumes(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
     size_limits = {
         volume["name"]: get_mapping(volume, "emptyDir").get("sizeLimit")
         for volume in get_list(pod, "spec", "volumes")
@@ -145,22 +147,14 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
     for volume in get_list(stats, "volume"):
         used = volume.get("usedBytes", 0)
         if pvc := get_mapping(volume, "pvcRef"):
-            name, size = (
-                Ref("PersistentVolumeClaim", pvc["namespace"], pvc["name"]),
-                used + volume.get("availableBytes", 0),
-            )
-            yield Level(name, "space", used, size, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES_UNIT)
-            yield from _measure_inodes(name, "inodes", volume)
+            pvc_ref = Ref("PersistentVolumeClaim", pvc["namespace"], pvc["name"])
+            yield _build_volume_level(pvc_ref, "space", used, used + volume.get("availableBytes", 0))
+            yield from _measure_inodes(pvc_ref, "inodes", volume)
         elif size_limit := size_limits.get(volume["name"]):
-            yield Level(
-                owner,
-                f"emptyDir {volume['name']}",
-                used,
-                parse_quantity(size_limit),
-                VOLUME_NEARLY_FULL,
-                _EXPAND_ADVICE,
-                BYTES_UNIT,
-            )
+            yield _build_volume_level(owner, f"emptyDir {volume['name']}", used, parse_quantity(size_limit))
+
+
+def _measure_containers(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Level]:
     limits = {
         container["name"]: get_mapping(container, "resources", "limits")
         for container in get_list(pod, "spec", "containers")
@@ -169,27 +163,20 @@ def _measure_pod(owner: Ref, pod: JsonObject, stats: JsonObject) -> Iterator[Lev
         name, limit = container["name"], limits.get(container["name"], {})
         if "memory" in limit:
             # Use RSS, which excludes the page cache, because the kernel can reclaim that cache.
-            used, limit_bytes = (
-                get_mapping(container, "memory").get("rssBytes", 0),
-                parse_quantity(limit["memory"]),
-            )
             yield Level(
                 owner,
                 f"memory of {name}",
-                used,
-                limit_bytes,
+                get_mapping(container, "memory").get("rssBytes", 0),
+                parse_quantity(limit["memory"]),
                 MEMORY_NEAR_LIMIT,
                 MEMORY_NEAR_LIMIT.remediation,
                 BYTES_UNIT,
                 _NEARLY_FULL_FRACTION,
             )
         if "ephemeral-storage" in limit:
-            used = get_mapping(container, "rootfs").get("usedBytes", 0) + get_mapping(container, "logs").get(
-                "usedBytes", 0
-            )
+            used = sum(get_mapping(container, part).get("usedBytes", 0) for part in ("rootfs", "logs"))
             limit_bytes = parse_quantity(limit["ephemeral-storage"])
-            resource = f"files and logs of {name}"
-            yield Level(owner, resource, used, limit_bytes, VOLUME_NEARLY_FULL, _EXPAND_ADVICE, BYTES_UNIT)
+            yield _build_volume_level(owner, f"files and logs of {name}", used, limit_bytes)
 
 
 def find_host_path_volumes(objects: Objects) -> dict[str, dict[Ref, JsonObject]]:
@@ -222,29 +209,9 @@ def measure_host_paths(node: Vantage, volumes: Mapping[Ref, JsonObject]) -> list
             continue
         block_size, blocks, free, available, inodes, free_inodes, *kibibytes = map(int, line.split())
         used = (blocks - free) * block_size
-        levels.append(
-            Level(
-                pvc,
-                "space",
-                used,
-                used + available * block_size,
-                VOLUME_NEARLY_FULL,
-                _EXPAND_ADVICE,
-                BYTES_UNIT,
-            )
-        )
+        levels.append(_build_volume_level(pvc, "space", used, used + available * block_size))
         levels += _measure_inodes(pvc, "inodes", {"inodes": inodes, "inodesFree": free_inodes})
         capacity_bytes = parse_quantity(get_mapping(volume, "capacity").get("storage"))
-        levels += (
-            Level(
-                pvc,
-                "content",
-                size_kib * 1024,
-                capacity_bytes,
-                VOLUME_NEARLY_FULL,
-                _EXPAND_ADVICE,
-                BYTES_UNIT,
-            )
-            for size_kib in kibibytes
-        )
+        # `kibibytes` is empty if the directory scan timed out.
+        levels += (_build_volume_level(pvc, "content", size * 1024, capacity_bytes) for size in kibibytes)
     return levels

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
@@ -45,15 +45,22 @@ def discover_listable_kinds(api: Api) -> tuple[list[Served], datetime]:
         if document.get("kind") != "APIGroupDiscoveryList":
             return _discover_by_group(api), now
         for group in get_list(document, "items"):
-            name = get_mapping(group, "metadata").get("name", "")
-            for version in get_list(group, "versions"):
-                path = "/".join(filter(None, (root, name, version["version"])))
-                for resource in get_list(version, "resources") if version.get("freshness") != "Stale" else ():
-                    kind, scope = get_mapping(resource, "responseKind").get("kind", ""), resource.get("scope")
-                    if "list" in (resource.get("verbs") or ()):
-                        served = Served(kind, name, path, resource["resource"], scope == "Namespaced")
-                        served_kinds.setdefault((name, kind), served)
+            for served in _parse_group(root, group):
+                served_kinds.setdefault((served.group, served.kind), served)
     return list(served_kinds.values()), now
+
+
+def _parse_group(root: str, group: JsonObject) -> Iterator[Served]:
+    """Yield the listable kinds of a group from aggregated discovery, the preferred version first."""
+    name = get_mapping(group, "metadata").get("name", "")
+    for version in get_list(group, "versions"):
+        path = "/".join(filter(None, (root, name, version["version"])))
+        if version.get("freshness") == "Stale":
+            continue
+        for resource in get_list(version, "resources"):
+            kind = get_mapping(resource, "responseKind").get("kind", "")
+            if "list" in (resource.get("verbs") or ()):
+                yield Served(kind, name, path, resource["resource"], resource.get("scope") == "Namespaced")
 
 
 def _discover_by_group(api: Api) -> list[Served]:
@@ -69,9 +76,8 @@ def _discover_by_group(api: Api) -> list[Served]:
         path: group for group, paths in objects.discover_group_versions(api).items() for path in paths
     }
     served_kinds: dict[tuple[str, str], Served] = {}
-    for path, resources in map_concurrently(
-        fetch_resources, group_by_path, most=objects.MAX_CONCURRENT_REQUESTS
-    ).items():
+    resources_by_path = map_concurrently(fetch_resources, group_by_path, most=objects.MAX_CONCURRENT_REQUESTS)
+    for path, resources in resources_by_path.items():
         for resource in resources:
             name, namespaced = resource["name"], bool(resource.get("namespaced"))
             if "/" not in name and "list" in (resource.get("verbs") or ()):

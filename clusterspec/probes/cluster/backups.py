@@ -134,10 +134,8 @@ def find_snapshot_dir(api: Api, namespace: str, name: str) -> Folder | None:
         CannotObserve: The API request failed, or the CronJob or its volume does not exist.
 
     """
-    description, path = (
-        f"CronJob {namespace}/{name}",
-        f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}",
-    )
+    description = f"CronJob {namespace}/{name}"
+    path = f"/apis/batch/v1/namespaces/{namespace}/cronjobs/{name}"
     manifest = api.get(description, path) or {}
     pod = get_mapping(manifest, "spec", "jobTemplate", "spec", "template", "spec")
     mounts = (
@@ -148,11 +146,10 @@ def find_snapshot_dir(api: Api, namespace: str, name: str) -> Folder | None:
     pvc_names = {get_mapping(volume, "persistentVolumeClaim").get("claimName") for volume in volumes}
     if pvc_names == {None}:  # a volume without a PVC, such as NFS
         return None
-    for spec in (get_mapping(item, "spec") for item in api.list("the volumes", "/api/v1/persistentvolumes")):
-        owner, source = (
-            get_mapping(spec, "claimRef"),
-            get_mapping(spec, "hostPath") or get_mapping(spec, "local"),
-        )
+    for item in api.list("the volumes", "/api/v1/persistentvolumes"):
+        spec = get_mapping(item, "spec")
+        owner = get_mapping(spec, "claimRef")
+        source = get_mapping(spec, "hostPath") or get_mapping(spec, "local")
         if owner.get("namespace") == namespace and owner.get("name") in pvc_names:
             nodes = _get_affinity_nodes(spec)
             return Folder(nodes[0], source["path"]) if source and nodes else None

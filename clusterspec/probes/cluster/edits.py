@@ -47,22 +47,21 @@ def read_last_edits(api: Api, *, secrets: bool = True) -> Mapping[str, str]:
 
 
 def _list_edits(api: Api, kind: Kind) -> dict[str, str]:
+    path = f"{kind.group}/{kind.plural}?limit={PAGE_SIZE}"
     try:
-        page = (
-            api.get(f"the {kind.plural}", f"{kind.group}/{kind.plural}?limit={PAGE_SIZE}", metadata=True)
-            or {}
-        )
+        page = api.get(f"the {kind.plural}", path, metadata=True) or {}
     except CannotObserve:
         return {}
     if get_mapping(page, "metadata").get("continue"):
         return {}
-    return {
-        f"{kind.name} {'/'.join(filter(None, (metadata.get('namespace'), metadata['name'])))}": _describe_last_edit(
-            metadata
-        )
-        for metadata in (get_mapping(item, "metadata") for item in get_list(page, "items"))
-        if not metadata.get("generateName") and (kind.name == _SECRET or not metadata.get("ownerReferences"))
-    }
+    edits: dict[str, str] = {}
+    for item in get_list(page, "items"):
+        metadata = get_mapping(item, "metadata")
+        if metadata.get("generateName") or (metadata.get("ownerReferences") and kind.name != _SECRET):
+            continue
+        name = "/".join(filter(None, (metadata.get("namespace"), metadata["name"])))
+        edits[f"{kind.name} {name}"] = _describe_last_edit(metadata)
+    return edits
 
 
 def _describe_last_edit(metadata: JsonObject) -> str:

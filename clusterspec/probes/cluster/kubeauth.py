@@ -230,17 +230,12 @@ class _Plugin:
         except NoCredential as error:
             credential_or_error, renew_at = f"{self._name} {error}", time.time() + _MIN_CACHE_SECONDS
         except (AttributeError, KeyError, TypeError, ValueError) as error:
-            credential_or_error, renew_at = (
-                f"{self._name} or its output is malformed ({type(error).__name__})",
-                time.time() + _MIN_CACHE_SECONDS,
-            )
+            credential_or_error = f"{self._name} or its output is malformed ({type(error).__name__})"
+            renew_at = time.time() + _MIN_CACHE_SECONDS
         with self._lock:
-            self._credential_or_error, self._obtained_at, self._renew_at, self._running = (
-                credential_or_error,
-                time.time(),
-                renew_at,
-                None,
-            )
+            self._credential_or_error = credential_or_error
+            self._obtained_at, self._renew_at = time.time(), renew_at
+            self._running = None
 
     def _parse_credential(self, output: bytes) -> tuple[Credential, float]:
         """Return the credential of an ExecCredential, and the Unix time at which to renew it."""

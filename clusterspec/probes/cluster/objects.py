@@ -108,10 +108,8 @@ def snapshot_objects(api: Api) -> Mapping[str, Object]:
     owners: dict[str, frozenset[str]] = {}
     cron_run_uids: set[str] = set()
     for kind, item in iter_objects(api):
-        summary, owner_references = (
-            _summarize_object(item, kind),
-            get_list(item, "metadata", "ownerReferences"),
-        )
+        summary = _summarize_object(item, kind)
+        owner_references = get_list(item, "metadata", "ownerReferences")
         summaries.append(summary)
         owners[summary.key] = frozenset(owner.get("uid", "") for owner in owner_references)
         if any(owner.get("kind") == "CronJob" for owner in owner_references):
@@ -175,10 +173,14 @@ def list_stored_kinds(api: Api, only: str | None = None) -> list[Kind]:
             most=MAX_CONCURRENT_REQUESTS,
         )
     kinds_by_key: dict[tuple[str, str], Kind] = {}
-    for path, kind in ((path, kind) for path, resources in resources_by_path.items() for kind in resources):
-        if "/" not in kind["name"] and "list" in kind["verbs"] and kind["name"] not in _VOLATILE_RESOURCES:
-            listable_kind = Kind(path, kind["name"], kind.get("kind", kind["name"]))
-            kinds_by_key.setdefault((path.rpartition("/")[0], listable_kind.plural), listable_kind)
+    for path, resources in resources_by_path.items():
+        for resource in resources:
+            plural = resource["name"]
+            if "/" not in plural and "list" in resource["verbs"] and plural not in _VOLATILE_RESOURCES:
+                group_path = path.rpartition("/")[0]
+                kinds_by_key.setdefault(
+                    (group_path, plural), Kind(path, plural, resource.get("kind", plural))
+                )
     return list(kinds_by_key.values())
 
 

@@ -97,16 +97,16 @@ def find_served_kinds(api: Api, name: str) -> tuple[Served, ...]:
 
     responses = map_concurrently(fetch_resources, list(groups), most=objects.MAX_CONCURRENT_REQUESTS)
     kinds_by_group: dict[str, Served] = {}
+    errors: list[CannotObserve] = []
     for path, group in groups.items():
-        response = responses[path]
-        for entry in () if isinstance(response, CannotObserve) else response:
+        if isinstance(response := responses[path], CannotObserve):
+            errors.append(response)
+            continue
+        for entry in response:
             if entry.get("kind") == kind and "/" not in entry["name"]:
-                kinds_by_group.setdefault(
-                    group, Served(kind, group, path, entry["name"], bool(entry.get("namespaced")))
-                )
-    if not kinds_by_group and (
-        errors := [outcome for outcome in responses.values() if isinstance(outcome, CannotObserve)]
-    ):
+                served = Served(kind, group, path, entry["name"], bool(entry.get("namespaced")))
+                kinds_by_group.setdefault(group, served)
+    if errors and not kinds_by_group:
         raise errors[0]
     # As in kubectl, the core group takes precedence: "Service" never means another group's kind.
     return (kinds_by_group[""],) if "" in kinds_by_group else tuple(kinds_by_group.values())

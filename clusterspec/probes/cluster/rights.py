@@ -40,9 +40,11 @@ class Right:
         Examples are "list pods", "get deployments.apps in *" and "get secrets in credentials.vault-root", where "*"
         replaces the namespace. `credentials` maps a Secret's namespace and name to its name in the inventory.
         """
+        if not self.namespace:
+            return f"{self.verb} {self.resource}"
         credential = credentials.get((self.namespace, self.name)) if self.resource == "secrets" else None
-        scope = f" in {f'credentials.{credential}' if credential else '*'}" if self.namespace else ""
-        return f"{self.verb} {self.resource}{scope}"
+        scope = f"credentials.{credential}" if credential else "*"
+        return f"{self.verb} {self.resource} in {scope}"
 
 
 _recorded_permissions: set[Right] = set()
@@ -92,10 +94,13 @@ def list_request_permissions(method: str, path: str, headers: Mapping[str, str])
 
 def _parse_resource_path(path: str) -> tuple[str, str, str] | None:
     """Return the resource, namespace and name in a path, or None for a non-resource URL."""
-    segments = path.strip("/").split("/")
-    group, rest = ("", segments[2:]) if segments[0] == "api" else (".".join(segments[1:2]), segments[3:])
-    if segments[0] not in {"api", "apis"} or not rest:
-        return None
+    match path.strip("/").split("/"):
+        case ["api", _version, *rest] if rest:
+            group = ""
+        case ["apis", group, _version, *rest] if rest:
+            pass
+        case _:
+            return None
     namespace = rest[1] if rest[0] == "namespaces" and len(rest) > 1 else ""
     if namespace and len(rest) > 2 and rest[2] not in _NAMESPACE_SUBRESOURCES:  # noqa: PLR2004 - /namespaces/NAME/resource
         rest = rest[2:]
@@ -105,8 +110,9 @@ def _parse_resource_path(path: str) -> tuple[str, str, str] | None:
 
 def _get_rbac_verb(method: str, query: str, *, has_name: bool) -> str:
     if method == "GET":
-        watches = parse_qs(query).get("watch", ["false"])[0] in {"1", "true"}
-        return "watch" if watches else "get" if has_name else "list"
+        if parse_qs(query).get("watch", ["false"])[0] in {"1", "true"}:
+            return "watch"
+        return "get" if has_name else "list"
     if method == "DELETE":
         return "delete" if has_name else "deletecollection"
     return _VERBS[method]

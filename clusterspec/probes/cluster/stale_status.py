@@ -45,14 +45,12 @@ def ready_since(api: Api) -> dict[str, datetime]:
 
     Raises CannotObserve if the API is unreachable or returns an error.
     """
-    ready_times = (
-        (
-            max([datetime.fromisoformat(ready["lastTransitionTime"]), *list_start_times(pod)]),
-            pod["metadata"]["namespace"],
-        )
-        for pod in api.list("the pods of all namespaces", "/api/v1/pods")
-        if (ready := get_condition(pod, "Ready")).get("status") == "True"
-    )
+    ready_times: list[tuple[datetime, str]] = []
+    for pod in api.list("the pods of all namespaces", "/api/v1/pods"):
+        ready = get_condition(pod, "Ready")
+        if ready.get("status") == "True":
+            since = max([datetime.fromisoformat(ready["lastTransitionTime"]), *list_start_times(pod)])
+            ready_times.append((since, pod["metadata"]["namespace"]))
     return {namespace: since for since, namespace in sorted(ready_times)}
 
 

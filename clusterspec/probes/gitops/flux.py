@@ -6,7 +6,6 @@ import re
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from http import HTTPStatus
-from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
@@ -134,12 +133,14 @@ class HelmRelease(Reconciled):
 
         postRenderers and commonMetadata cause an upgrade, and are not in the digest of the values.
         """
-        return any(
-            (latest.chart, latest.values, latest.number) == (before.chart, before.values, before.number + 1)
-            and before.status in _SUCCEEDED
-            and not (self.edited and self.edited >= before.deployed)
-            for latest, before in pairwise(self.upgrades[:2])
-        )
+        if len(self.upgrades) <= 1:
+            return False
+        latest, previous = self.upgrades[:2]
+        is_successor = latest.number == previous.number + 1
+        is_identical = latest.chart == previous.chart and latest.values == previous.values
+        if not (is_successor and is_identical and previous.status in _SUCCEEDED):
+            return False
+        return self.edited is None or self.edited < previous.deployed
 
     def has_upgrade_loop(self, commit: datetime, since: datetime | None = None) -> bool:
         """Return whether the release was upgraded twice for one commit, or once although nothing changed.
@@ -153,13 +154,11 @@ class HelmRelease(Reconciled):
         return self.repeated or any(upgrade.number > 1 and upgrade.deployed > commit for upgrade in before)
 
     def __str__(self) -> str:
-        return f"{Reconciled.__str__(self)}; " + (
-            ", ".join(
-                f"revision {upgrade.number} {upgrade.status} at {upgrade.deployed:%F %T}"
-                for upgrade in self.upgrades
-            )
-            or "never installed"
+        history = ", ".join(
+            f"revision {upgrade.number} {upgrade.status} at {upgrade.deployed:%F %T}"
+            for upgrade in self.upgrades
         )
+        return f"{Reconciled.__str__(self)}; {history or 'never installed'}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,11 +196,8 @@ def list_sources(api: Api, selector: str = NON_TEST_SELECTOR) -> tuple[Source, .
 
 def list_kustomizations(api: Api, selector: str = NON_TEST_SELECTOR) -> tuple[Kustomization, ...]:
     """Return all Kustomizations, sorted. Raises CannotObserve, also if the cluster does not serve them."""
-    return tuple(
-        sorted(
-            map(_parse_kustomization, _list_objects(api, "kustomize", ["kustomizations"], selector)), key=str
-        )
-    )
+    items = _list_objects(api, "kustomize", ["kustomizations"], selector)
+    return tuple(sorted(map(_parse_kustomization, items), key=str))
 
 
 def list_helm_releases(api: Api) -> tuple[HelmRelease, ...]:
@@ -233,10 +229,11 @@ def list_alerts(api: Api) -> tuple[Alert, ...]:
         if event.reason == "NotificationDispatchFailed"
     }
     names = sorted((alert["metadata"]["namespace"], alert["metadata"]["name"]) for alert in items)
-    outcomes = [(namespace, name, failures.get((namespace, f"Alert/{name}"))) for namespace, name in names]
-    return tuple(
-        Alert(namespace, name, failure is not None, failure or "") for namespace, name, failure in outcomes
-    )
+    alerts: list[Alert] = []
+    for namespace, name in names:
+        failure = failures.get((namespace, f"Alert/{name}"))
+        alerts.append(Alert(namespace, name, failed=failure is not None, failure=failure or ""))
+    return tuple(alerts)
 
 
 def try_artifact_download(api: Api, source: Source) -> Download:
@@ -283,13 +280,11 @@ def _discover_versions(api: Api, group: str, plurals: Sequence[str]) -> dict[str
     for path in objects.discover_group_versions(api).get(api_group, ()):
         if versions.keys() >= set(plurals):
             break
-        served = {
-            kind["name"] for kind in get_list(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
-        }
-        versions = {
-            **{plural: path.removeprefix("/apis/") for plural in plurals if plural in served},
-            **versions,
-        }
+        resources = get_list(api.get(f"the {plurals[0]} of Flux", path) or {}, "resources")
+        served = {resource["name"] for resource in resources}
+        group_version = path.removeprefix("/apis/")
+        # A version that was found earlier is preferred, so it overrides this one.
+        versions = {plural: group_version for plural in plurals if plural in served} | versions
     if missing := [plural for plural in plurals if plural not in versions]:
         reason = f"the cluster does not serve them ({api_group})"
         raise CannotObserve(f"the {missing[0]} of Flux", api.vantage.name, reason)

@@ -57,15 +57,11 @@ def classify_failure(reason: str, message: str) -> str:
     if reason in {"Progressing", "ProgressingWithRetry", "never reconciled"}:
         return ""
     if _FETCH_FAILURE_REASONS.fullmatch(reason):
-        return next(
-            (category for category, message_pattern in _BY_MESSAGE if re.search(message_pattern, message)),
-            OTHER,
-        )
-    return next(
-        (
-            category
-            for category, reason_pattern, message_pattern in _BY_REASON
-            if re.fullmatch(reason_pattern, reason) and re.search(message_pattern, message)
-        ),
-        OTHER,
-    )
+        for category, message_pattern in _BY_MESSAGE:
+            if re.search(message_pattern, message):
+                return category
+        return OTHER
+    for category, reason_pattern, message_pattern in _BY_REASON:
+        if re.fullmatch(reason_pattern, reason) and re.search(message_pattern, message):
+            return category
+    return OTHER

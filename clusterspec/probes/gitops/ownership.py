@@ -187,18 +187,24 @@ def _find_drifted(all_objects: Collection[tuple[Kind, JsonObject]], owners: dict
         key = object_key(kind.name, _get_api_group(kind), metadata.get("namespace", ""), metadata["name"])
         labelled_owner = _get_labelled_owner(labels)
         tools = tuple(sorted(set(_list_manual_tools(metadata))))
-        if not labelled_owner and any(
-            _CLUSTERSPEC_NAME.fullmatch(metadata.get(field, "")) for field in ("namespace", "name")
-        ):
+        if not labelled_owner and _is_installed_outside_git(metadata, tools):
             continue
-        release = get_mapping(metadata, "annotations").get("meta.helm.sh/release-name", "")
-        if not labelled_owner and tools == ("helm",) and _CNI_RELEASE.fullmatch(release):
-            continue
-        if tools and key not in owners and (issued := _parse_issued_secret(key, metadata, tools)):
+        if key in owners:
+            if tools:
+                yield Held(key, owners[key], tools, tracked=True)
+        elif tools and (issued := _parse_issued_secret(key, metadata, tools)):
             yield issued
-        elif tools or (labelled_owner and key not in owners):
-            pruned = bool(labelled_owner) and key not in owners and "deletionTimestamp" in metadata
-            yield Held(key, owners.get(key, labelled_owner), tools, tracked=key in owners, pruned=pruned)
+        elif tools or labelled_owner:
+            pruned = bool(labelled_owner) and "deletionTimestamp" in metadata
+            yield Held(key, labelled_owner, tools, pruned=pruned)
+
+
+def _is_installed_outside_git(metadata: JsonObject, tools: tuple[str, ...]) -> bool:
+    """Whether an object belongs to clusterspec itself, or to a CNI plugin that Helm installed."""
+    if any(_CLUSTERSPEC_NAME.fullmatch(metadata.get(field, "")) for field in ("namespace", "name")):
+        return True
+    release = get_mapping(metadata, "annotations").get("meta.helm.sh/release-name", "")
+    return tools == ("helm",) and bool(_CNI_RELEASE.fullmatch(release))
 
 
 def _parse_issued_secret(key: str, metadata: JsonObject, tools: tuple[str, ...]) -> Held | None:

@@ -125,7 +125,6 @@ def queries(
     If the vantage point supports only TCP, the queries share a connection (RFC 7766) to avoid an SSH login for each.
     """
     pending, answers = deque(questions), dict[tuple[str, str], Answer | NetworkFailure]()
-    flags = dns.flags.RD if recurse else 0
     while pending:
         if not isinstance(vantage, DatagramVantage):
             # After a failure, the query is repeated on its own connection to classify the error.
@@ -134,17 +133,22 @@ def queries(
                 vantage.dial(server, port, timeout=timeout) as sock,
             ):
                 while pending:
-                    question, started_at = dns.message.make_query(*pending[0], flags=flags), time.monotonic()
-                    answers[pending[0]] = _parse_answer(
-                        _query_over_tcp(question, sock, timeout), "tcp", started_at
-                    )
+                    answers[pending[0]] = _query_on_connection(sock, *pending[0], timeout, recurse=recurse)
                     pending.popleft()
         if pending:
-            name_and_type = pending.popleft()
-            answers[name_and_type] = query(
-                vantage, server, *name_and_type, timeout=timeout, port=port, recurse=recurse
+            name, rdtype = pending.popleft()
+            answers[name, rdtype] = query(
+                vantage, server, name, rdtype, timeout=timeout, port=port, recurse=recurse
             )
     return answers
+
+
+def _query_on_connection(
+    sock: socket.socket, name: str, rdtype: str, timeout: float, *, recurse: bool
+) -> Answer:
+    question = dns.message.make_query(name, rdtype, flags=dns.flags.RD if recurse else 0)
+    started_at = time.monotonic()
+    return _parse_answer(_query_over_tcp(question, sock, timeout), "tcp", started_at)
 
 
 def transports(vantage: Vantage) -> frozenset[str]:

@@ -100,29 +100,20 @@ def find_ready_pod(api: Api, namespace: str, vip: str) -> Pod:
 
     """
     what = f"the pod behind {vip}"
-    service = next(
-        (
-            candidate
-            for candidate in _list_services(api, namespace)
-            if vip in _get_external_addresses(candidate)
-        ),
-        None,
-    )
+    services = _list_services(api, namespace)
+    service = next((candidate for candidate in services if vip in _get_external_addresses(candidate)), None)
     if service is None:
         raise CannotObserve(what, api.vantage.name, f"no Service of {namespace} has this address")
     selector = ",".join(
         f"{key}={value}" for key, value in sorted(get_mapping(service, "spec", "selector").items())
     )
     pods = api.list(what, f"/api/v1/namespaces/{namespace}/pods", labelSelector=selector)
-    for item in sorted(
-        (candidate for candidate in pods if is_condition_true(candidate, "Ready")),
-        key=lambda candidate: str(candidate["metadata"]["name"]),
-    ):
-        metadata = item["metadata"]
-        return Pod(
-            namespace, metadata["name"], item["spec"]["nodeName"], get_mapping(metadata, "annotations")
-        )
-    raise CannotObserve(what, api.vantage.name, f"none of its {len(pods)} pods is Ready")
+    ready_pods = [pod for pod in pods if is_condition_true(pod, "Ready")]
+    if not ready_pods:
+        raise CannotObserve(what, api.vantage.name, f"none of its {len(pods)} pods is Ready")
+    first = min(ready_pods, key=lambda pod: str(pod["metadata"]["name"]))
+    metadata = first["metadata"]
+    return Pod(namespace, metadata["name"], first["spec"]["nodeName"], get_mapping(metadata, "annotations"))
 
 
 def list_services(api: Api, namespace: str) -> tuple[Service, ...]:

@@ -126,21 +126,15 @@ def _resolve_at_server(
     by_domain = {
         domain: [answers[hostname, rdtype] for rdtype in _TYPES] for domain, hostname in candidates.items()
     }
-    domain = next(
-        (domain for domain, domain_answers in by_domain.items() if _collect_records(domain_answers)), ""
-    )
-    lookup = Lookup(
-        name,
-        _collect_addresses(by_domain[domain]),
-        "",
-        as_written=_collect_addresses(by_domain[""]),
-        ndots=settings.ndots,
-    )
-    if domain := _find_matched_domain(name, domain, by_domain[domain]):
-        wildcard_questions = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
-        wildcard_answers = dns.queries(vantage, server, wildcard_questions, timeout=timeout, recurse=True)
-        return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
-    return lookup
+    answering_domain = next((domain for domain in by_domain if _collect_records(by_domain[domain])), "")
+    addresses = _collect_addresses(by_domain[answering_domain])
+    lookup = Lookup(name, addresses, as_written=_collect_addresses(by_domain[""]), ndots=settings.ndots)
+    domain = answering_domain and _find_matched_domain(name, answering_domain, by_domain[answering_domain])
+    if not domain:
+        return lookup
+    wildcard_questions = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
+    wildcard_answers = dns.queries(vantage, server, wildcard_questions, timeout=timeout, recurse=True)
+    return replace(lookup, domain=domain, by_wildcard=bool(_collect_records(wildcard_answers.values())))
 
 
 def _find_matched_domain(name: str, domain: str, answers: Iterable[Answer | NetworkFailure]) -> str:
@@ -149,7 +143,7 @@ def _find_matched_domain(name: str, domain: str, answers: Iterable[Answer | Netw
     The CoreDNS autopath plugin walks the search list itself and answers the first query with a CNAME.
     """
     aliases = (record.split(" ") for record in _collect_records(answers) if " CNAME " in record)
-    for owner, _, target in aliases if domain else ():
+    for owner, _, target in aliases:
         if owner.lower() == f"{name}.{domain}.".lower() and target.lower().startswith(f"{name.lower()}."):
             return target[len(name) :].strip(".").lower()
     return domain
@@ -175,10 +169,8 @@ def find_search_wildcards(
             affected_nodes.setdefault(lookup.domain, {})[node] = expected
     for domain, nodes in affected_nodes.items():
         node = next(iter(nodes))
-        lookup, node_names = (
-            lookups[node],
-            "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes),
-        )
+        lookup = lookups[node]
+        node_names = "every node" if nodes.keys() == lookups.keys() else ", ".join(nodes)
         message = (
             f"pods on {node_names} have the search domain {domain}, whose wildcard also matches external hostnames: "
             f"{lookup.name} is {', '.join(lookup.addresses) or 'an alias without an address'} in a pod, "

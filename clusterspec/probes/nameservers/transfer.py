@@ -133,20 +133,24 @@ class _Refused(Exception):
     """The server responded with an error code."""
 
 
+class _TimeLimits(NamedTuple):
+    """The seconds to wait for the first and for each later chunk, and the monotonic `deadline` of the transfer."""
+
+    first: float
+    idle: float
+    deadline: float
+
+
 @dataclass(slots=True)
 class _Received:
-    """The progress of a running transfer.
-
-    `opening` is the SOA record that starts the transfer, and `closed` means that the closing SOA has arrived.
-    `first` is the number of records in the first message.
-    """
+    """The progress of a running transfer, which begins and ends with the zone's SOA record."""
 
     records: list[Record] = field(default_factory=list[Record])
-    opening: dns.rdata.Rdata | None = None
-    closed: bool = False
+    opening_soa: dns.rdata.Rdata | None = None
+    has_closing_soa: bool = False
     messages: int = 0
     bytes: int = 0
-    first: int = 0
+    first_message_records: int = 0
 
 
 def fetch(
@@ -172,7 +176,8 @@ def fetch(
         with vantage.dial(server, port, timeout=timeout) as sock:
             sock.sendall(len(wire).to_bytes(_LENGTH_PREFIX_BYTES, "big") + wire)
             first_timeout, idle_timeout, total_timeout = map(deadlines.scale_timeout, (timeout, idle, within))
-            _receive(sock, question, received, (first_timeout, idle_timeout, started_at + total_timeout))
+            limits = _TimeLimits(first_timeout, idle_timeout, started_at + total_timeout)
+            _receive(sock, question, received, limits)
     except _Refused as refused:
         return RefusedTransfer(str(refused))
     except _Interrupted as interruption:
@@ -187,7 +192,9 @@ def fetch(
     serial = int(received.records[0].data.split()[2])
     elapsed = time.monotonic() - started_at
     records = frozenset(received.records)
-    return Transferred(records, serial, received.messages, received.bytes, elapsed, received.first)
+    return Transferred(
+        records, serial, received.messages, received.bytes, elapsed, received.first_message_records
+    )
 
 
 def _classify_interruption(
@@ -203,13 +210,10 @@ def _classify_interruption(
 
 
 def _receive(
-    sock: socket.socket,
-    question: dns.message.Message,
-    received: _Received,
-    time_limits: tuple[float, float, float],
+    sock: socket.socket, question: dns.message.Message, received: _Received, limits: _TimeLimits
 ) -> None:
     """Read messages until the closing SOA."""
-    for message in _read_messages(sock, received, time_limits):
+    for message in _read_messages(sock, received, limits):
         parser = dns.wire.Parser(message)
         message_id, flags, questions, answers = _unpack_fields(parser, "!HHHH")
         parser.seek(_HEADER_BYTES)
@@ -221,15 +225,14 @@ def _receive(
         for _ in range(questions):
             parser.get_name(decompress=True)
             _unpack_fields(parser, "!HH")
-        before = len(received.records)
         for _ in range(answers):
             _read_record(parser, question.question[0].name, received)
         received.messages += 1
         if received.messages == 1:
-            if received.opening is None:
+            if received.opening_soa is None:
                 raise dns.exception.FormError("the first message has no SOA")
-            received.first = len(received.records) - before
-        if received.closed:
+            received.first_message_records = len(received.records)
+        if received.has_closing_soa:
             return
 
 
@@ -241,16 +244,16 @@ def _read_record(parser: dns.wire.Parser, zone: dns.name.Name, received: _Receiv
             dns.rdataclass.RdataClass.make(rdclass), dns.rdatatype.RdataType.make(kind), parser
         )
     is_zone_soa = kind == dns.rdatatype.SOA and name == zone
-    if received.opening is None:
+    if received.opening_soa is None:
         if not is_zone_soa:
             raise dns.exception.FormError(
                 f"the first record is {name} {_format_type(kind)} instead of the SOA"
             )
-        received.opening = data
+        received.opening_soa = data
     elif is_zone_soa:
-        if data != received.opening:
+        if data != received.opening_soa:
             raise dns.exception.FormError("the closing SOA differs from the opening SOA")
-        received.closed = True
+        received.has_closing_soa = True
         return
     received.records.append(Record(str(name).lower(), _format_type(kind), ttl, data.to_text()))
 
@@ -259,22 +262,18 @@ def _unpack_fields(parser: dns.wire.Parser, layout: str) -> tuple[int, ...]:
     return cast("tuple[int, ...]", parser.get_struct(layout))  # pyright: ignore[reportUnknownMemberType]
 
 
-def _read_messages(
-    sock: socket.socket, received: _Received, time_limits: tuple[float, float, float]
-) -> Iterator[bytes]:
-    """Yield the messages. Raises _Interrupted when the connection ends or is silent."""
-    timeout, idle, deadline = time_limits
-    buffer, read_timeout = bytearray(), timeout
+def _read_messages(sock: socket.socket, received: _Received, limits: _TimeLimits) -> Iterator[bytes]:
+    """Yield the messages without their length prefix. Raises _Interrupted when the connection ends or is silent."""
+    buffer, read_timeout = bytearray(), limits.first
     while True:
-        while len(buffer) < _LENGTH_PREFIX_BYTES or len(buffer) < _LENGTH_PREFIX_BYTES + (
-            size := int.from_bytes(buffer[:_LENGTH_PREFIX_BYTES], "big")
-        ):
-            buffer += _receive_chunk(
-                sock, min(read_timeout, max(deadline - time.monotonic(), 0.001)), received
-            )
-            read_timeout = idle
-        yield bytes(buffer[_LENGTH_PREFIX_BYTES : _LENGTH_PREFIX_BYTES + size])
-        del buffer[: _LENGTH_PREFIX_BYTES + size]
+        message_end = _LENGTH_PREFIX_BYTES + int.from_bytes(buffer[:_LENGTH_PREFIX_BYTES], "big")
+        if len(buffer) >= message_end:
+            yield bytes(buffer[_LENGTH_PREFIX_BYTES:message_end])
+            del buffer[:message_end]
+        else:
+            seconds_left = max(limits.deadline - time.monotonic(), 0.001)
+            buffer += _receive_chunk(sock, min(read_timeout, seconds_left), received)
+            read_timeout = limits.idle
 
 
 def _receive_chunk(sock: socket.socket, read_timeout: float, received: _Received) -> bytes:

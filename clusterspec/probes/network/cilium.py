@@ -188,10 +188,8 @@ def _find_status_problems(status: JsonObject) -> Iterator[tuple[Rule, str]]:
         yield COMPONENT_FAILING, "the agent reports no overall status"
     for name in (name for name, value in status.items() if isinstance(value, dict)):
         # Hubble is only for observability, so its problems are not network failures.
-        if (
-            not name.startswith("hubble")
-            and (state := get_mapping(status, name).get("state")) in _FAILING_STATES
-        ):
+        state = get_mapping(status, name).get("state")
+        if not name.startswith("hubble") and state in _FAILING_STATES:
             yield COMPONENT_FAILING, f"{name}: {state}: {get_mapping(status, name).get('msg', '')}"
     for name, since in get_mapping(status, "stale").items():
         yield COMPONENT_FAILING, f"{name} has not responded since {since}"
@@ -250,10 +248,8 @@ def find_unmanaged_pods(api: Api) -> Iterator[Finding]:
             f"{first_step}. If the pod started before the Cilium agent, register nodes with the "
             "agent-not-ready taint."
         )
-        pod_ref, address = (
-            Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]),
-            pod["status"]["podIP"],
-        )
+        pod_ref = Ref("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"])
+        address = pod["status"]["podIP"]
         if (endpoint := endpoints.get(_get_qualified_name(pod))) is None:
             message = (
                 f"the pod runs on {pod['spec']['nodeName']} without a CiliumEndpoint, so network policies do not "
@@ -309,9 +305,8 @@ def map_service_frontends(api: Api) -> dict[tuple[str, int], str]:
     """Map the (address, port) of every cluster IP and load balancer IP to its Service's "NAMESPACE/NAME"."""
     services_by_frontend: dict[tuple[str, int], str] = {}
     for service in api.list("the Services", "/api/v1/services"):
-        if _OTHER_PROXY_LABEL in get_mapping(service, "metadata", "labels") or service["metadata"].get(
-            "deletionTimestamp"
-        ):
+        has_other_proxy = _OTHER_PROXY_LABEL in get_mapping(service, "metadata", "labels")
+        if has_other_proxy or service["metadata"].get("deletionTimestamp"):
             continue
         ingress = get_list(service, "status", "loadBalancer", "ingress")
         addresses = [
@@ -319,10 +314,8 @@ def map_service_frontends(api: Api) -> dict[tuple[str, int], str]:
             *(entry.get("ip") for entry in ingress if entry.get("ipMode") != "Proxy"),
         ]
         for address in (ip for ip in addresses if ip and ip != "None"):
-            services_by_frontend |= {
-                (address, port["port"]): _get_qualified_name(service)
-                for port in get_list(service, "spec", "ports")
-            }
+            for port in get_list(service, "spec", "ports"):
+                services_by_frontend[address, port["port"]] = _get_qualified_name(service)
     return services_by_frontend
 
 

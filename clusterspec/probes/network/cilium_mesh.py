@@ -104,23 +104,17 @@ def check_node_mesh(
 ) -> Iterator[Finding]:
     """Yield findings for nodes without a pod network responder and for failed connections between nodes."""
     vantages = {node: get_node_vantage(node) for node in nodes}
-    for node in sorted(
-        vantages.keys() - {responder.node for responder in all_responders if responder.of_pods}
-    ):
+    nodes_with_endpoint = {responder.node for responder in all_responders if responder.of_pods}
+    for node in sorted(vantages.keys() - nodes_with_endpoint):
         yield Finding.of(
             NO_HEALTH_ENDPOINT, Ref("Node", "", node), "no CiliumNode has a health address for this node"
         )
-    peers = {
-        node: [
-            responder for responder in all_responders if responder.node != node and responder.node in vantages
-        ]
-        for node in vantages
-    }
-    yield from attribute_failures(
-        map_concurrently(
-            lambda node: find_unreachable_responders(vantages[node], peers[node]), vantages, most=8
-        )
-    )
+
+    def probe_peers(node: str) -> dict[Responder, str]:
+        peers = [peer for peer in all_responders if peer.node != node and peer.node in vantages]
+        return find_unreachable_responders(vantages[node], peers)
+
+    yield from attribute_failures(map_concurrently(probe_peers, vantages, most=8))
 
 
 def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Iterator[Finding]:
@@ -130,7 +124,8 @@ def attribute_failures(failures: Mapping[str, Mapping[Responder, str]]) -> Itera
     """
     for responder in dict.fromkeys(target for errors in failures.values() for target in errors):
         errors_by_node = {node: errors[responder] for node, errors in failures.items() if responder in errors}
-        if len(errors_by_node) == len(failures) - 1 > 1:
+        peer_count = len(failures) - 1
+        if peer_count > 1 and len(errors_by_node) == peer_count:
             evidence = tuple(f"{node}: {reason}" for node, reason in errors_by_node.items())
             yield Finding.of(
                 UNREACHABLE, Ref("Node", "", responder.node), f"no node reaches {responder}", *evidence

@@ -93,14 +93,15 @@ def dial(
     timeout = deadlines.scale_timeout(timeout)
     deadline = time.monotonic() + timeout
     candidates = resolve_host(namespace, host, timeout, nameservers, cgroup)
-    for remaining_count, address in reversed(list(enumerate(reversed(candidates)))):
+    for index, address in enumerate(candidates):
+        attempts_left = len(candidates) - index
         remaining_seconds = max(deadline - time.monotonic(), 0.001)
         try:
             sock = _connect_socket(
-                namespace, (address, port), kind, remaining_seconds / (remaining_count + 1), cgroup
+                namespace, (address, port), kind, remaining_seconds / attempts_left, cgroup
             )
         except OSError:
-            if not remaining_count:
+            if attempts_left == 1:
                 raise
         else:
             sock.settimeout(timeout)

@@ -67,16 +67,16 @@ class _Dialler:
     """A relay command and the progress markers that it prints to standard error.
 
     Attributes:
-        connected: Printed when the connection to the peer is open.
-        failed: Errors after this marker concern the peer, not the connection to the vantage point.
-        started: Printed when the command starts to wait indefinitely for the peer. Empty if it has its own timeout.
+        connected_marker: Printed when the connection to the peer is open.
+        peer_error_marker: Later errors concern the peer, not the connection to the vantage point.
+        waiting_marker: Printed when ssh starts to wait indefinitely for the peer. Empty for nc, which has a timeout.
 
     """
 
     argv: tuple[str, ...]
-    connected: bytes
-    failed: bytes
-    started: bytes = b""
+    connected_marker: bytes
+    peer_error_marker: bytes
+    waiting_marker: bytes = b""
 
     @classmethod
     def build(cls, prefix: Sequence[str], host: str, port: int, timeout: float) -> _Dialler:
@@ -116,7 +116,7 @@ def _dial(vantage: str, prefix: Sequence[str], host: str, port: int, timeout: fl
             dialler.argv,
             stdin=relay_socket.fileno(),
             # OpenSSH does not pass the end of the peer's data on to a socket that it also reads from.
-            stdout=subprocess.PIPE if dialler.started else relay_socket.fileno(),
+            stdout=subprocess.PIPE if dialler.waiting_marker else relay_socket.fileno(),
             stderr=subprocess.PIPE,
             env=os.environ | {"LC_ALL": "C"},
             start_new_session=True,
@@ -144,12 +144,12 @@ def _connect(
 ) -> None:
     """Wait until the program reports a connection. Raises as `dial`."""
     stderr, has_exited = _read_stderr(process, dialler, timeout)
-    if dialler.connected in stderr:
+    if dialler.connected_marker in stderr:
         return
-    if not has_exited and dialler.started and dialler.started in stderr:
+    if not has_exited and dialler.waiting_marker and dialler.waiting_marker in stderr:
         raise TimeoutError(errno.ETIMEDOUT, "timed out")
-    prefix_error, failed, peer_error = stderr.partition(dialler.failed)
-    if not has_exited or not failed:
+    prefix_error, reached_vantage, peer_error = stderr.partition(dialler.peer_error_marker)
+    if not has_exited or not reached_vantage:
         # These messages are about the prefix's own connection.
         reason = (peer_error or prefix_error).decode(errors="replace").strip()
         raise CannotObserve(
@@ -164,15 +164,15 @@ def _read_stderr(process: subprocess.Popen[bytes], dialler: _Dialler, timeout: f
     pipe = process.stderr
     if pipe is None:
         return stderr, False
-    while dialler.connected not in stderr:
+    while dialler.connected_marker not in stderr:
         if not select.select([pipe], [], [], max(deadline - time.monotonic(), 0.0))[0]:
             return stderr, False
         chunk = os.read(pipe.fileno(), 4096)
         if not chunk:
             return stderr, True
-        was_started = dialler.started in stderr
+        was_waiting = dialler.waiting_marker in stderr
         stderr += chunk
-        if not was_started and dialler.started in stderr:
+        if not was_waiting and dialler.waiting_marker in stderr:
             deadline = time.monotonic() + timeout
     return stderr, False
 
@@ -198,7 +198,10 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
             poller.register(process.stdout, select.POLLIN)
             # OpenSSH makes its input, this socket, non-blocking. Only with a timeout does sendall wait for the reader.
             relay_socket.settimeout(_SEND_TIMEOUT)
-        while (ready := dict(poller.poll())) and process.stdout and process.stdout.fileno() in ready:
+        while True:
+            ready = dict(poller.poll())
+            if process.stdout is None or process.stdout.fileno() not in ready:
+                break  # the caller has closed its socket, or the program has exited
             if chunk := os.read(process.stdout.fileno(), _CHUNK_SIZE):
                 relay_socket.sendall(chunk)
             else:

@@ -68,49 +68,43 @@ class Backend:
 def list_service_backends(api: Api) -> list[Backend]:
     """Return all Service backends, except sandboxed pods and headless Services, whose ports may be unused."""
     objects = snapshots.take_snapshot(api, "Pod", "Service")
-    pods = defaultdict[str, list[JsonObject]](list)
-    for pod in (
-        candidate for candidate in running_pods(objects) if not candidate["spec"].get("runtimeClassName")
-    ):
-        pods[namespace_of(pod)].append(pod)
-    return [
-        backend
-        for service in objects.all("Service")
-        if (selector := get_mapping(service, "spec", "selector"))
-        and service["spec"].get("clusterIP") != "None"
-        for pod in pods[namespace_of(service)]
-        if selector.items() <= labels_of(pod).items()
-        for backend in _build_backend(service, pod)
-    ]
+    pods_by_namespace = defaultdict[str, list[JsonObject]](list)
+    for pod in running_pods(objects):
+        if not pod["spec"].get("runtimeClassName"):
+            pods_by_namespace[namespace_of(pod)].append(pod)
+    backends: list[Backend] = []
+    for service in objects.all("Service"):
+        selector = get_mapping(service, "spec", "selector")
+        if not selector or service["spec"].get("clusterIP") == "None":
+            continue
+        for pod in pods_by_namespace[namespace_of(service)]:
+            if selector.items() <= labels_of(pod).items():
+                backends += _build_backend(service, pod)
+    return backends
 
 
 def _build_backend(service: JsonObject, pod: JsonObject) -> Iterator[Backend]:
-    declared = (
-        container_port
+    """Yield nothing unless the pod is ready and has a TCP target port."""
+    ports = _resolve_tcp_target_ports(service, pod)
+    statuses = get_list(pod, "status", "containerStatuses")
+    ids = [status["containerID"] for status in statuses if status.get("containerID")]
+    ready = get_condition(pod, "Ready")
+    if ports and ids and ready.get("status") == "True":
+        is_new = datetime.now(UTC) - datetime.fromisoformat(ready["lastTransitionTime"]) < _STARTUP_GRACE
+        container_id = ids[0].rpartition("/")[2]
+        yield Backend(ref_of(service), ref_of(pod), pod["spec"]["nodeName"], container_id, ports, is_new)
+
+
+def _resolve_tcp_target_ports(service: JsonObject, pod: JsonObject) -> frozenset[int]:
+    numbers_by_name = {
+        port.get("name"): port["containerPort"]
         for container in get_list(pod, "spec", "containers")
-        for container_port in get_list(container, "ports")
-    )
-    ports_by_name = {
-        container_port.get("name"): container_port["containerPort"] for container_port in declared
+        for port in get_list(container, "ports")
     }
-    tcp = (
-        service_port
-        for service_port in get_list(service, "spec", "ports")
-        if service_port.get("protocol", "TCP") == "TCP"
-    )
-    targets = (service_port.get("targetPort") or service_port["port"] for service_port in tcp)
-    ports = frozenset(
-        port for target in targets if isinstance(port := ports_by_name.get(target, target), int)
-    )
-    ids = [
-        status["containerID"]
-        for status in get_list(pod, "status", "containerStatuses")
-        if status.get("containerID")
-    ]
-    if ports and ids and (ready := get_condition(pod, "Ready")).get("status") == "True":
-        new = datetime.now(UTC) - datetime.fromisoformat(ready["lastTransitionTime"]) < _STARTUP_GRACE
-        node_and_container = pod["spec"]["nodeName"], ids[0].rpartition("/")[2]
-        yield Backend(ref_of(service), ref_of(pod), *node_and_container, ports, new)
+    tcp_ports = [port for port in get_list(service, "spec", "ports") if port.get("protocol", "TCP") == "TCP"]
+    targets = [port.get("targetPort") or port["port"] for port in tcp_ports]
+    numbers = [numbers_by_name.get(target, target) for target in targets]
+    return frozenset(number for number in numbers if isinstance(number, int))
 
 
 def read_listening_sockets(

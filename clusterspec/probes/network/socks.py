@@ -9,7 +9,7 @@ from __future__ import annotations
 import errno
 import os
 from dataclasses import dataclass, field
-from ipaddress import ip_address
+from ipaddress import IPv4Address, ip_address
 from typing import TYPE_CHECKING
 from urllib.parse import unquote, urlsplit
 
@@ -22,8 +22,10 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Completed, Vantage
 
 _PORT = 1080
-_VERSION, _NO_AUTH_METHOD, _PASSWORD = 5, 0, 2
-_ADDRESS_BYTES = {1: 4, 4: 16}
+_VERSION, _CONNECT = 5, 1
+_NO_AUTH_METHOD, _PASSWORD_METHOD = 0, 2
+_IPV4, _DOMAIN_NAME, _IPV6 = 1, 3, 4
+_ADDRESS_BYTES = {_IPV4: 4, _IPV6: 16}
 _ERRNO_BY_REPLY = {3: errno.ENETUNREACH, 4: errno.EHOSTUNREACH, 5: errno.ECONNREFUSED, 6: errno.ETIMEDOUT}
 
 
@@ -51,9 +53,8 @@ class Proxied:
         proxy = urlsplit(self.url)
         sock = self.place.dial(proxy.hostname or "", proxy.port or _PORT, timeout=timeout)
         try:
-            if reason := _authenticate(
-                sock, unquote(proxy.username or ""), unquote(proxy.password or "")
-            ) or _connect(sock, host, port):
+            user, password = unquote(proxy.username or ""), unquote(proxy.password or "")
+            if reason := _authenticate(sock, user, password) or _connect(sock, host, port):
                 raise CannotObserve(f"{host}:{port}", self.name, f"the proxy {proxy.hostname} {reason}")  # noqa: TRY301
         except BaseException:
             sock.close()
@@ -63,14 +64,12 @@ class Proxied:
 
 def _authenticate(sock: socket.socket, user: str, password: str) -> str:
     """Return why the proxy does not accept us; "" if it does."""
-    sock.sendall(
-        bytes([_VERSION])
-        + _prefix_with_length(bytes([_NO_AUTH_METHOD, _PASSWORD] if user else [_NO_AUTH_METHOD]))
-    )
+    methods = [_NO_AUTH_METHOD, _PASSWORD_METHOD] if user else [_NO_AUTH_METHOD]
+    sock.sendall(bytes([_VERSION, len(methods), *methods]))
     version, method = _receive_exactly(sock, 2)
     if version != _VERSION:
         return "does not speak SOCKS5"
-    if method == _PASSWORD and user:
+    if method == _PASSWORD_METHOD and user:
         sock.sendall(b"\1" + _prefix_with_length(user.encode()) + _prefix_with_length(password.encode()))
         return "refuses the password" if _receive_exactly(sock, 2)[1] else ""
     return "" if method == _NO_AUTH_METHOD else "requires authentication"
@@ -79,17 +78,18 @@ def _authenticate(sock: socket.socket, user: str, password: str) -> str:
 def _connect(sock: socket.socket, host: str, port: int) -> str:
     """Return why the proxy does not connect; "" if it has. Raises OSError for a failure of the network behind it."""
     try:
-        packed = ip_address(host).packed
-        address = bytes(kind for kind, size in _ADDRESS_BYTES.items() if size == len(packed)) + packed
+        ip = ip_address(host)
+        address = bytes([_IPV4 if isinstance(ip, IPv4Address) else _IPV6]) + ip.packed
     except ValueError:
-        address = b"\3" + _prefix_with_length(host.encode("idna"))
-    sock.sendall(bytes([_VERSION, 1, 0]) + address + port.to_bytes(2))
-    _, reply, _, kind = _receive_exactly(sock, 4)
+        address = bytes([_DOMAIN_NAME]) + _prefix_with_length(host.encode("idna"))
+    sock.sendall(bytes([_VERSION, _CONNECT, 0]) + address + port.to_bytes(2))
+    _, reply, _, address_type = _receive_exactly(sock, 4)
     if reply in _ERRNO_BY_REPLY:
         raise OSError(_ERRNO_BY_REPLY[reply], os.strerror(_ERRNO_BY_REPLY[reply]))
     if reply:
         return f"cannot connect to the destination (SOCKS reply {reply})"
-    _receive_exactly(sock, (_ADDRESS_BYTES.get(kind) or _receive_exactly(sock, 1)[0]) + 2)
+    address_length = _ADDRESS_BYTES.get(address_type) or _receive_exactly(sock, 1)[0]
+    _receive_exactly(sock, address_length + 2)  # discard the proxy's bound address and port
     return ""
 
 

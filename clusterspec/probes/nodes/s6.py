@@ -46,12 +46,12 @@ def _parse_service(name: str, state: str, deaths: int, now: datetime) -> NodeSer
         return NodeService(name, ServiceState.FAILED, None, deaths, state)
     up, wanted, paused = (word == "true" for word in match.group(1, 2, 3))
     exit_code, signal_name = int(match[4]), match[5]
-    detail = "" if up else f"killed by {signal_name}" if signal_name != "NA" else f"exit code {exit_code}"
-    stopped_on_request = signal_name in {"SIGTERM", "NA"} and exit_code <= 0  # -1 where a signal ended it
+    since = now - timedelta(seconds=int(match[6]))
+    if up and paused:
+        return NodeService(name, ServiceState.PAUSED, since, deaths)
     if up:
-        kind = ServiceState.PAUSED if paused else ServiceState.RUNNING if wanted else ServiceState.STOPPING
-    elif wanted or not stopped_on_request:
-        kind = ServiceState.FAILED
-    else:
-        kind = ServiceState.STOPPED
-    return NodeService(name, kind, now - timedelta(seconds=int(match[6])), deaths, detail)
+        return NodeService(name, ServiceState.RUNNING if wanted else ServiceState.STOPPING, since, deaths)
+    detail = f"killed by {signal_name}" if signal_name != "NA" else f"exit code {exit_code}"
+    stopped_on_request = signal_name in {"SIGTERM", "NA"} and exit_code <= 0  # -1 where a signal ended it
+    kind = ServiceState.STOPPED if stopped_on_request and not wanted else ServiceState.FAILED
+    return NodeService(name, kind, since, deaths, detail)

@@ -232,12 +232,13 @@ def parse_table(text: str, columns: tuple[str, ...]) -> tuple[Mapping[str, str],
     An empty list of alarms or members has no header. Raises ValueError if one of `columns` is missing.
     """
     header, *lines = text.splitlines() or [""]
-    names = [(match[0], match.start()) for match in _COLUMN.finditer(header)]
-    if header and not set(columns) <= {name for name, _ in names}:
+    headings = list(_COLUMN.finditer(header))
+    if header and not set(columns) <= {heading[0] for heading in headings}:
         raise ValueError(f"not a table with {', '.join(columns)}: {header!r}")
-    ends = [*pairwise(start for _, start in names), (names[-1][1] if names else 0, None)]
+    starts = [heading.start() for heading in headings] or [0]
+    cells = [slice(start, end) for start, end in pairwise([*starts, None])]
     return tuple(
-        {name: line[start:end].strip() for (name, _), (start, end) in zip(names, ends, strict=True)}
+        {heading[0]: line[cell].strip() for heading, cell in zip(headings, cells, strict=True)}
         for line in lines
         if line.strip()
     )

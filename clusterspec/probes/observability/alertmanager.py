@@ -207,34 +207,20 @@ def check_silences(server: Server, longest: float) -> Iterator[Finding]:
     for silence in server.json("/api/v2/silences"):
         if silence["status"]["state"] == "expired":
             continue
-        matchers, duration = (
-            matchers_of(silence),
-            parse_unix_time(silence["endsAt"]) - parse_unix_time(silence["startsAt"]),
-        )
-        name, evidence = (
-            Ref("Silence", "", silence["id"]),
-            (f"by {silence['createdBy']}: {silence['comment']}",),
-        )
+        matchers = matchers_of(silence)
+        duration = parse_unix_time(silence["endsAt"]) - parse_unix_time(silence["startsAt"])
+        ref, advice = Ref("Silence", "", silence["id"]), _format_expire_advice(silence["id"])
+        evidence = f"by {silence['createdBy']}: {silence['comment']}"
         message = (
             f"the silence mutes {', '.join(map(str, matchers))} for {format_duration(duration)}, until "
             f"{silence['endsAt']}"
         )
         if not any(map(_is_specific, matchers)):
-            yield Finding.of(
-                SILENCED,
-                name,
-                f"{message}; that names no alert and no object",
-                *evidence,
-                remediation=_format_expire_advice(silence["id"]),
-            )
+            message += "; that names no alert and no object"
+            yield Finding.of(SILENCED, ref, message, evidence, remediation=advice)
         elif duration > longest:
-            yield Finding.of(
-                SILENCED,
-                name,
-                f"{message}; the limit is {format_duration(longest)}",
-                *evidence,
-                remediation=_format_expire_advice(silence["id"]),
-            )
+            message += f"; the limit is {format_duration(longest)}"
+            yield Finding.of(SILENCED, ref, message, evidence, remediation=advice)
 
 
 def check_replicas(servers: Sequence[Server]) -> Iterator[Finding]:
@@ -258,10 +244,8 @@ def matchers_of(silence: JsonObject) -> list[Matcher]:
 
 
 def _parse_matcher(item: JsonObject) -> Matcher:
-    equal, regex = item.get("isEqual", True), item.get("isRegex")
-    return Matcher(
-        item["name"], ("=~" if equal else "!~") if regex else ("=" if equal else "!="), item["value"]
-    )
+    equal, not_equal = ("=~", "!~") if item.get("isRegex") else ("=", "!=")
+    return Matcher(item["name"], equal if item.get("isEqual", True) else not_equal, item["value"])
 
 
 def _is_specific(matcher: Matcher) -> bool:

@@ -40,16 +40,19 @@ def find_uncollected(pipeline: Pipeline, running: Collection[JsonObject], now: f
     """
     labels, pods = pipeline.labels, _sample_pods(pipeline, running)
     recent = pipeline.store.counts((labels.namespace, labels.pod), now - _RECENT_SECONDS, now)
-    quiet_pods = (name for name in pods if name not in recent)
-    stored = map_concurrently(
-        lambda name: _is_stored(pipeline, pods[name], now), quiet_pods, most=_CONCURRENCY
+    quiet_pods = (key for key in pods if key not in recent)
+    is_stored = map_concurrently(
+        lambda key: _is_stored(pipeline, pods[key], now), quiet_pods, most=_CONCURRENCY
     )
-    nodes_with_logs = {pod["spec"]["nodeName"] for name, pod in pods.items() if stored.get(name, True)}
+    nodes_with_logs = {
+        pod["spec"]["nodeName"] for key, pod in pods.items() if key in recent or is_stored[key]
+    }
     missing = dict[Ref, list[str]]()
-    for name in (name for name, is_stored in stored.items() if is_stored is False):
-        node = pods[name]["spec"]["nodeName"]
-        affected_object = Ref("Namespace", "", name[0]) if node in nodes_with_logs else Ref("Node", "", node)
-        missing.setdefault(affected_object, []).append("/".join(name))
+    for (namespace, name), pod in pods.items():
+        if is_stored.get((namespace, name)) is False:  # None for a pod that has recent lines or is silent
+            node = pod["spec"]["nodeName"]
+            where = Ref("Namespace", "", namespace) if node in nodes_with_logs else Ref("Node", "", node)
+            missing.setdefault(where, []).append(f"{namespace}/{name}")
     store = pipeline.store.server.object
     for where, names in sorted(missing.items()):
         advice = _COLLECTOR_ADVICE if where.kind == "Node" else None
@@ -76,11 +79,8 @@ def _sample_pods(pipeline: Pipeline, running: Iterable[JsonObject]) -> dict[tupl
             get_mapping(metadata, "labels") | get_mapping(metadata, "annotations")
         ).items()
         is_excluded = any(_EXCLUSION_MARKERS.get(key) == value for key, value in labels_and_annotations)
-        if not (
-            is_excluded
-            or TEST_NAMESPACE_PATTERN.fullmatch(namespace)
-            or f"{namespace}/{owner}" == pipeline.collector
-        ):
+        is_collector = f"{namespace}/{owner}" == pipeline.collector
+        if not (is_excluded or is_collector or TEST_NAMESPACE_PATTERN.fullmatch(namespace)):
             chosen.setdefault((namespace, owner, pod["spec"]["nodeName"]), pod)
     return {(pod["metadata"]["namespace"], pod["metadata"]["name"]): pod for pod in chosen.values()}
 
@@ -95,11 +95,8 @@ def _is_stored(pipeline: Pipeline, pod: JsonObject, now: float) -> bool | None:
         return None
     metadata, labels = pod["metadata"], pipeline.labels
     selector = {labels.namespace: metadata["namespace"], labels.pod: metadata["name"]}
-    return bool(
-        pipeline.store.lines(
-            Question(selector, max(tail_start_times) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1)
-        )
-    )
+    question = Question(selector, max(tail_start_times) - _EARLIER_SECONDS, now + _LATER_SECONDS, most=1)
+    return bool(pipeline.store.lines(question))
 
 
 def _parse_timestamps(log: str) -> list[float]:

@@ -103,33 +103,28 @@ class Followed:
     def undelivered(self, state: str) -> Iterable[Finding]:
         """Return findings if the receiver was not notified that the alert is "firing" or "resolved"."""
         servers = self.alertmanagers()
-        if state == FIRING and (
-            stuck := tuple(alertmanager.check_active(self.prometheus(), servers[0], self.name, self.labels))
-        ):
-            return stuck
+        if state == FIRING:
+            blockers = tuple(alertmanager.check_active(self.prometheus(), servers[0], self.name, self.labels))
+            if blockers:
+                return blockers
         counters, evidence = count_notifications(servers), ()
         failed = counters.failed > self.before.failed
-        try:
-            if (
-                state in self._list_received_states(self.inbox)
-                if self.inbox
-                else counters.delivered > self.before.delivered and not failed
-            ):
-                return ()
-        except Failed as error:
-            evidence = (f"its inbox{error.finding.message}",)
-        cause = "Alertmanager's requests fail" if failed else "no Alertmanager request has failed"
-        advice = (
-            "Read the error in Alertmanager's log."
-            if failed
-            else "Check the Alertmanager route's group_wait and group_interval, and the receiver's URL."
-        )
+        if self.inbox:
+            try:
+                if state in self._list_received_states(self.inbox):
+                    return ()
+            except Failed as error:
+                evidence = (f"its inbox{error.finding.message}",)
+        elif counters.delivered > self.before.delivered and not failed:
+            return ()
+        if failed:
+            cause, advice = "Alertmanager's requests fail", "Read the error in Alertmanager's log."
+        else:
+            cause = "no Alertmanager request has failed"
+            advice = "Check the Alertmanager route's group_wait and group_interval, and the receiver's URL."
+        receiver = Ref("Receiver", "", self.receiver)
         message = f"the receiver was not notified that the alert is {state}; {cause}"
-        return (
-            Finding.of(
-                NOT_DELIVERED, Ref("Receiver", "", self.receiver), message, *evidence, remediation=advice
-            ),
-        )
+        return (Finding.of(NOT_DELIVERED, receiver, message, *evidence, remediation=advice),)
 
     def _list_received_states(self, listing: Server) -> set[str]:
         wanted = {**self.labels, "alertname": self.name}.items()

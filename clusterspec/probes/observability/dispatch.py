@@ -11,7 +11,8 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
+from itertools import chain
+from typing import NamedTuple, TypeAlias
 
 from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
@@ -75,6 +76,13 @@ class Obstacle:
     chosen: bool = False
 
 
+class _FindingKey(NamedTuple):
+    """The alerts that share this key are reported in one finding."""
+
+    obstacle: Obstacle
+    is_warning: bool
+
+
 def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterator[Finding]:
     """Yield findings for obstacles that keep critical alerts from every receiver at some time of the week.
 
@@ -82,13 +90,13 @@ def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterato
     """
     if not (critical := rules.list_by_severity(metrics, rules.CRITICAL)):
         yield rules.report_no_critical_rule(metrics)
-    pipeline, blocked_alerts = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline = _Pipeline.load(metrics, alerts, now)
+    blocked_alerts: dict[_FindingKey, set[str]] = {}
     for rule in critical:
-        obstacle_lists = [pipeline.obstacles(labels) for labels in pipeline.examples(rule)]
-        for obstacle in {obstacle for obstacles in obstacle_lists for obstacle in obstacles}:
-            blocked_alerts.setdefault((obstacle, obstacle.chosen or not all(obstacle_lists)), set()).add(
-                rule.name
-            )
+        obstacle_lists = [pipeline.find_obstacles(labels) for labels in pipeline.predict_labels(rule)]
+        for obstacle in set(chain.from_iterable(obstacle_lists)):
+            key = _FindingKey(obstacle, is_warning=obstacle.chosen or not all(obstacle_lists))
+            blocked_alerts.setdefault(key, set()).add(rule.name)
     yield from _build_findings(blocked_alerts, "critical", pipeline.week)
 
 
@@ -97,22 +105,21 @@ def find_muted_warnings(metrics: Server, alerts: Server, now: float) -> Iterator
 
     Dropping, silencing or not routing a warning is legitimate, as is muting it at night.
     """
-    pipeline, blocked_alerts = _Way.load(metrics, alerts, now), dict[tuple[Obstacle, bool], set[str]]()
+    pipeline = _Pipeline.load(metrics, alerts, now)
+    blocked_alerts: dict[_FindingKey, set[str]] = {}
     for rule in rules.list_by_severity(metrics, rules.WARNING):
-        obstacle_lists = [pipeline.find_permanent_obstacles(labels) for labels in pipeline.examples(rule)]
-        for obstacle in (
-            {obstacle for obstacles in obstacle_lists for obstacle in obstacles}
-            if all(obstacle_lists)
-            else ()
-        ):
-            blocked_alerts.setdefault((obstacle, False), set()).add(rule.name)
+        obstacle_lists = [
+            pipeline.find_permanent_obstacles(labels) for labels in pipeline.predict_labels(rule)
+        ]
+        if all(obstacle_lists):
+            for obstacle in set(chain.from_iterable(obstacle_lists)):
+                blocked_alerts.setdefault(_FindingKey(obstacle, is_warning=False), set()).add(rule.name)
     yield from _build_findings(blocked_alerts, "warning", pipeline.week)
 
 
 def _build_findings(
-    blocked_alerts: Mapping[tuple[Obstacle, bool], set[str]], severity: str, week: Week
+    blocked_alerts: Mapping[_FindingKey, set[str]], severity: str, week: Week
 ) -> list[Finding]:
-    """`blocked_alerts` maps (obstacle, whether its finding is only a warning) to the names of the blocked alerts."""
     findings = list[Finding]()
     for (obstacle, is_warning), names in blocked_alerts.items():
         some = "some of " if is_warning and not obstacle.chosen else ""
@@ -121,38 +128,32 @@ def _build_findings(
         message = (
             f"{obstacle.does.replace('{alerts}', alerts)}{when}: {', '.join(sorted(names)[:_MAX_LISTED])}"
         )
+        level = "warning" if is_warning else "problem"
         findings.append(
-            Finding.of(
-                obstacle.rule,
-                obstacle.object,
-                message,
-                remediation=obstacle.remediation,
-                level="warning" if is_warning else "problem",
-            )
+            Finding.of(obstacle.rule, obstacle.object, message, remediation=obstacle.remediation, level=level)
         )
     return sort_findings(findings)
 
 
 @dataclass(frozen=True, slots=True)
-class _Way:
+class _Pipeline:
     """A model of the path that an alert takes from Prometheus through Alertmanager to a receiver.
 
-    `relabellings` has the alert relabelling steps for each group of Alertmanagers, `intervals` the minutes of the
-    week that each named time interval covers, and `firing` the labels of the alerts that are now in Alertmanager.
+    `relabellings` has the alert relabelling steps for each group of Alertmanagers, and `firing` the labels of the
+    alerts that are now in Alertmanager.
     """
 
     metrics: Server
     week: Week
     relabellings: Sequence[Sequence[JsonObject]]
     configuration: JsonObject
-    intervals: Mapping[str, frozenset[int]]
+    minutes_by_interval: Mapping[str, frozenset[int]]
     silences: Sequence[JsonObject]
     firing: Sequence[Labels]
-    constant: frozenset[str]
-    """The names of the alerts that always fire."""
+    always_firing_names: frozenset[str]
 
     @classmethod
-    def load(cls, metrics: Server, alerts: Server, now: float) -> _Way:
+    def load(cls, metrics: Server, alerts: Server, now: float) -> _Pipeline:
         alerting, week = get_mapping(prometheus.get_config(metrics), "alerting"), Week(now)
         common, configuration = get_list(alerting, "alert_relabel_configs"), alertmanager.get_config(alerts)
         groups = get_list(alerting, "alertmanagers") or [{}]
@@ -173,7 +174,7 @@ class _Way:
             ),
         )
 
-    def examples(self, rule: rules.AlertingRule) -> list[Labels]:
+    def predict_labels(self, rule: rules.AlertingRule) -> list[Labels]:
         """Return the labels that the rule's alerts would have if its current series fired, as far as delivery needs."""
         inherited = sorted(self._list_relevant_labels() - (rule.labels.keys() - rule.external))
         label_sets = list[Labels]()
@@ -198,23 +199,17 @@ class _Way:
         inhibitions = [
             inhibition
             for inhibition in get_list(self.configuration, "inhibit_rules")
-            if self._sources(inhibition)
+            if self._list_inhibiting_alerts(inhibition)
         ]
-        conditions = (
-            *(matcher for silence in self.silences for matcher in alertmanager.matchers_of(silence)),
-            *(
-                matcher
-                for inhibition in inhibitions
-                for matcher in routing.parse_matchers(inhibition, "target_")
-            ),
-        )
-        return {matcher.label for matcher in conditions}.union(
-            routing.list_matched_labels(get_mapping(self.configuration, "route")),
-            *map(relabelling.list_source_labels, self.relabellings),
-            *(inhibition.get("equal") or () for inhibition in inhibitions),
-        )
+        labels = set(routing.list_matched_labels(get_mapping(self.configuration, "route")))
+        for silence in self.silences:
+            labels.update(matcher.label for matcher in alertmanager.matchers_of(silence))
+        for inhibition in inhibitions:
+            labels.update(matcher.label for matcher in routing.parse_matchers(inhibition, "target_"))
+            labels.update(inhibition.get("equal") or ())
+        return labels.union(*map(relabelling.list_source_labels, self.relabellings))
 
-    def obstacles(self, labels: Labels) -> list[Obstacle]:
+    def find_obstacles(self, labels: Labels) -> list[Obstacle]:
         """Return the obstacles that block an alert from all its receivers for at least a minute."""
         relabelled = self._relabel(labels)
         if isinstance(relabelled, Dropped):
@@ -231,35 +226,33 @@ class _Way:
         relabelled = self._relabel(labels)
         if isinstance(relabelled, Dropped) or not self._list_working_routes(relabelled):
             return []
+        inhibitions = self._find_inhibitions(relabelled)
+        permanent = [obstacle for obstacle in inhibitions if obstacle.object.name in self.always_firing_names]
         muting = (obstacle for obstacle in self._find_route_obstacles(relabelled) if obstacle.rule is MUTED)
-        return [
-            *(
-                obstacle
-                for obstacle in self._find_inhibitions(relabelled)
-                if obstacle.object.name in self.constant
-            ),
-            *(obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES),
-        ]
+        return permanent + [obstacle for obstacle in muting if obstacle.minutes == WEEK_MINUTES]
 
     def _relabel(self, labels: Labels) -> Labels | Dropped:
         results = [relabelling.relabel(labels, steps) for steps in self.relabellings]
         return next((result for result in results if not isinstance(result, Dropped)), results[0])
 
-    def _sources(self, inhibition: JsonObject) -> list[Labels]:
+    def _list_inhibiting_alerts(self, inhibition: JsonObject) -> list[Labels]:
         """Return an inhibit rule's firing source alerts, except critical ones, which page someone anyway."""
         return [
             alert
             for alert in self.firing
             if routing.matches_all(routing.parse_matchers(inhibition, "source_"), alert)
-            and (alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.constant)
+            and (
+                alert.get("severity") != rules.CRITICAL or alert.get("alertname") in self.always_firing_names
+            )
         ]
 
     def _find_inhibitions(self, labels: Labels) -> Iterator[Obstacle]:
         for inhibition in get_list(self.configuration, "inhibit_rules"):
-            source, target = (
-                list(routing.parse_matchers(inhibition, side)) for side in ("source_", "target_")
-            )
-            for alert in self._sources(inhibition) if routing.matches_all(target, labels) else ():
+            source = list(routing.parse_matchers(inhibition, "source_"))
+            target = list(routing.parse_matchers(inhibition, "target_"))
+            if not routing.matches_all(target, labels):
+                continue
+            for alert in self._list_inhibiting_alerts(inhibition):
                 # Two alerts that both match both sides do not inhibit each other.
                 mutual = routing.matches_all(source, labels) and routing.matches_all(target, alert)
                 equal = all(alert.get(name) == labels.get(name) for name in inhibition.get("equal") or ())
@@ -268,21 +261,16 @@ class _Way:
                         f"the alert fires, so the inhibit rule for {', '.join(map(str, target))} mutes "
                         f"{{alerts}}"
                     )
-                    yield Obstacle(
-                        Ref("Alert", "", str(alert.get("alertname"))),
-                        INHIBITED,
-                        description,
-                        "Narrow that inhibit rule.",
-                    )
+                    ref = Ref("Alert", "", str(alert.get("alertname")))
+                    yield Obstacle(ref, INHIBITED, description, "Narrow that inhibit rule.")
 
     def _find_silences(self, labels: Labels) -> Iterator[Obstacle]:
         for silence in self.silences:
             matchers = alertmanager.matchers_of(silence)
-            if routing.matches_all(matchers, labels) and (
-                minutes := self.week.between(
-                    parse_unix_time(silence["startsAt"]), parse_unix_time(silence["endsAt"])
-                )
-            ):
+            if not routing.matches_all(matchers, labels):
+                continue
+            start, end = parse_unix_time(silence["startsAt"]), parse_unix_time(silence["endsAt"])
+            if minutes := self.week.between(start, end):
                 yield Obstacle(
                     Ref("Silence", "", silence["id"]),
                     SILENCED,
@@ -304,35 +292,24 @@ class _Way:
 
     def _find_route_obstacles(self, labels: Labels) -> Iterator[Obstacle]:
         if not (working_routes := self._list_working_routes(labels)):
-            receiver = routing.resolve_receivers(self.configuration, labels)[0].name
-            advice = ALERT_NOT_ROUTED.remediation
-            yield Obstacle(
-                Ref("Receiver", "", receiver),
-                ALERT_NOT_ROUTED,
-                "the receiver has no integration but gets {alerts}",
-                advice,
-            )
-        elif minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, working_routes)):
-            route = working_routes[0]
+            receiver = Ref("Receiver", "", routing.resolve_receivers(self.configuration, labels)[0].name)
+            description = "the receiver has no integration but gets {alerts}"
+            yield Obstacle(receiver, ALERT_NOT_ROUTED, description, ALERT_NOT_ROUTED.remediation)
+            return
+        route = working_routes[0]
+        receiver = Ref("Receiver", "", route.receiver.name)
+        if minutes := WEEK_MINUTES.intersection(*map(self._get_muted_minutes, working_routes)):
             names = (
                 *(f"the mute interval {name}" for name in route.muted),
                 *(f"the active interval {name}" for name in route.active),
             )
             description = f"because of {' and '.join(names)}, the receiver's route mutes {{alerts}}"
-            yield Obstacle(
-                Ref("Receiver", "", route.receiver.name), MUTED, description, MUTED.remediation, minutes
-            )
-        elif all(extract_seconds(route.wait) > _LONGEST_WAIT_SECONDS for route in working_routes):
-            description = f"the receiver's route waits {working_routes[0].wait} before it sends {{alerts}}"
-            yield Obstacle(
-                Ref("Receiver", "", working_routes[0].receiver.name),
-                DELAYED,
-                description,
-                DELAYED.remediation,
-            )
+            yield Obstacle(receiver, MUTED, description, MUTED.remediation, minutes)
+        elif all(extract_seconds(working.wait) > _LONGEST_WAIT_SECONDS for working in working_routes):
+            description = f"the receiver's route waits {route.wait} before it sends {{alerts}}"
+            yield Obstacle(receiver, DELAYED, description, DELAYED.remediation)
 
     def _get_muted_minutes(self, route: routing.Route) -> frozenset[int]:
-        inactive = WEEK_MINUTES.difference(*(self.intervals[name] for name in route.active))
-        return (inactive if route.active else frozenset[int]()).union(
-            *(self.intervals[name] for name in route.muted)
-        )
+        inactive = WEEK_MINUTES.difference(*(self.minutes_by_interval[name] for name in route.active))
+        muted = frozenset[int]().union(*(self.minutes_by_interval[name] for name in route.muted))
+        return inactive | muted if route.active else muted

@@ -124,14 +124,13 @@ def _find_pods(program: str, pods: Iterable[JsonObject]) -> list[_Pod]:
             if is_program and not is_agent:
                 port = flags.get("web.listen-address", "").rpartition(":")[2]
                 prefix = flags.get("web.route-prefix", urlsplit(flags.get("web.external-url", "")).path)
+                owners = get_list(metadata, "ownerReferences")
                 candidate = _Pod(
-                    metadata["namespace"],
-                    metadata["name"],
-                    next(
-                        (owner["name"] for owner in get_list(metadata, "ownerReferences")), metadata["name"]
-                    ),
-                    int(port) if port.isdigit() else _PORTS[program],
-                    f"/{prefix.strip('/')}".rstrip("/"),
+                    namespace=metadata["namespace"],
+                    name=metadata["name"],
+                    owner=owners[0]["name"] if owners else metadata["name"],
+                    port=int(port) if port.isdigit() else _PORTS[program],
+                    prefix=f"/{prefix.strip('/')}".rstrip("/"),
                 )
                 by_owner.setdefault((candidate.namespace, candidate.owner), candidate)
     return list(by_owner.values())

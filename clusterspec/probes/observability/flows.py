@@ -69,41 +69,44 @@ def check_series(
         )
         return
     monitors = {target.job: target.monitor for target in prometheus.list_targets(server)}
-    ready = {
-        f"{pod['metadata']['namespace']}/{pod['metadata']['name']}": Ref(
-            "Pod", pod["metadata"]["namespace"], pod["metadata"]["name"]
-        )
-        for pod in running
-        if is_pod_ready(pod)
+    ready_pods = {
+        f"{pod['metadata']['namespace']}/{pod['metadata']['name']}" for pod in running if is_pod_ready(pod)
     }
     for name in history.names:
         kind, _, subject = name.partition(" ")  # see `_read_series_at`
         if kind == "job":
             yield from _check_job(history, subject, monitors.get(subject, Ref("ScrapeJob", "", subject)))
-        elif kind == "pod" and subject in ready and (change := history.count(name).detect_collapse(1)):
-            message = f"the pod is ready and used to be scraped, but has no target {change.since}"
-            yield Finding.of(
-                FLOW_STOPPED,
-                ready[subject],
-                message,
-                remediation="Compare the pod's labels and ports with its ServiceMonitor or PodMonitor.",
-            )
+        elif kind == "pod" and subject in ready_pods:
+            yield from _check_pod(history, subject)
         elif kind == "metric":
             metric, _, job = subject.partition(" ")
-            in_other_job = any(other.startswith(f"metric {metric} ") for other in history.present)
-            is_lost = metric in alerts_by_metric and f"job {job}" in history.present and not in_other_job
-            # If a target still declares the metric, the metric is merely empty, not lost.
-            if (
-                is_lost
-                and (change := history.count(name).detect_collapse(1))
-                and not series.list_exposing_targets(server, metric)
-            ):
-                names = ", ".join(sorted(alerts_by_metric[metric]))
-                message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
-                advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
-                yield Finding.of(
-                    FLOW_STOPPED, monitors.get(job, Ref("ScrapeJob", "", job)), message, remediation=advice
-                )
+            if metric in alerts_by_metric:
+                monitor = monitors.get(job, Ref("ScrapeJob", "", job))
+                yield from _check_metric(server, history, metric, job, monitor, alerts_by_metric[metric])
+
+
+def _check_pod(history: History, pod: str) -> Iterator[Finding]:
+    if change := history.count(f"pod {pod}").detect_collapse(1):
+        namespace, _, name = pod.partition("/")
+        message = f"the pod is ready and used to be scraped, but has no target {change.since}"
+        advice = "Compare the pod's labels and ports with its ServiceMonitor or PodMonitor."
+        yield Finding.of(FLOW_STOPPED, Ref("Pod", namespace, name), message, remediation=advice)
+
+
+def _check_metric(
+    server: Server, history: History, metric: str, job: str, monitor: Ref, alerts: set[str]
+) -> Iterator[Finding]:
+    """Report a metric that `alerts` read, if its job is still up but no job has the metric any more."""
+    is_in_any_job = any(name.startswith(f"metric {metric} ") for name in history.present)
+    if is_in_any_job or f"job {job}" not in history.present:
+        return
+    change = history.count(f"metric {metric} {job}").detect_collapse(1)
+    # If a target still declares the metric, the metric is merely empty, not lost.
+    if change and not series.list_exposing_targets(server, metric):
+        names = ", ".join(sorted(alerts))
+        message = f"the job is up but lacks {metric} {change.since}; the metric is read by {names}"
+        advice = "Check whether an upgrade has renamed the metric, or a setting has switched it off."
+        yield Finding.of(FLOW_STOPPED, monitor, message, remediation=advice)
 
 
 def _read_series_at(server: Server, metrics: Collection[str], at: float) -> VolumeReading:
@@ -111,20 +114,14 @@ def _read_series_at(server: Server, metrics: Collection[str], at: float) -> Volu
     sizes = prometheus.query(server, "max by (job) (scrape_samples_post_metric_relabeling and up == 1)", at)
     if not sizes:
         return {}
-    pods = series.list_stored_series(server, ["up"], ("namespace", "pod"), at)
-    return {
-        **{f"job {sample.labels.get('job', '')}": sample.value for sample in sizes},
-        **{
-            f"pod {labels['namespace']}/{labels['pod']}": 1.0
-            for labels in pods
-            if {"namespace", "pod"} <= labels.keys()
-            and not TEST_NAMESPACE_PATTERN.fullmatch(labels["namespace"])
-        },
-        **{
-            f"metric {labels['__name__']} {labels.get('job', '')}": 1.0
-            for labels in series.list_stored_series(server, metrics, ("job",), at)
-        },
-    }
+    flows = {f"job {sample.labels.get('job', '')}": sample.value for sample in sizes}
+    for labels in series.list_stored_series(server, ["up"], ("namespace", "pod"), at):
+        is_pod = {"namespace", "pod"} <= labels.keys()
+        if is_pod and not TEST_NAMESPACE_PATTERN.fullmatch(labels["namespace"]):
+            flows[f"pod {labels['namespace']}/{labels['pod']}"] = 1.0
+    for labels in series.list_stored_series(server, metrics, ("job",), at):
+        flows[f"metric {labels['__name__']} {labels.get('job', '')}"] = 1.0
+    return flows
 
 
 def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
@@ -133,20 +130,12 @@ def _check_job(history: History, job: str, monitor: Ref) -> Iterator[Finding]:
         message = (
             f"a target used to have {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
         )
-        yield Finding.of(
-            FLOW_STOPPED,
-            monitor,
-            message,
-            remediation="Check the scrape job's metric_relabel_configs and the metrics that its targets expose.",
-        )
+        advice = "Check the scrape job's metric_relabel_configs and the metrics that its targets expose."
+        yield Finding.of(FLOW_STOPPED, monitor, message, remediation=advice)
     if change := flow.detect_surge(_CHANGE_FACTOR, _MANY_SERIES):
         message = f"a target used to have up to {change.usual:.0f} series, and has {change.present:.0f} {change.since}"
-        yield Finding.of(
-            FLOW_RUNS_AWAY,
-            monitor,
-            message,
-            remediation="Find the high-cardinality label in the Prometheus UI, under Status > TSDB Status.",
-        )
+        advice = "Find the high-cardinality label in the Prometheus UI, under Status > TSDB Status."
+        yield Finding.of(FLOW_RUNS_AWAY, monitor, message, remediation=advice)
 
 
 def check_log_lines(

@@ -94,17 +94,17 @@ def check_dashboards(
             advice = "Check the dashboard's provisioning, or correct dashboards.of_nodes in the inventory."
             yield Finding.of(NOT_FOUND, name, f"{server.object} does not have it", remediation=advice)
             continue
-        board = _Dashboard(
+        dashboard = _Dashboard(
             server,
             get_mapping(server.json(f"/api/dashboards/uid/{hits[0]['uid']}"), "dashboard"),
             sources,
             now,
         )
         for node, address in nodes.items():
-            variable_values = board.variables({node, address})
+            variable_values = dashboard.select_node({node, address})
             if variable_values is None:
                 yield Finding.of(NODE_NOT_OFFERED, name, f"no variable offers {node}")
-            elif empty := board.empty(variable_values):
+            elif empty := dashboard.list_empty_panels(variable_values):
                 yield Finding.of(NO_DATA, name, f"for {node}, no data in: {', '.join(empty)}")
 
 
@@ -117,7 +117,7 @@ class _Dashboard:
     sources: list[JsonObject]
     now: float
 
-    def variables(self, names: set[str]) -> dict[str, str] | None:
+    def select_node(self, names: set[str]) -> dict[str, str] | None:
         """Select a node in the dashboard's variables, and return the value of each variable.
 
         `names` holds the node's name and address. A variable that offers neither gets its first value. Returns None
@@ -138,50 +138,47 @@ class _Dashboard:
         )
         if variable["type"] == "datasource":
             return [source["uid"] for source in self._list_sources_default_first() if source["type"] == query]
-        if variable["type"] == "query" and (
-            match := _LABEL_VALUES.fullmatch(_substitute_variables(query, variable_values))
-        ):
+        match = _LABEL_VALUES.fullmatch(_substitute_variables(query, variable_values))
+        if variable["type"] == "query" and match:
+            series_selector, label = match.groups()
             uid = self._resolve_source(variable.get("datasource"), variable_values)
-            path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{match[2]}/values"
-            series = {"match[]": match[1]} if match[1] else {}
-            return (
-                self.server.json(path, start=int(self.now - 3600), end=int(self.now), **series).get("data")
-                or []
-            )
+            path = f"/api/datasources/uid/{uid}/resources/api/v1/label/{label}/values"
+            series = {"match[]": series_selector} if series_selector else {}
+            response = self.server.json(path, start=int(self.now - 3600), end=int(self.now), **series)
+            return response.get("data") or []
         current: Any = get_mapping(variable, "current").get("value", query)
         return [
             str(value) for value in cast("list[object]", current if isinstance(current, list) else [current])
         ]
 
-    def empty(self, variable_values: Mapping[str, str]) -> list[str]:
+    def list_empty_panels(self, variable_values: Mapping[str, str]) -> list[str]:
         """Return the titles of the panels whose queries have no data from the last ten minutes."""
         top = get_list(self.model, "panels") or get_list(self.model, "rows")
         panels = [*top, *(panel for row in top for panel in get_list(row, "panels"))]
         panel_queries = [
-            (panel, queries) for panel in panels if (queries := self._queries(panel, variable_values))
+            (panel, queries) for panel in panels if (queries := self._build_queries(panel, variable_values))
         ]
         if not panel_queries:
             return ["any panel"]
         return [str(panel.get("title")) for panel, queries in panel_queries if not self._has_data(queries)]
 
-    def _queries(self, panel: JsonObject, variable_values: Mapping[str, str]) -> list[JsonObject]:
-        return [
-            {
+    def _build_queries(self, panel: JsonObject, variable_values: Mapping[str, str]) -> list[JsonObject]:
+        queries: list[JsonObject] = []
+        for number, target in enumerate(get_list(panel, "targets")):
+            if not target.get("expr") or target.get("hide"):
+                continue
+            source = target.get("datasource") or panel.get("datasource")
+            query: JsonObject = {
                 "refId": f"Q{number}",
-                "datasource": {
-                    "uid": self._resolve_source(
-                        target.get("datasource") or panel.get("datasource"), variable_values
-                    )
-                },
+                "datasource": {"uid": self._resolve_source(source, variable_values)},
                 # The server replaces $__rate_interval and the like.
                 "expr": _substitute_variables(target["expr"], variable_values),
                 "range": True,
                 "intervalMs": 60_000,
                 "maxDataPoints": 10,
             }
-            for number, target in enumerate(get_list(panel, "targets"))
-            if target.get("expr") and not target.get("hide")
-        ]
+            queries.append(query)
+        return queries
 
     def _has_data(self, queries: list[JsonObject]) -> bool:
         path = "/api/ds/query"

@@ -34,8 +34,8 @@ class Actions:
         self._progress, self._credentials = progress, credentials
         self._window, self._request = progress.window, progress.request
         self.may_have_proxy = True
-        self._pressed: set[str] = set()  # the keys of the choices clicked since the last credential
-        self._pressed_named: set[tuple[str, str, int]] = set()  # (label, URL, number of fields)
+        self._clicked_keys: set[str] = set()  # the keys of the choices clicked since the last credential
+        self._clicked_named_buttons: set[tuple[str, str, int]] = set()  # (label, URL, number of fields)
         self._challenged_hosts: set[str] = set()
         self._has_retried = self._is_second_login = False
 
@@ -65,7 +65,7 @@ class Actions:
         """Record that the password was accepted, because another login follows."""
         if self._progress.sent_password:
             self._credentials.record_result(self._progress.password_url, accepted=True)
-        self._pressed.clear()
+        self._clicked_keys.clear()
 
     def try_page(self, screen: Screen) -> bool:
         """Act according to the stage: at the provider, back at the application, or before the login has begun."""
@@ -81,11 +81,8 @@ class Actions:
             return is_login and self._request.is_allowed(screen.url) and self._try_second_factor(screen)
         if progress.sent_password:
             return False
-        return (
-            self._try_starting_login(screen)
-            if progress.is_on_application(screen.url)
-            else self._try_foreign_host(screen)
-        )
+        is_on_application = progress.is_on_application(screen.url)
+        return self._try_starting_login(screen) if is_on_application else self._try_foreign_host(screen)
 
     def try_link(self, screen: Screen) -> bool:
         """Follow the application's link to SSO or to its login page. A link works before the scripts have loaded."""
@@ -114,14 +111,15 @@ class Actions:
         elif progress.is_unanswered(screen):  # click the button again
             del progress.login_buttons[-1:]
             progress.clicked_sso_button = False
-            self._pressed.clear()
-            self._pressed_named.clear()
+            self._clicked_keys.clear()
+            self._clicked_named_buttons.clear()
         else:
             return False
-        self._has_retried, lines = True, progress.last_form.lines
+        self._has_retried = True
+        first_attempt_lines = progress.last_form.lines
         has_acted = self.try_page(screen)
         # An error message from the first attempt is still evidence.
-        progress.last_form = replace(progress.last_form, lines=lines)
+        progress.last_form = replace(progress.last_form, lines=first_attempt_lines)
         return has_acted
 
     def bypasses_form(self, screen: Screen) -> bool:
@@ -137,8 +135,8 @@ class Actions:
         for name in self._request.buttons:
             key = (name, strip_query(screen.url), len(screen.fields))
             button = controls.find_named(screen.buttons, name)
-            if button and button.index < first_input and key not in self._pressed_named:
-                self._pressed_named.add(key)
+            if button and button.index < first_input and key not in self._clicked_named_buttons:
+                self._clicked_named_buttons.add(key)
                 return self._try_click(screen, button)
         return False
 
@@ -162,7 +160,7 @@ class Actions:
                 return is_ready and self._try_credentials(screen, fields)
             if progress.username_host:
                 return self._try_second_factor(screen) or self._try_choice(
-                    screen, forms.find_password_button(screen, self._pressed)
+                    screen, forms.find_password_button(screen, self._clicked_keys)
                 )
         return self._try_login_button(screen, button)
 
@@ -224,16 +222,16 @@ class Actions:
         if not progress.sent_password and self._try_credentials(screen, fields):
             return True
         if progress.sent_password and not fields.password:
-            consent = forms.find_consent_button(screen, self._pressed)
+            consent = forms.find_consent_button(screen, self._clicked_keys)
             is_decline = forms.shows_access_denied(screen) and consent != find_way_forward(screen)
             if not is_decline and self._try_code(screen):
                 return True
             if self._try_choice(screen, None if is_decline else consent):
                 return True
-        elif not (progress.sent_password or screen.fields) and self._try_choice(
-            screen, forms.find_password_button(screen, self._pressed)
-        ):
-            return True
+        elif not (progress.sent_password or screen.fields):
+            password_button = forms.find_password_button(screen, self._clicked_keys)
+            if self._try_choice(screen, password_button):
+                return True
         return self._try_second_factor(screen)
 
     def _try_second_factor(self, screen: Screen) -> bool:
@@ -246,7 +244,9 @@ class Actions:
         if self._try_code(screen):
             return True
         has_password = controls.classify_fields(screen, self._request).password is not None
-        return not has_password and self._try_choice(screen, controls.find_totp_device(screen, self._pressed))
+        return not has_password and self._try_choice(
+            screen, controls.find_totp_device(screen, self._clicked_keys)
+        )
 
     def _try_code(self, screen: Screen) -> bool:
         progress, code_fields = self._progress, controls.find_code_fields(screen, self._request)
@@ -311,7 +311,7 @@ class Actions:
         progress.username_host, progress.last_form = host, screen
         if fields.password:
             progress.note_password(screen.url)
-        self._pressed.clear()
+        self._clicked_keys.clear()
         if last_field:
             self._submit_form(screen, last_field)
         return True
@@ -344,7 +344,8 @@ class Actions:
                 input_element.press("Enter", timeout=timeout, no_wait_after=True)
 
     def _try_choice(self, screen: Screen, button: Control | None) -> bool:
-        self._pressed |= {forms.get_button_key(button)} if button else set()
+        if button:
+            self._clicked_keys.add(forms.get_button_key(button))
         return self._try_click(screen, button)
 
     def _try_click(self, screen: Screen, button: Control | None) -> bool:

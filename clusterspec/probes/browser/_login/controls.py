@@ -41,15 +41,11 @@ def _normalize(label: str) -> str:
 def find_named(controls: Iterable[Control], *names: str) -> Control | None:
     """Return the first control that has one of these labels, or a field with that `name` or `id`."""
     wanted = {_normalize(name) for name in names if name}
-    return next(
-        (
-            control
-            for control in controls
-            if _normalize(control.label) in wanted
-            or (control.type != "button" and not wanted.isdisjoint(control.hints.casefold().split()))
-        ),
-        None,
-    )
+    for control in controls:
+        has_hint = control.type != "button" and not wanted.isdisjoint(control.hints.casefold().split())
+        if _normalize(control.label) in wanted or has_hint:
+            return control
+    return None
 
 
 def find_code_fields(screen: Screen, request: LoginRequest) -> list[Control]:
@@ -76,17 +72,14 @@ def classify_fields(screen: Screen, request: LoginRequest) -> forms.Fields:
 def add_text_buttons(screen: Screen, request: LoginRequest) -> Screen:
     """Add the text lines that look like login buttons as controls, since a script can make any element clickable."""
     labels = {control.label for control in screen.controls}
-    candidates = (Control(TEXT_INDEX, "button", line) for line in screen.lines if line not in labels)
-    buttons = (
-        button
-        for button in candidates
-        if find_named([button], request.button, *request.buttons)
-        or (
-            len(button.label) <= _MAX_TEXT_BUTTON_LENGTH
-            and not screen.fields
-            and _looks_like_login_button(button.label)
+    buttons: list[Control] = []
+    for line in screen.lines:
+        button = Control(TEXT_INDEX, "button", line)
+        is_likely = (
+            len(line) <= _MAX_TEXT_BUTTON_LENGTH and not screen.fields and _looks_like_login_button(line)
         )
-    )
+        if line not in labels and (is_likely or find_named([button], request.button, *request.buttons)):
+            buttons.append(button)
     return replace(screen, controls=(*screen.controls, *buttons))
 
 
@@ -131,12 +124,8 @@ def find_totp_device(screen: Screen, pressed: Collection[str]) -> Control | None
         for button in screen.buttons
         if forms.get_button_key(button) not in pressed and not _OTHER_DEVICE.search(button.label)
     ]
-    return next(
-        (
-            button
-            for words in (_TOTP_DEVICE, _DEVICE_LIST)
-            for button in buttons
-            if words.search(button.label)
-        ),
-        None,
-    )
+    for words in (_TOTP_DEVICE, _DEVICE_LIST):
+        for button in buttons:
+            if words.search(button.label):
+                return button
+    return None

@@ -54,7 +54,7 @@ class Engine:
         self._actions = Actions(self.progress, self._credentials, is_known_provider=is_built_in)
         self._has_reopened = False
         self._is_public: Callable[[str], bool] = lambda _url: True
-        self._has_ended: Callable[[Screen | None], Outcome | None] = lambda _screen: None
+        self._detect_end: Callable[[Screen | None], Outcome | None] = lambda _screen: None
 
     def run(self, is_public: Callable[[str], bool] | None = None) -> Outcome:
         """Open the application and follow its login to the end.
@@ -76,11 +76,7 @@ class Engine:
             return Refused(server, refusals.NOT_SENT_AGAIN)
         if isinstance(outcome, Arrived):
             self._window.activity.ignore_events_before(progress.password_sent_at)
-        is_denied = isinstance(outcome, Refused) and outcome.access_denied
-        is_accepted = progress.is_accepted or is_denied or isinstance(outcome, Arrived)
-        if progress.sent_password and (is_accepted or not isinstance(outcome, NeedsPerson)):
-            is_outage = isinstance(outcome, NetworkFailure) or progress.has_outage
-            self._credentials.record_result(progress.password_url, accepted=is_accepted, is_outage=is_outage)
+        self._record_password_result(outcome)
         if blocked_urls := self._credentials.blocked_urls:
             reason = f"a credential was withheld from {blocked_urls[0]}, which is not among the user's hosts"
             return Stuck(strip_query(progress.password_url), "", reason)
@@ -91,8 +87,16 @@ class Engine:
 
     def resume(self, has_ended: Callable[[Screen | None], Outcome | None]) -> Outcome:
         """Follow a login that has already begun, until `has_ended` returns an outcome before or after a poll."""
-        self._has_ended = has_ended
+        self._detect_end = has_ended
         return self._follow_pages()
+
+    def _record_password_result(self, outcome: Outcome) -> None:
+        progress = self.progress
+        is_denied = isinstance(outcome, Refused) and outcome.access_denied
+        is_accepted = progress.is_accepted or is_denied or isinstance(outcome, Arrived)
+        if progress.sent_password and (is_accepted or not isinstance(outcome, NeedsPerson)):
+            is_outage = isinstance(outcome, NetworkFailure) or progress.has_outage
+            self._credentials.record_result(progress.password_url, accepted=is_accepted, is_outage=is_outage)
 
     def _accept_download(self) -> Outcome:
         """End a login that leads to a file, such as a calendar. Chromium downloads no error response."""
@@ -104,23 +108,24 @@ class Engine:
 
     def _follow_pages(self) -> Outcome:
         for _ in range(_MAX_ACTIONS):
-            if outcome := self._advance():
+            if outcome := self._poll_until_action_or_outcome():
                 return outcome
         reason = f"the login did not finish within {_MAX_ACTIONS} pages"
         return Stuck(strip_query(self._window.page.url), "", reason)
 
-    def _advance(self) -> Outcome | None:
-        """Poll the page until the login has an outcome, or return None after performing an action."""
+    def _poll_until_action_or_outcome(self) -> Outcome | None:
+        """Return the login's outcome, or None after performing an action."""
         window, traffic = self._window, self.progress.traffic
         previous: Screen | None = None
         verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
-        # For how long, in multiples of `patience`, the page has been unchanged and not loading (idle), only unchanged
-        # (stable), and has had the same verdict.
-        idle_for = stable_for = verdict_held_for = 0.0
+        # These three durations are multiples of `patience`.
+        unchanged_for = 0.0
+        idle_for = 0.0  # unchanged, and not loading either
+        verdict_held_for = 0.0
         started_at, deadline = time.monotonic(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
         while (polled_at := time.monotonic()) < started_at + deadline.limit:
             traffic.wait_for_document()
-            if outcome := self._has_ended(None):
+            if outcome := self._detect_end(None):
                 return outcome
             # A page whose last script never loads can still be usable.
             if traffic.is_navigating and time.monotonic() < started_at + 2 * self._patience:
@@ -130,17 +135,17 @@ class Engine:
             if screen is None or visit_count != len(window.visited):
                 previous = None
                 continue
-            if outcome := self._has_ended(screen):
+            if outcome := self._detect_end(screen):
                 return outcome
             elapsed = min(time.monotonic() - polled_at, _LONGEST_POLL_SECONDS) / self._patience
             is_new_document = previous is None and bool(self.progress.redirects) and not window.is_loading
-            is_same, previous = screen == previous, screen
+            is_unchanged, previous = screen == previous, screen
             is_busy = traffic.is_navigating or window.is_awaiting_content or verdicts.is_placeholder(screen)
-            idle_for = idle_for + elapsed if is_same and not is_busy else 0.0
-            stable_for = stable_for + elapsed if is_same else 0.0
-            if traffic.is_navigating and stable_for < BRIEF:
+            idle_for = idle_for + elapsed if is_unchanged and not is_busy else 0.0
+            unchanged_for = unchanged_for + elapsed if is_unchanged else 0.0
+            if traffic.is_navigating and unchanged_for < BRIEF:
                 continue
-            is_ready = is_new_document or (is_same and not window.is_changing) or stable_for >= NORMAL
+            is_ready = is_new_document or (is_unchanged and not window.is_changing) or unchanged_for >= NORMAL
             if self._try_action(screen, verdict.outcome, idle_for, is_ready=is_ready):
                 return None
             last_verdict, verdict = verdict, self._assess(screen)
@@ -175,22 +180,27 @@ class Engine:
         progress = self.progress
         if not progress.is_back(screen) or progress.uses_form or self._request.provider:
             return False
-        is_saved_session = not (progress.sent_password or progress.has_returned)
+        is_saved_session = self._relies_on_saved_session
         has_failed = progress.status >= HTTPStatus.BAD_REQUEST
         # A script may show the login button until it has loaded the session.
         is_signed_out = progress.asks_for_credentials(screen) or (
             idle_for >= NORMAL and progress.looks_signed_out(screen)
         )
-        if not is_saved_session:
-            is_proxy = self._actions.may_have_proxy and not has_failed
-            if not (is_signed_out and is_proxy) or verdicts.find_errors(progress, screen):
+        if is_saved_session:
+            if not (is_signed_out or has_failed):
+                return False
+        else:
+            is_behind_proxy = is_signed_out and self._actions.may_have_proxy and not has_failed
+            if not is_behind_proxy or verdicts.find_errors(progress, screen):
                 return False
             self._actions.may_have_proxy = False
-        elif not (is_signed_out or has_failed):
-            return False
         self._actions.finish_stage()
         progress.restart()
         return True
+
+    @property
+    def _relies_on_saved_session(self) -> bool:
+        return not (self.progress.sent_password or self.progress.has_returned)
 
     def _assess(self, screen: Screen) -> Verdict:
         """Return the page's verdict, with a longer wait if a retry or a new login should be tried first."""
@@ -204,8 +214,7 @@ class Engine:
         if isinstance(verdict.outcome, Refused) and verdict.wait == BRIEF and is_unsent:
             return Verdict(verdict.outcome, NORMAL)  # `try_again` comes first
         if progress.is_back(screen) and not isinstance(verdict.outcome, Arrived):
-            is_saved_session = not (progress.sent_password or progress.has_returned)
-            if is_saved_session and isinstance(verdict.outcome, Refused):
+            if self._relies_on_saved_session and isinstance(verdict.outcome, Refused):
                 return Verdict(verdict.outcome, verdicts.LONG)  # `_try_new_login` comes first
             is_own_login = progress.status < HTTPStatus.BAD_REQUEST and progress.looks_signed_out(screen)
             if is_own_login and not self._is_public(strip_query(screen.url)):  # the proxy has let the user in
@@ -218,18 +227,17 @@ class Engine:
         If the page never becomes idle, a verdict with at most a `NORMAL` wait is final `_BUSY_ALLOWANCE` later.
         """
         if verdict.wait == NOW:
-            # A hidden sign-out control proves a session at once only if the application was seen without one.
-            is_proven = self._request.success_text or self.progress.has_static_sign_out is False
-            is_settled = not self._window.is_awaiting_content and idle_for > 0
-            if (
-                (is_proven and not self._window.is_changing)
-                or is_settled
-                or not isinstance(verdict.outcome, Arrived)
-            ):
+            if not isinstance(verdict.outcome, Arrived) or self._is_session_certain(idle_for):
                 return not self.progress.traffic.is_navigating
         elif min(idle_for, verdict_held_for) >= verdict.wait:
             return True
         return verdict.wait <= NORMAL and verdict_held_for >= verdict.wait + _BUSY_ALLOWANCE
+
+    def _is_session_certain(self, idle_for: float) -> bool:
+        # A hidden sign-out control proves a session at once only if the application was seen without one.
+        is_proven = self._request.success_text or self.progress.has_static_sign_out is False
+        is_settled = not self._window.is_awaiting_content and idle_for > 0
+        return is_settled or bool(is_proven and not self._window.is_changing)
 
     def _try_reopening(self, screen: Screen, outcome: Outcome) -> bool:
         """Open the start page again if the user wants to be there, or if only that page can confirm the login."""
@@ -249,9 +257,8 @@ class Engine:
             and controls.is_bare(screen)
             and not screen.has_sign_out
         )
-        self._has_reopened = may_be_error_page or (
-            is_deep_link and is_elsewhere and bool(progress.login_buttons)
-        )
+        has_lost_deep_link = is_deep_link and is_elsewhere and bool(progress.login_buttons)
+        self._has_reopened = may_be_error_page or has_lost_deep_link
         if self._has_reopened:
             self._actions.open(start_url)
         return self._has_reopened

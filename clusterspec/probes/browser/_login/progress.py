@@ -183,13 +183,10 @@ class Progress:
         if not self.sent_password:
             return password is not None and forms.asks_for_login(screen, ())
         code_fields = controls.find_code_fields(screen, self.request)
-        return self.uses_form and (
-            (
-                password is not None
-                and _get_control_key(password) in map(_get_control_key, self.last_form.fields)
-            )
-            or (bool(code_fields) and code_fields == screen.fields)
-        )
+        submitted_keys = map(_get_control_key, self.last_form.fields)
+        repeats_password = password is not None and _get_control_key(password) in submitted_keys
+        asks_only_for_code = bool(code_fields) and code_fields == screen.fields
+        return self.uses_form and (repeats_password or asks_only_for_code)
 
     def has_new_sign_out(self, screen: Screen) -> bool:
         """Return whether a page has a sign-out control that the application does not have without a session."""
@@ -199,22 +196,20 @@ class Progress:
         """Return whether a page of the application asks for a login or offers one."""
         if self.asks_for_credentials(screen):
             return True
-        if self.has_new_sign_out(screen) or any(
-            offers.is_sign_out(button.label, button.url) for button in screen.buttons
-        ):
+        offers_sign_out = any(offers.is_sign_out(button.label, button.url) for button in screen.buttons)
+        if self.has_new_sign_out(screen) or offers_sign_out:
             return False
         if not self.sent_password and self.status == HTTPStatus.UNAUTHORIZED:
             return True
         # Among the many controls of an application, "Login" may also be a tab or a filter.
         trusts_label = bool(self.login_buttons) or not self.sent_password or controls.is_bare(screen)
-        return any(
-            forms.get_button_key(button) in self.login_buttons
-            or (
-                offers.SIGN_IN.fullmatch(button.label)
-                and (trusts_label or offers.rank_login_control("", button.url))
-            )
-            for button in screen.buttons
-        )
+        for button in screen.buttons:
+            if forms.get_button_key(button) in self.login_buttons:
+                return True
+            is_sign_in = offers.SIGN_IN.fullmatch(button.label)
+            if is_sign_in and (trusts_label or offers.rank_login_control("", button.url)):
+                return True
+        return False
 
     def name_server(self, screen: Screen) -> str:
         """Return a label for the server of a page: the application's host, or "the identity provider"."""

@@ -148,22 +148,26 @@ def _detect_denial(progress: Progress, screen: Screen) -> Refused | None:
     for parts in map(urlsplit, (*progress.urls_after_password, screen.url)):
         if "access_denied" in parse_qs(f"{parts.query}&{parts.fragment}").get("error", ()):
             return Refused(IDENTITY_PROVIDER_LABEL, "access_denied", access_denied=True)
-    if is_csrf_message(status, " ".join(screen.lines)) or (
-        status != HTTPStatus.FORBIDDEN and find_way_forward(screen)
-    ):
+    if is_csrf_message(status, " ".join(screen.lines)):
         return None
+    is_consent_prompt = status != HTTPStatus.FORBIDDEN and find_way_forward(screen)
+    if is_consent_prompt or not _is_denial_page(progress, screen, status):
+        return None
+    return Refused(progress.name_server(screen), format_excerpt(screen.lines), access_denied=True)
+
+
+def _is_denial_page(progress: Progress, screen: Screen, status: int) -> bool:
     is_at_callback = progress.is_at_callback(screen)
     # A proxy also shows its login button with the status 403.
     is_forbidden = status == HTTPStatus.FORBIDDEN and (
         is_at_callback or not progress.looks_signed_out(screen)
     )
+    if is_forbidden and progress.is_accepted:
+        return True
+    if not forms.shows_access_denied(screen):
+        return False
     is_error_page = progress.is_at_provider(screen) or is_at_callback or status >= HTTPStatus.BAD_REQUEST
-    if (is_forbidden and progress.is_accepted) or (
-        forms.shows_access_denied(screen)
-        and (is_error_page or read_content(progress.window.page).has_denial_heading)
-    ):
-        return Refused(progress.name_server(screen), format_excerpt(screen.lines), access_denied=True)
-    return None
+    return is_error_page or read_content(progress.window.page).has_denial_heading
 
 
 def _explain_challenge(progress: Progress, url: str) -> Outcome:
@@ -191,20 +195,16 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
     if status >= HTTPStatus.BAD_REQUEST:
         wait = NORMAL if status == HTTPStatus.NOT_FOUND else BRIEF
         return Verdict(Refused(screen.host, f"HTTP {status} at {url}: {text}"), wait)
-    is_signed_out, is_failure = (
-        progress.looks_signed_out(screen),
-        any(map(_LOGIN_FAILURE.search, screen.lines)),
-    )
-    if (is_signed_out or (is_failure and controls.is_bare(screen))) and (
-        errors := find_errors(progress, screen)
-    ):
+    is_signed_out = progress.looks_signed_out(screen)
+    is_failure = any(map(_LOGIN_FAILURE.search, screen.lines))
+    may_show_errors = is_signed_out or (is_failure and controls.is_bare(screen))
+    if may_show_errors and (errors := find_errors(progress, screen)):
         wait = BRIEF if is_failure or progress.asks_for_credentials(screen) else NORMAL
         return Verdict(Refused(host_and_port_of(url), errors), wait)
     if is_signed_out:
         advice = "" if progress.asks_for_credentials(screen) else f"; {_SUCCESS_ADVICE}"
-        return _stuck_verdict(
-            screen, f"the application asks for a login again, and shows no error: {text}{advice}", LONG
-        )
+        reason = f"the application asks for a login again, and shows no error: {text}{advice}"
+        return _stuck_verdict(screen, reason, LONG)
     return _assess_arrival(progress, screen)
 
 
@@ -241,11 +241,8 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
     """Assess a page of the provider or of the application's own form."""
     if progress.is_accepted:
         application = host_and_port_of(progress.request.url)
-        return _stuck_verdict(
-            screen,
-            f"the password is accepted, and {application} sends the browser to the login again",
-            NORMAL,
-        )
+        reason = f"the password is accepted, and {application} sends the browser to the login again"
+        return _stuck_verdict(screen, reason, NORMAL)
     if missing_input := _describe_missing_input(progress, screen):
         return Verdict(NeedsPerson(strip_query(screen.url), missing_input, progress.sent_password), NORMAL)
     new_text = format_excerpt(_list_new_lines(progress, screen))
@@ -257,7 +254,8 @@ def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
 
 def _assess_submitted_form(progress: Progress, screen: Screen, new_text: str) -> Verdict:
     is_code = progress.sent_code and bool(controls.find_code_fields(screen, progress.request))
-    prefix, server = "the one-time code was rejected: " if is_code else "", progress.name_server(screen)
+    prefix = "the one-time code was rejected: " if is_code else ""
+    server = progress.name_server(screen)
     if errors := find_errors(progress, screen):
         return Verdict(Refused(server, prefix + errors), BRIEF)
     # In any language, a server rejects a form with an error status, or by sending the same form again.
@@ -295,11 +293,9 @@ def _describe_missing_input(progress: Progress, screen: Screen) -> str:
 
 def _name_missing_field(progress: Progress) -> str:
     request = progress.request
-    names = (
-        (request.password_field,)
-        if progress.username_host
-        else (request.username_field, request.password_field)
-    )
+    names = [request.password_field]
+    if not progress.username_host:
+        names.insert(0, request.username_field)
     return f"field {' or '.join(map(repr, filter(None, names)))}" if any(names) else "password form"
 
 
