@@ -73,8 +73,8 @@ def _parse_lifetimes(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
     for payload in _JWT.findall(value):
         with suppress(KeyError, OverflowError, TypeError, ValueError):
             claims = parse_json_object(urlsafe_b64decode(payload + b"==")) or {}
-            issued_at = datetime.fromtimestamp(claims.get("iat", 0), UTC)
-            yield "the JWT", issued_at, datetime.fromtimestamp(claims["exp"], UTC)
+            issued_at, expires_at = claims.get("iat", 0), claims["exp"]
+            yield "the JWT", datetime.fromtimestamp(issued_at, UTC), datetime.fromtimestamp(expires_at, UTC)
 
 
 def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, datetime]]:
