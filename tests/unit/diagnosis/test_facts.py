@@ -54,7 +54,7 @@ LEFT_OUT = {
     "probes.nodes.system.ShellSystem": "a way to look",
     "probes.nodes.system.TalosSystem": "a way to look",
     "probes.observability.deliveries.Followed": "a way to look",
-    "probes.observability.dispatch._Way": "within one probe",
+    "probes.observability.dispatch._Pipeline": "within one probe",
     "probes.observability.grafana._Dashboard": "within one probe",
     "probes.observability.logs.Loki": "a way to look",
     "probes.observability.logs.VictoriaLogs": "a way to look",
