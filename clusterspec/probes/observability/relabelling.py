@@ -54,16 +54,14 @@ def _apply_step(step: JsonObject, labels: dict[str, str]) -> dict[str, str] | No
         return None if drops[action] else labels
     name_matches = {name: name_match for name in labels if (name_match := pattern.fullmatch(name))}
     if action in {"labeldrop", "labelkeep"}:
-        return {name: labels[name] for name in labels if (name in name_matches) is (action == "labelkeep")}
+        kept = name_matches.keys() if action == "labelkeep" else labels.keys() - name_matches.keys()
+        return {name: labels[name] for name in labels if name in kept}
     if action == "labelmap":
-        return labels | {
-            _expand_template(name_match, replacement): labels[name]
-            for name, name_match in name_matches.items()
-        }
+        copies = {_expand_template(name_matches[name], replacement): labels[name] for name in name_matches}
+        return labels | copies
     if action == "replace":
-        return labels | (
-            {_expand_template(match, target): _expand_template(match, replacement)} if match else {}
-        )
+        changes = {_expand_template(match, target): _expand_template(match, replacement)} if match else {}
+        return labels | changes
     if action == "hashmod":
         digest = hashlib.md5(value.encode(), usedforsecurity=False).digest()
         return labels | {target: str(int.from_bytes(digest[8:]) % step["modulus"])}

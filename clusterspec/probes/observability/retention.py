@@ -152,23 +152,22 @@ def measure_metrics_store(server: Server, now: float) -> Usage:
     def tsdb(name: str) -> float:
         return sum_samples(server_metrics.get(f"prometheus_tsdb_{name}"))
 
-    blocks, covered = (
-        tsdb("storage_blocks_bytes"),
-        tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds"),
-    )
+    block_bytes = tsdb("storage_blocks_bytes")
+    block_span_seconds = tsdb("head_min_time_seconds") - tsdb("lowest_timestamp_seconds")
     uptime_seconds = max(now - sum_samples(server_metrics.get("process_start_time_seconds")), 60.0)
-    growth = blocks / covered if covered >= DAY / 4 else tsdb("head_samples_appended_total") / uptime_seconds
+    if block_span_seconds >= DAY / 4:
+        growth = block_bytes / block_span_seconds
+    else:
+        growth = tsdb("head_samples_appended_total") / uptime_seconds
     working = tsdb("wal_storage_size_bytes") + tsdb("head_chunks_storage_size_bytes")
     limit = tsdb("retention_limit_bytes") or None
-    return Usage(server.object, blocks + working, growth, working, _metrics_retention(server), limit)
+    return Usage(server.object, block_bytes + working, growth, working, _metrics_retention(server), limit)
 
 
 def measure_log_store(store: Store, metrics: Server | None, now: float) -> Usage | None:
     """Return a log store's disk usage; None if neither the store nor Prometheus reports it."""
-    server, retention_seconds = (
-        store.server,
-        store.deletes_after() if isinstance(store, Loki) else store.retention(),
-    )
+    server = store.server
+    retention_seconds = store.deletes_after() if isinstance(store, Loki) else store.retention()
     # Average over at least a day, because startup logs are not representative.
     age = max(min(now - server.created, retention_seconds or now), DAY)
     if isinstance(store, VictoriaLogs):
@@ -212,6 +211,8 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
         grows_to = usage.held + usage.growth * required_seconds
     else:
         grows_to = usage.working + usage.growth * max(required_seconds, usage.kept)
+    final_bytes = min(grows_to, usage.limit or grows_to)
+    never_deletes = usage.kept is None and usage.limit is None
     if usage.refusing or (usage.volume is not None and usage.held >= usage.volume):
         yield Finding.of(
             STORE_FULL, usage.object, f"the store accepts no more data, at {format_size(usage.held)}"
@@ -225,16 +226,16 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
         yield Finding.of(
             NO_ROOM, usage.object, message, remediation="Raise the store's size limit, or collect less data."
         )
-    elif usage.volume is not None and usage.kept is None and usage.limit is None and grows_to > usage.volume:
+    elif usage.volume is not None and never_deletes and grows_to > usage.volume:
         left = format_duration((usage.volume - usage.held) / usage.growth)
         message = (
             f"the store deletes nothing, holds {format_size(usage.held)} of {format_size(usage.volume)}, "
             f"and is full in {left}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)
-    elif usage.volume is not None and min(grows_to, usage.limit or grows_to) > usage.volume:
+    elif usage.volume is not None and final_bytes > usage.volume:
         message = (
-            f"the store will grow to {format_size(min(grows_to, usage.limit or grows_to))}, but has room for only "
+            f"the store will grow to {format_size(final_bytes)}, but has room for only "
             f"{format_size(usage.volume)}"
         )
         yield Finding.of(NO_ROOM, usage.object, message)

@@ -90,19 +90,13 @@ class Alert:
     def object(self) -> Ref:
         """The object that the alert's labels identify."""
         namespace = self.labels.get("namespace")
-        names = (
-            *(
-                Ref(kind, namespace, self.labels[key])
-                for key, kind in _NAMESPACED_KIND_BY_LABEL.items()
-                if namespace and key in self.labels
-            ),
-            *(
-                Ref(kind, "", self.labels[key])
-                for key, kind in _OTHER_KIND_BY_LABEL.items()
-                if key in self.labels
-            ),
-        )
-        return next(iter(names), Ref("Alert", "", self.name))
+        for label, kind in _NAMESPACED_KIND_BY_LABEL.items():
+            if namespace and label in self.labels:
+                return Ref(kind, namespace, self.labels[label])
+        for label, kind in _OTHER_KIND_BY_LABEL.items():
+            if label in self.labels:
+                return Ref(kind, "", self.labels[label])
+        return Ref("Alert", "", self.name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,9 +164,8 @@ def list_firing_alerts(server: Server) -> tuple[Alert, ...]:
 def check_critical_alerts(server: Server) -> Iterator[Finding]:
     """Yield a finding for each firing critical alert, or if there is no critical rule."""
     for alert in list_firing_alerts(server):
-        if alert.labels.get("severity") == CRITICAL and not TEST_NAMESPACE_PATTERN.fullmatch(
-            alert.labels.get("namespace", "")
-        ):
+        is_critical = alert.labels.get("severity") == CRITICAL
+        if is_critical and not TEST_NAMESPACE_PATTERN.fullmatch(alert.labels.get("namespace", "")):
             yield Finding.of(
                 ALERT_FIRING, alert.object, alert.says or "this critical alert fires", reason=alert.name
             )

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from clusterspec.findings.finding import Finding
@@ -61,23 +61,28 @@ _MAX_LISTED = 5
 
 def map_selectors_to_alerts(server: Server) -> dict[Selector, set[str]]:
     """Return the scraped metrics that alerts read, also through recording rules, with the names of these alerts."""
-    recorded, alerting = dict[str, list[str]](), list[JsonObject]()
-    for rule in (rule for group in rules.list_rule_groups(server) for rule in get_list(group, "rules")):
+    all_rules = [rule for group in rules.list_rule_groups(server) for rule in get_list(group, "rules")]
+    recorded_queries = dict[str, list[str]]()
+    for rule in all_rules:
+        if rule["type"] != "alerting":
+            recorded_queries.setdefault(rule["name"], []).append(rule["query"])
+    alerts_by_selector = dict[Selector, set[str]]()
+    for rule in all_rules:
         if rule["type"] == "alerting":
-            alerting.append(rule)
-        else:
-            recorded.setdefault(rule["name"], []).append(rule["query"])
-    readers = dict[Selector, set[str]]()
-    for rule in alerting:
-        expressions, followed = [rule["query"]], set[str]()
-        while expressions:
-            for selector in promql.extract_selectors(expressions.pop()):
-                if selector.metric not in recorded:
-                    readers.setdefault(selector, set()).add(rule["name"])
-                elif selector.metric not in followed:
-                    followed.add(selector.metric)
-                    expressions += recorded[selector.metric]
-    return readers
+            for selector in _list_scraped_selectors(rule["query"], recorded_queries):
+                alerts_by_selector.setdefault(selector, set()).add(rule["name"])
+    return alerts_by_selector
+
+
+def _list_scraped_selectors(query: str, recorded_queries: Mapping[str, list[str]]) -> Iterator[Selector]:
+    pending, followed = [query], set[str]()
+    while pending:
+        for selector in promql.extract_selectors(pending.pop()):
+            if selector.metric not in recorded_queries:
+                yield selector
+            elif selector.metric not in followed:
+                followed.add(selector.metric)
+                pending += recorded_queries[selector.metric]
 
 
 def list_exposing_targets(server: Server, metric: str) -> set[tuple[str, str]]:
@@ -109,11 +114,8 @@ def jobs_for_nodes(server: Server, nodes: Mapping[str, str], usual: Collection[s
         if target.identity in exporters and any(target.is_on(*node) for node in nodes.items())
     )
     # A job that scrapes only a few nodes, such as a storage node, is not expected to cover the others.
-    return tuple(
-        dict.fromkeys(
-            (*existing, *(job for job, count in exporting.most_common(1) if 2 * count > len(nodes)))
-        )
-    )
+    on_most_nodes = [job for job, count in exporting.most_common(1) if 2 * count > len(nodes)]
+    return tuple(dict.fromkeys((*existing, *on_most_nodes)))
 
 
 def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection[str]) -> Iterator[Finding]:
@@ -126,25 +128,30 @@ def check_node_series(server: Server, nodes: Mapping[str, str], jobs: Collection
         server, "sum by (job) (scrape_samples_post_metric_relabeling and up == 1)"
     )
     empty_jobs = {sample.labels.get("job") for sample in sample_counts if not sample.value}
-    for job, monitor in {
-        target.job: target.monitor for target in targets if target.job in empty_jobs
-    }.items():
+    empty_monitors = {target.job: target.monitor for target in targets if target.job in empty_jobs}
+    for job, monitor in empty_monitors.items():
         message = f"the targets of the job {job} are up, but Prometheus stores no samples from them"
         yield Finding.of(SERIES_DROPPED, monitor, message)
-    exporters, present = (
-        list_exposing_targets(server, _NODE_EXPORTER_METRIC),
-        list_stored_series(server, HOST_METRICS, _NODE_LABELS),
+    yield from _check_host_metrics(
+        server, nodes, [target for target in targets if target.job not in empty_jobs]
     )
-    lacking = dict[tuple[Ref, tuple[str, ...]], list[str]]()  # nodes by (monitor, absent metrics)
-    for target in (
-        target for target in targets if target.identity in exporters and target.job not in empty_jobs
-    ):
-        for node in (node for node, address in nodes.items() if target.is_on(node, address)):
-            names = {target.labels.get("instance"), node, nodes[node]}
-            node_metrics = {labels["__name__"] for labels in present if not names.isdisjoint(labels.values())}
+
+
+def _check_host_metrics(server: Server, nodes: Mapping[str, str], targets: list[Target]) -> Iterator[Finding]:
+    exporters = list_exposing_targets(server, _NODE_EXPORTER_METRIC)
+    stored = list_stored_series(server, HOST_METRICS, _NODE_LABELS)
+    affected_nodes = defaultdict[tuple[Ref, tuple[str, ...]], list[str]](list)
+    for target in targets:
+        for node, address in nodes.items():
+            if target.identity not in exporters or not target.is_on(node, address):
+                continue
+            aliases = {target.labels.get("instance"), node, address}
+            node_metrics = {
+                labels["__name__"] for labels in stored if not aliases.isdisjoint(labels.values())
+            }
             if absent := tuple(metric for metric in HOST_METRICS if metric not in node_metrics):
-                lacking.setdefault((target.monitor, absent), []).append(node)
-    for (monitor, absent), names in lacking.items():
+                affected_nodes[target.monitor, absent].append(node)
+    for (monitor, absent), names in affected_nodes.items():
         message = (
             f"the scrape targets are up, but Prometheus has no {', '.join(absent)} for {', '.join(names)}"
         )
@@ -159,14 +166,11 @@ def find_unreadable_series(server: Server) -> Iterator[Finding]:
     alerts_by_selector, targets = map_selectors_to_alerts(server), prometheus.list_targets(server)
     for metric in _CONTAINER_METRICS:
         alerts_by_selector.setdefault(Selector(metric), set())
-    present = list_stored_series(
-        server, {selector.metric for selector in alerts_by_selector}, ("job", "instance")
-    )
+    metrics = {selector.metric for selector in alerts_by_selector}
     stored_series = dict[str, set[tuple[str, str]]]()  # the (job, instance) pairs of each metric
-    for labels in present:
-        stored_series.setdefault(labels["__name__"], set()).add(
-            (labels.get("job", ""), labels.get("instance", ""))
-        )
+    for labels in list_stored_series(server, metrics, ("job", "instance")):
+        identity = labels.get("job", ""), labels.get("instance", "")
+        stored_series.setdefault(labels["__name__"], set()).add(identity)
     for pool in get_list(prometheus.get_config(server), "scrape_configs"):
         if steps := _keep_predictable_steps(get_list(pool, "metric_relabel_configs")):
             pool_targets = [
@@ -180,9 +184,12 @@ def _keep_predictable_steps(steps: Iterable[JsonObject]) -> list[JsonObject]:
     """Return the steps, replacing any that depend on unknown sample labels with a no-op."""
     known, predictable = {"__name__", "job", "instance", "node"}, list[JsonObject]()
     for step in steps:
-        is_known = relabelling.list_source_labels([step]) <= known
-        (known.add if is_known else known.discard)(step.get("target_label", ""))
-        predictable.append(step if is_known else {"action": "keep"})
+        if relabelling.list_source_labels([step]) <= known:
+            known.add(step.get("target_label", ""))
+            predictable.append(step)
+        else:
+            known.discard(step.get("target_label", ""))
+            predictable.append({"action": "keep"})
     return predictable
 
 
@@ -194,45 +201,35 @@ def _find_dropped(
     stored_series: Mapping[str, set[tuple[str, str]]],
 ) -> Iterator[Finding]:
     """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
-    sources, targets_by_labels = (
-        sorted(relabelling.list_source_labels(steps)),
-        dict[tuple[str, ...], list[Target]](),
-    )
+    source_labels = sorted(relabelling.list_source_labels(steps))
+    groups = defaultdict[tuple[str, ...], list[Target]](list)  # the steps treat all targets of a group alike
     for target in targets:
-        targets_by_labels.setdefault(tuple(target.labels.get(label, "") for label in sources), []).append(
-            target
-        )
+        groups[tuple(target.labels.get(label, "") for label in source_labels)].append(target)
     for selector, alerts in alerts_by_selector.items():
-        metric, stored_labels = selector.metric, stored_series.get(selector.metric, set())
+        metric, stored = selector.metric, stored_series.get(selector.metric, set())
         # Where two jobs scrape one program, as on k3s, one of them is meant to drop the duplicates.
-        jobs = {selector.job} if selector.job else {job for job, _ in stored_labels}
-        for group in targets_by_labels.values():  # the steps treat all targets of a group alike
-            lacking = [
-                target
-                for target in group
-                if target.identity not in stored_labels and (not jobs or target.job in jobs)
-            ]
-            result = lacking and relabelling.relabel({**lacking[0].labels, "__name__": metric}, steps)
+        jobs = {selector.job} if selector.job else {job for job, _ in stored}
+        for group in groups.values():
+            expected = [target for target in group if not jobs or target.job in jobs]
+            lacking = [target for target in expected if target.identity not in stored]
+            if not lacking:
+                continue
+            result = relabelling.relabel({**lacking[0].labels, "__name__": metric}, steps)
             if not isinstance(result, Dropped):
                 continue
             offered = list_exposing_targets(server, metric)
-            if affected_hosts := sorted(
-                {target.node or target.identity[1] for target in lacking if target.identity in offered}
-            ):
-                readers = ", ".join(sorted(alerts)[:_MAX_LISTED]) or "dashboards"
-                message = (
-                    f"{result} drops {metric} of {', '.join(affected_hosts[:_MAX_LISTED])}; it is read by "
-                    f"{readers}"
-                )
-                advice = "Change metric_relabel_configs to keep the metric, or remove the rule that uses the metric."
-                # Histograms are often dropped on purpose, for their size.
-                yield Finding.of(
-                    SERIES_DROPPED,
-                    group[0].monitor,
-                    message,
-                    remediation=advice,
-                    level="warning" if metric.endswith("_bucket") else "problem",
-                )
+            hosts = {target.node or target.identity[1] for target in lacking if target.identity in offered}
+            if hosts:
+                yield _report_dropped(group[0].monitor, result, metric, hosts, alerts)
+
+
+def _report_dropped(monitor: Ref, step: Dropped, metric: str, hosts: set[str], alerts: set[str]) -> Finding:
+    readers = ", ".join(sorted(alerts)[:_MAX_LISTED]) or "dashboards"
+    message = f"{step} drops {metric} of {', '.join(sorted(hosts)[:_MAX_LISTED])}; it is read by {readers}"
+    advice = "Change metric_relabel_configs to keep the metric, or remove the rule that uses the metric."
+    # Histograms are often dropped on purpose, for their size.
+    level = "warning" if metric.endswith("_bucket") else "problem"
+    return Finding.of(SERIES_DROPPED, monitor, message, remediation=advice, level=level)
 
 
 def _find_renamed_jobs(
@@ -242,18 +239,16 @@ def _find_renamed_jobs(
 ) -> Iterator[Finding]:
     """Yield findings for jobs that seem renamed: they have most metrics that rules read from an empty job."""
     selected_jobs = {selector.job for selector in alerts_by_selector if selector.job}
-    existing = {target.job for target in targets} | {
-        job for series in stored_series.values() for job, _ in series
-    }
+    existing = {target.job for target in targets}
+    existing |= {job for series in stored_series.values() for job, _ in series}
     for job in sorted(selected_jobs - existing):
         job_selectors = [
             selector
             for selector in alerts_by_selector
             if selector.job == job and not _GENERIC_METRIC.fullmatch(selector.metric)
         ]
-        for other, monitor in {
-            target.job: target.monitor for target in targets if target.job not in selected_jobs
-        }.items():
+        unselected = {target.job: target.monitor for target in targets if target.job not in selected_jobs}
+        for other, monitor in unselected.items():
             matching = [
                 selector
                 for selector in job_selectors

@@ -193,9 +193,8 @@ class Pipeline:
             message = "the lines of a stack trace are duplicated or out of order"
             yield Finding.of(LINES_MIXED, self._object, message)
         elif not any(LONG_LINE in line.text for line in stored_lines):
-            yield self._report_truncated(
-                printed, node, now, [len(line.text) for line in stored_lines if LONG_LINE[:50] in line.text]
-            )
+            lengths = [len(line.text) for line in stored_lines if LONG_LINE[:50] in line.text]
+            yield self._report_truncated(printed, node, now, lengths)
 
     def _report_truncated(self, printed: Printed, node: str, now: float, lengths: Sequence[int]) -> Finding:
         if not lengths:
@@ -211,14 +210,9 @@ class Pipeline:
         missing = dict[str, str]()
         for pod in pods:
             namespace = pod["metadata"]["namespace"]
-            unseen = (
-                namespace not in stored
-                and namespace not in missing
-                and not TEST_NAMESPACE_PATTERN.fullmatch(namespace)
-            )
-            if unseen and any(
-                container_logs(self.api, pod, f"sinceSeconds={retention.HOUR:.0f}&tailLines=1")
-            ):
+            if namespace in stored or namespace in missing or TEST_NAMESPACE_PATTERN.fullmatch(namespace):
+                continue
+            if any(container_logs(self.api, pod, f"sinceSeconds={retention.HOUR:.0f}&tailLines=1")):
                 missing[namespace] = pod["metadata"]["name"]
         for namespace, name in missing.items():
             message = (
@@ -244,14 +238,11 @@ class Pipeline:
     def _diagnose_loss(self, printed: Printed, node: str, message: str) -> Finding:
         """Determine whether the store rejected the lines or the collector did not send them."""
         server = self.store.server
-        usage = (
-            retention.measure_log_store(self.store, None, printed.since)
-            if isinstance(self.store, VictoriaLogs)
-            else None
-        )
-        if usage and usage.refusing:
-            return next(retention.check_space(usage, 0.0))
-        pod = self._collector_on(node)
+        if isinstance(self.store, VictoriaLogs):
+            usage = retention.measure_log_store(self.store, None, printed.since)
+            if usage and usage.refusing:
+                return next(retention.check_space(usage, 0.0))
+        pod = self._find_collector_pod(node)
         if self.collector and (pod is None or not is_pod_ready(pod)):
             return Finding.of(
                 COLLECTOR_DOWN, self._object, f"{message}, where the collector has no ready pod"
@@ -266,13 +257,12 @@ class Pipeline:
             return Finding.of(LINES_REFUSED, server.object, message)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         error_lines = [line[:300] for line in log.splitlines() if _ERROR_PATTERN.search(line)]
-        if limited := [
-            line for line in error_lines if _RATE_LIMIT_PATTERN.search(line)
-        ] or self._limits_reached(pod):
-            return Finding.of(RATE_LIMITED, self._object, message, *limited[-1:])
+        rate_limit_lines = [line for line in error_lines if _RATE_LIMIT_PATTERN.search(line)]
+        if evidence := rate_limit_lines or self._read_rate_limit_counters(pod):
+            return Finding.of(RATE_LIMITED, self._object, message, evidence[-1])
         return Finding.of(LINES_LOST, self._object, message, *error_lines[-3:])
 
-    def _limits_reached(self, pod: JsonObject | None) -> list[str]:
+    def _read_rate_limit_counters(self, pod: JsonObject | None) -> list[str]:
         """Describe the collector's nonzero rate limit counters."""
         ports = [
             port
@@ -297,7 +287,7 @@ class Pipeline:
             and _RATE_LIMIT_PATTERN.search(f"{name} {sample.labels.get('reason')}")
         ]
 
-    def _collector_on(self, node: str) -> JsonObject | None:
+    def _find_collector_pod(self, node: str) -> JsonObject | None:
         if self.collector is None:
             return None
         namespace, _, name = self.collector.partition("/")

@@ -67,16 +67,14 @@ def list_exposed_addresses(api: Api, namespace: str, node: str) -> tuple[Entranc
     ingresses = api.list("the ingresses", f"/apis/networking.k8s.io/v1/namespaces/{namespace}/ingresses")
     http_routes = list_custom_resources(api, "gateway.networking.k8s.io/v1", "httproutes")
     services = api.list("the services", f"/api/v1/namespaces/{namespace}/services")
-    exposed = (
-        *(entrance for ingress in ingresses for entrance in _list_ingress_addresses(ingress)),
-        *(
-            entrance
-            for route in http_routes
-            if route["metadata"]["namespace"] == namespace
-            for entrance in _list_route_addresses(route)
-        ),
-        *(entrance for service in services for entrance in _list_service_addresses(service, node)),
-    )
+    exposed: list[Entrance] = []
+    for ingress in ingresses:
+        exposed += _list_ingress_addresses(ingress)
+    for route in http_routes:
+        if route["metadata"]["namespace"] == namespace:
+            exposed += _list_route_addresses(route)
+    for service in services:
+        exposed += _list_service_addresses(service, node)
     return tuple(dict.fromkeys(exposed))
 
 
@@ -141,11 +139,11 @@ def _list_service_addresses(item: JsonObject, node: str) -> Iterator[Entrance]:
         for ingress in get_list(item, "status", "loadBalancer", "ingress")
     )
     addresses = [*load_balancer_addresses, *(get_mapping(item, "spec").get("externalIPs") or ())]
-    for port in (port for port in get_list(item, "spec", "ports") if port.get("protocol", "TCP") == "TCP"):
+    for port in get_list(item, "spec", "ports"):
+        if port.get("protocol", "TCP") != "TCP":
+            continue
         endpoints = [(address, port["port"]) for address in addresses] + [(node, port.get("nodePort"))]
-        for host, number in ((str(host), number) for host, number in endpoints if host and number):
-            yield Entrance(
-                _build_ref("Service", item),
-                f"http://{f'[{host}]' if ':' in host else host}:{number}",
-                public=False,
-            )
+        for address, number in endpoints:
+            if address and number:
+                host = f"[{address}]" if ":" in str(address) else address
+                yield Entrance(_build_ref("Service", item), f"http://{host}:{number}", public=False)

@@ -102,18 +102,14 @@ class ForeignRedirect:
     @property
     def findings(self) -> tuple[Finding, ...]:
         """A finding if the provider accepted a foreign URI."""
-        return (
-            (Finding.of(REDIRECT_URI_OPEN, Ref("Client", "", self.client_id), str(self)),)
-            if self.accepted
-            else ()
-        )
+        if not self.accepted:
+            return ()
+        return (Finding.of(REDIRECT_URI_OPEN, Ref("Client", "", self.client_id), str(self)),)
 
     def __str__(self) -> str:
-        result = (
-            f"redirects to {self.accepted}"
-            if self.accepted
-            else self.undecided or "refuses all foreign redirect URIs"
-        )
+        result = self.undecided or "refuses all foreign redirect URIs"
+        if self.accepted:
+            result = f"redirects to {self.accepted}"
         return f"for the client {self.client_id!r}, {self.provider} {result}"
 
 
@@ -170,30 +166,25 @@ def try_foreign_redirects(
     client, provider = request.client_id, request.host
     if urlsplit(request.redirect_uri).scheme not in {"http", "https"}:
         return ForeignRedirect(client, provider, undecided="gets no redirect URI from the browser")
-    for silent in (True, False):
-        extra_params = {"prompt": "none"} if silent else {}
-        control = follow_authorization(
-            stranger, codes.replace_query_params(request.location, **extra_params), session
-        )
-        if not silent and (control.is_outage or control.refuses):
+
+    def authorize(**changed_params: str) -> Reply:
+        url = codes.replace_query_params(request.location, **changed_params)
+        return follow_authorization(stranger, url, session)
+
+    for is_interactive in (False, True):
+        prompt = {} if is_interactive else {"prompt": "none"}
+        control = authorize(**prompt)
+        if is_interactive and (control.is_outage or control.refuses):
             raise _build_error(stranger, request, f"the unmodified authorization request returns {control}")
-        replies = {
-            uri: follow_authorization(
-                stranger,
-                codes.replace_query_params(request.location, redirect_uri=uri, **extra_params),
-                session,
-            )
-            for uri in _foreign_uris(request.redirect_uri)
-        }
+        replies = {uri: authorize(redirect_uri=uri, **prompt) for uri in _foreign_uris(request.redirect_uri)}
         for uri, foreign in replies.items():
             if host_of(foreign.leaves_to) == host_of(uri):
                 return ForeignRedirect(client, provider, accepted=uri)
             if _is_unanswered(foreign):
                 raise _build_error(stranger, request, str(foreign))
-        redirects_to_own = strip_query(control.leaves_to) == strip_query(request.redirect_uri)
-        if redirects_to_own or (
-            not silent and all(_differs(foreign, control) for foreign in replies.values())
-        ):
+        if strip_query(control.leaves_to) == strip_query(request.redirect_uri):
+            return ForeignRedirect(client, provider)
+        if is_interactive and all(_is_rejected(foreign, control) for foreign in replies.values()):
             return ForeignRedirect(client, provider)
     return ForeignRedirect(client, provider, undecided="checks a redirect URI only after a login, if at all")
 
@@ -209,7 +200,7 @@ def _is_unanswered(foreign: Reply) -> bool:
     return isinstance(foreign.page, NetworkFailure) or foreign.page.status > HTTPStatus.INTERNAL_SERVER_ERROR
 
 
-def _differs(foreign: Reply, control: Reply) -> bool:
+def _is_rejected(foreign: Reply, control: Reply) -> bool:
     return foreign.refuses or foreign.is_outage or (control.has_form and not foreign.has_form)
 
 

@@ -76,7 +76,9 @@ class Entrance:
     @property
     def outage(self) -> Page | NetworkFailure | None:
         """The failure that keeps a visitor from finding a login; None if there is none."""
-        return None if self.login else self.answer if is_outage(self.answer) else self.dead_end
+        if self.login:
+            return None
+        return self.answer if is_outage(self.answer) else self.dead_end
 
     def __str__(self) -> str:
         if self.login:
@@ -136,13 +138,13 @@ class Stranger:
     def entrance(self, url: str) -> Entrance:
         """Find a website's login, with at most about a dozen requests for each link that is followed."""
         walker = self.walker()
-        entrance = self._follow(walker, url, _MAX_CLICKS, {strip_query(url)})
+        entrance = self._find_login(walker, url, _MAX_CLICKS, {strip_query(url)})
         cookies = {
             cookie.name for cookie in walker.jar if f".{host_of(url)}".endswith(cookie.domain.lstrip("."))
         }
         return replace(entrance, cookies=tuple(sorted(cookies)))
 
-    def _follow(self, walker: LoginSession, url: str, clicks: int, visited: set[str]) -> Entrance:
+    def _find_login(self, walker: LoginSession, url: str, clicks: int, visited: set[str]) -> Entrance:
         """Look for a login in a URL's redirects, then behind its page's login links, at most `clicks` links deep."""
         response, portal = self._follow_redirects(walker, url)
         if isinstance(response, NetworkFailure):
@@ -160,16 +162,13 @@ class Stranger:
             if strip_query(offer.url) in visited:
                 continue
             visited.add(strip_query(offer.url))
-            linked_entrance = self._follow(walker, offer.url, clicks - 1, visited)
+            linked_entrance = self._find_login(walker, offer.url, clicks - 1, visited)
             if linked_entrance.login:
                 return replace(entrance, login=linked_entrance.login, dead_end=None)
             is_sso_link = offers.rank_login_control(offer.label, offer.url) == offers.SINGLE_SIGN_ON
-            entrance = replace(
-                entrance,
-                dead_end=entrance.dead_end
-                or (linked_entrance.outage if is_sso_link else linked_entrance.dead_end),
-                needs_browser=entrance.needs_browser or linked_entrance.needs_browser,
-            )
+            dead_end = linked_entrance.outage if is_sso_link else linked_entrance.dead_end
+            needs_browser = entrance.needs_browser or linked_entrance.needs_browser
+            entrance = replace(entrance, dead_end=entrance.dead_end or dead_end, needs_browser=needs_browser)
         return entrance
 
     def _follow_redirects(self, walker: LoginSession, url: str) -> tuple[Page | NetworkFailure, str]:
@@ -181,9 +180,9 @@ class Stranger:
         portal = get_redirect_target(response) if isinstance(response, Page) else ""
         if is_authorization_request(portal) or not is_portal(portal, host_of(url)):
             return response, ""
-        return (
-            _follow_within_host(walker, portal, {}) if self.may_ask(host_of(portal)) else response
-        ), portal
+        if self.may_ask(host_of(portal)):
+            response = _follow_within_host(walker, portal, {})
+        return response, portal
 
 
 def get_redirect_target(page: Page) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
+from typing import NamedTuple
 from urllib.parse import urljoin
 
 _VOID_TAGS = frozenset(
@@ -30,35 +31,36 @@ class Form:
     fields: Mapping[str, str] = field(repr=False)
 
 
+class _RawElement(NamedTuple):
+    tag: str
+    attributes: dict[str, str]
+    texts: list[str]
+
+
 class _Reader(HTMLParser):
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
-        self.all_elements: list[tuple[str, dict[str, str], list[str]]] = []
-        self.open_elements: list[tuple[str, dict[str, str], list[str]]] = []
+        self.all_elements: list[_RawElement] = []
+        self.open_elements: list[_RawElement] = []
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        element: tuple[str, dict[str, str], list[str]] = (
-            tag,
-            {name: value or "" for name, value in attrs},
-            [],
-        )
-        self.all_elements.append(element)
+        self.handle_startendtag(tag, attrs)
         if tag not in _VOID_TAGS:
-            self.open_elements.append(element)
+            self.open_elements.append(self.all_elements[-1])
 
     def handle_startendtag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        self.all_elements.append((tag, {name: value or "" for name, value in attrs}, []))
+        self.all_elements.append(_RawElement(tag, {name: value or "" for name, value in attrs}, []))
 
     def handle_endtag(self, tag: str) -> None:
-        for index in range(len(self.open_elements) - 1, -1, -1):
-            if self.open_elements[index][0] == tag:
+        for index in reversed(range(len(self.open_elements))):
+            if self.open_elements[index].tag == tag:
                 del self.open_elements[index:]
                 return
 
     def handle_data(self, data: str) -> None:
-        if not any(tag in _INVISIBLE_TAGS for tag, _attributes, _text in self.open_elements):
-            for _tag, _attributes, text in self.open_elements:
-                text.append(data)
+        if not any(element.tag in _INVISIBLE_TAGS for element in self.open_elements):
+            for element in self.open_elements:
+                element.texts.append(data)
 
 
 def parse_elements(html: str) -> tuple[Element, ...]:

@@ -252,11 +252,9 @@ def _parse_solver(item: JsonObject) -> Solver:
 
 
 def _parse_certificate(item: JsonObject) -> CertificateResource:
-    metadata, spec, status = (
-        get_mapping(item, "metadata"),
-        get_mapping(item, "spec"),
-        get_mapping(item, "status"),
-    )
+    metadata = get_mapping(item, "metadata")
+    spec = get_mapping(item, "spec")
+    status = get_mapping(item, "status")
     ready, reason = read_readiness(item)
     issuer = get_mapping(spec, "issuerRef")
     names = [*(spec.get("dnsNames") or ()), *(spec.get("ipAddresses") or ())]
@@ -302,11 +300,9 @@ def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
 
 
 def _parse_challenge(item: JsonObject) -> IssuanceStep:
-    metadata, spec, status = (
-        get_mapping(item, "metadata"),
-        get_mapping(item, "spec"),
-        get_mapping(item, "status"),
-    )
+    metadata = get_mapping(item, "metadata")
+    spec = get_mapping(item, "spec")
+    status = get_mapping(item, "status")
     name = f"*.{spec.get('dnsName', '')}" if spec.get("wildcard") else spec.get("dnsName", "")
     return IssuanceStep(
         kind=spec.get("type", ""),

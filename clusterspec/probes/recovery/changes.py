@@ -88,42 +88,37 @@ def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Val
         owner = next((template.workload for template in templates if template.owns(pod)), None)
         if owner is None:
             continue
-        by_name = {status["name"]: status for status in list_container_statuses(pod)}
-        container_names_and_args = " ".join(
-            f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"])
-        )
+        statuses = {status["name"]: status for status in list_container_statuses(pod)}
         for reading in find_config_uses(pod["spec"]):
-            status = by_name.get(reading.container, {})
-            started = (
-                get_mapping(status, "state", "running") or get_mapping(status, "state", "terminated")
-            ).get("startedAt")
+            status = statuses.get(reading.container, {})
+            state = get_mapping(status, "state", "running") or get_mapping(status, "state", "terminated")
             source = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
-            if (
-                not started
-                or not source
-                or (reading.how == "folder" and _RELOADER_HINT.search(container_names_and_args))
-            ):
+            if not state.get("startedAt") or not source:
                 continue
-            container_fields = (
-                pod["spec"]["nodeName"],
-                status.get("containerID", "").rpartition("/")[2],
-                started,
-            )
-            used_values = {
-                key: content for key, content in decode_data(source).items() if reading.key in {"", key}
-            }
-            if reading.how != "folder" or not any(map(_RELOADED_CONTENT.search, used_values.values())):
-                # The `unseal` module tests unseal keys.
-                for key, content in (entry for entry in used_values.items() if "unseal" not in entry[0]):
-                    yield Value(
-                        owner,
-                        *container_fields,
-                        reading,
-                        ref_of(source),
-                        key,
-                        _get_last_write(source),
-                        content,
-                    )
+            for key, content in _select_startup_data(pod, reading, source).items():
+                yield Value(
+                    workload=owner,
+                    node=pod["spec"]["nodeName"],
+                    container_id=status.get("containerID", "").rpartition("/")[2],
+                    started=state["startedAt"],
+                    reading=reading,
+                    source=ref_of(source),
+                    key=key,
+                    written=_get_last_write(source),
+                    content=content,
+                )
+
+
+def _select_startup_data(pod: JsonObject, reading: Reading, source: JsonObject) -> dict[str, bytes]:
+    """Return the keys and values that a container reads only once. The `unseal` module tests unseal keys."""
+    is_updated = reading.how == "folder"
+    containers = (f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"]))
+    if is_updated and any(map(_RELOADER_HINT.search, containers)):
+        return {}
+    used = {key: content for key, content in decode_data(source).items() if reading.key in {"", key}}
+    if is_updated and any(map(_RELOADED_CONTENT.search, used.values())):
+        return {}
+    return {key: content for key, content in used.items() if "unseal" not in key}
 
 
 def _get_last_write(source: JsonObject) -> str:
@@ -149,16 +144,9 @@ def find_untested_changes(
     rights.record_exec_permissions("that of the probe")
     outputs: dict[tuple[str, ...], str] = {}
 
-    def on_node(value: Value, *path_arguments: str) -> str:
-        argv = (
-            "/bin/sh",
-            "-c",
-            _INSPECT_PROCESS_SCRIPT,
-            "sh",
-            value.container_id,
-            value.reading.how,
-            *path_arguments,
-        )
+    def inspect_process(value: Value, *path_arguments: str) -> str:
+        arguments = (value.container_id, value.reading.how, *path_arguments)
+        argv = ("/bin/sh", "-c", _INSPECT_PROCESS_SCRIPT, "sh", *arguments)
         if argv not in outputs:
             process = at_node(value.node).run(argv)
             if process.returncode:  # its output may hold secrets
@@ -170,23 +158,23 @@ def find_untested_changes(
 
     changed: dict[tuple[str, str], list[Value]] = {}
     for value in found:
-        if (
-            known[value.name] != value.fingerprint
-            if value.name in known
-            else _has_changed_on_node(value, on_node)
-        ):
+        if value.name in known:
+            has_changed = known[value.name] != value.fingerprint
+        else:
+            has_changed = _has_changed_on_node(value, inspect_process)
+        if has_changed:
             changed.setdefault((value.source, value.workload), []).append(value)
     return sort_findings(map(_report_change, changed.values()))
 
 
-def _has_changed_on_node(value: Value, on_node: Callable[..., str]) -> bool:
+def _has_changed_on_node(value: Value, inspect_process: Callable[..., str]) -> bool:
     if value.reading.how == "variable":
         name = value.reading.target + ("" if value.reading.key else value.key)
-        pairs = (entry.partition(b"=") for entry in b64decode(on_node(value)).split(b"\0"))
+        pairs = (entry.partition(b"=") for entry in b64decode(inspect_process(value)).split(b"\0"))
         variables = {key: value for key, _, value in pairs}
         # Some programs overwrite their environment.
         return variables.get(name.encode(), value.content) != value.content
-    output = on_node(value, value.reading.target, value.key)
+    output = inspect_process(value, value.reading.target, value.key)
     checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", output), _TIMESTAMPED_DIRECTORY.match(output)
     if checksum and checksum[0] != hashlib.sha256(value.content).hexdigest():
         return True
@@ -200,7 +188,7 @@ def _report_change(changed: Sequence[Value]) -> Finding:
         CHANGED_SINCE_START,
         first.source,
         f"{first.workload} runs with an earlier value of {keys}: no container has started with the current value"
-        + ", which is empty" * (not any(value.content for value in changed)),
+        + ("" if any(value.content for value in changed) else ", which is empty"),
         f"written at {first.written}; the container {first.reading.container} reads it as a {first.reading.how}",
         remediation=f"Restore the previous value, or restart {first.workload} and check that it works.",
     )

@@ -94,11 +94,13 @@ def _list_pod_logins(objects: Objects, pod: JsonObject) -> Iterator[Login]:
         if not secret or not is_variable or not (address := get_mapping(pod, "status").get("podIP")):
             continue
         for key, value in decode_data(secret).items():
-            variable = usage.target if usage.key == key else "" if usage.key else usage.target + key
+            if usage.key and usage.key != key:
+                continue
+            # For envFrom, the target is a prefix.
+            variable = usage.target if usage.key else usage.target + key
+            image = images.get(usage.container, "")
             for image_pattern, variable_pattern, script in _LOGINS:
-                if re.fullmatch(image_pattern, images.get(usage.container, "")) and re.fullmatch(
-                    variable_pattern, variable
-                ):
+                if re.fullmatch(image_pattern, image) and re.fullmatch(variable_pattern, variable):
                     container_fields = (namespace_of(pod), name_of(pod), usage.container, address)
                     yield Login(*container_fields, ref_of(secret), key, script, value)
 

@@ -20,7 +20,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.order import deduplicate_findings, sort_findings
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import get_list, get_mapping, parse_json_object
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube.fields import decode_data, name_of
 from clusterspec.kube.objects import Objects
 from clusterspec.probes.cluster import rights, snapshots
@@ -215,19 +215,15 @@ def find_unpullable(
                 templates_by_pull.setdefault(pull, []).append((template, image_name))
     inconclusive_responses: list[str] = []
     for pull, reply in judged(map_concurrently(registries.answer, templates_by_pull, most=8)).items():
-        rule = (
-            REGISTRY_UNREACHABLE
-            if isinstance(reply, NetworkFailure)
-            else _RULE_BY_HTTP_STATUS.get(reply.status)
-        )
-        detail = (
-            f"{pull.image.registry}: {reply if isinstance(reply, NetworkFailure) else f'HTTP {reply.status}'}"
-        )
+        if isinstance(reply, NetworkFailure):
+            rule, outcome = REGISTRY_UNREACHABLE, str(reply)
+        else:
+            rule, outcome = _RULE_BY_HTTP_STATUS.get(reply.status), f"HTTP {reply.status}"
+        detail = f"{pull.image.registry}: {outcome}"
         if rule:
             for template, image_name in templates_by_pull[pull]:
-                findings.append(
-                    Finding.of(rule, template.workload, f"{image_name} cannot be pulled ({detail})")
-                )
+                message = f"{image_name} cannot be pulled ({detail})"
+                findings.append(Finding.of(rule, template.workload, message))
         elif isinstance(reply, http.Response) and reply.status != HTTPStatus.OK:
             inconclusive_responses.append(detail)
     if inconclusive_responses and not findings:
@@ -246,10 +242,7 @@ def _check_preloaded(
     nodes_without_image = [
         name_of(node)
         for node in objects.all("Node")
-        if not any(scheduler.explain_node_mismatch(template.spec, node))
-        and len(images := get_list(node, "status", "images")) < _MAX_NODE_IMAGES
-        and Image.of(image_name)
-        not in {Image.of(name) for entry in images for name in entry.get("names") or ()}
+        if not any(scheduler.explain_node_mismatch(template.spec, node)) and _lacks_image(node, image_name)
     ]
     if nodes_without_image:
         message = f"{image_name} is in no registry, and is not preloaded on {', '.join(nodes_without_image)}"
@@ -258,15 +251,20 @@ def _check_preloaded(
         )
 
 
+def _lacks_image(node: JsonObject, image_name: str) -> bool:
+    images = get_list(node, "status", "images")
+    cached = (Image.of(name) for entry in images for name in entry.get("names") or ())
+    return len(images) < _MAX_NODE_IMAGES and Image.of(image_name) not in cached
+
+
 def _list_pull_credentials(
     list_objects: Callable[[str], Objects], template: Template, registry: str
 ) -> Iterator[str]:
     service_account = list_objects("ServiceAccount").get(
         Ref("ServiceAccount", template.namespace, template.spec.get("serviceAccountName", "default"))
     )
-    for reference in get_list(template.spec, "imagePullSecrets") or get_list(
-        service_account, "imagePullSecrets"
-    ):
+    references = get_list(template.spec, "imagePullSecrets") or get_list(service_account, "imagePullSecrets")
+    for reference in references:
         secret = list_objects("Secret").get(Ref("Secret", template.namespace, reference.get("name", "")))
         values = decode_data(secret) if secret else {}
         auths = get_mapping(parse_json_object(values.get(".dockerconfigjson", b"")) or {}, "auths")

@@ -128,7 +128,7 @@ def find_blockers(objects: Objects, around: Surroundings) -> list[Finding]:
             message = f"its {kind} {issuer_ref['name']} does not exist"
             findings.append(Finding.of(ISSUER_MISSING, ref_of(certificate), message))
     for issuer, certificates in certificates_by_issuer.values():
-        findings += _Issuer(objects, around, issuer).obstacles(certificates)
+        findings += _Issuer(objects, around, issuer).find_blockers(certificates)
     return sort_findings(deduplicate_findings(findings))
 
 
@@ -138,17 +138,15 @@ class _Issuer:
     surroundings: Surroundings
     issuer: JsonObject
 
-    def obstacles(self, certificates: list[JsonObject]) -> Iterator[Finding]:
+    def find_blockers(self, certificates: list[JsonObject]) -> Iterator[Finding]:
         spec = get_mapping(self.issuer, "spec")
-        if missing := [
-            reference for reference in _find_secret_refs(spec) if self._read_secret_value(reference) is None
-        ]:
-            for reference in missing:
-                what = f"Secret {self._namespace}/{reference['name']}" + (
-                    f", key {reference['key']}" * ("key" in reference)
-                )
-                yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}, which is missing")
-        elif settings := get_mapping(spec, "acme"):
+        missing = [ref for ref in _find_secret_refs(spec) if self._read_secret_value(ref) is None]
+        for reference in missing:
+            what = f"Secret {self._namespace}/{reference['name']}"
+            if "key" in reference:
+                what += f", key {reference['key']}"
+            yield self._finding(SECRET_MISSING, f"the next renewal needs the {what}, which is missing")
+        if not missing and (settings := get_mapping(spec, "acme")):
             yield from self._check_acme(settings, certificates)
 
     @property
@@ -157,10 +155,10 @@ class _Issuer:
 
     def _read_secret_value(self, reference: JsonObject) -> bytes | None:
         secret = self.objects.get(Ref("Secret", self._namespace, reference["name"]))
-        values = decode_data(secret) if secret else {}
-        return values.get(
-            reference.get("key") or "tls.key", None if "key" in reference or not secret else b""
-        )
+        if not secret:
+            return None
+        default = None if "key" in reference else b""
+        return decode_data(secret).get(reference.get("key") or "tls.key", default)
 
     def _finding(self, rule: Rule, message: str) -> Finding:
         return Finding.of(rule, ref_of(self.issuer), message)
@@ -174,7 +172,8 @@ class _Issuer:
         account = acme.look_up_account(self.surroundings.outside, settings["server"], key, verify)
         if account.refusal:
             yield self._finding(ACME_ACCOUNT_UNUSABLE, f"{settings['server']}: {account.refusal}")
-        used_dns_solvers: list[tuple[JsonObject, str]] = []
+        # Each DNS-01 solver is tested once, with the first name that selects it.
+        dns_solvers: dict[int, tuple[JsonObject, str]] = {}
         for certificate in certificates:
             spec = get_mapping(certificate, "spec")
             for name in dict.fromkeys(filter(None, (*(spec.get("dnsNames") or ()), spec.get("commonName")))):
@@ -183,12 +182,11 @@ class _Issuer:
                     message = f"no solver of {ref_of(self.issuer)} matches {name}"
                     yield Finding.of(NO_SOLVER, ref_of(certificate), message)
                     continue
-                if "dns01" in solver and all(
-                    solver is not used_solver for used_solver, _ in used_dns_solvers
-                ):
-                    used_dns_solvers.append((solver, name.removeprefix("*.")))
-                yield from self._check_dns_name(certificate, name, solver, account.identities)
-        for solver, name in used_dns_solvers:
+                if "dns01" in solver:
+                    dns_solvers.setdefault(id(solver), (solver, name.removeprefix("*.")))
+                yield from self._check_caa(name, account.identities)
+                yield from self._check_challenge_cname(certificate, name.removeprefix("*."), solver)
+        for solver, name in dns_solvers.values():
             if refusal := self._try_solver(get_mapping(solver, "dns01"), name):
                 yield self._finding(
                     SOLVER_REFUSED, f"the DNS-01 challenge record for {name} cannot be created: {refusal}"
@@ -200,47 +198,46 @@ class _Issuer:
             raise CannotObserve(f"{rdtype} of {name}", self.surroundings.outside.name, str(answer))
         return answer
 
-    def _check_dns_name(
-        self, certificate: JsonObject, name: str, solver: JsonObject, identities: tuple[str, ...]
-    ) -> Iterator[Finding]:
-        base_name = name.removeprefix("*.")
-        for domain in _list_parent_domains(base_name):
+    def _check_caa(self, name: str, identities: tuple[str, ...]) -> Iterator[Finding]:
+        for domain in _list_parent_domains(name.removeprefix("*.")):
             if records := self._resolve(domain, "CAA").data("CAA"):
                 host = urlsplit(str(self.issuer["spec"]["acme"]["server"])).hostname or ""
-                if not acme.is_permitted(
-                    records, identities or _list_parent_domains(host), wildcard=name != base_name
-                ):
+                ca_names = identities or _list_parent_domains(host)
+                if not acme.is_permitted(records, ca_names, wildcard=name.startswith("*.")):
                     message = f"the CAA record does not permit {host} to issue certificates for this domain"
                     evidence = (*records, f"the issuer: {ref_of(self.issuer)}")
                     yield Finding.of(CAA_FORBIDS, Ref("DNS", "", f"record {domain} CAA"), message, *evidence)
-                break
-        challenge = f"_acme-challenge.{base_name}"
-        if "dns01" in solver and get_mapping(solver, "dns01").get("cnameStrategy") != "Follow":
-            alias = self._resolve(challenge, "CNAME").data("CNAME")
-            # A CNAME that comes from a wildcard is harmless, because the challenge's TXT record takes precedence.
-            if alias and alias != self._resolve(f"_clusterspec-absent.{base_name}", "CNAME").data("CNAME"):
-                message = (
-                    f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no "
-                    "solver writes"
-                )
-                yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
+                return  # only the closest CAA records count
+
+    def _check_challenge_cname(
+        self, certificate: JsonObject, name: str, solver: JsonObject
+    ) -> Iterator[Finding]:
+        if "dns01" not in solver or get_mapping(solver, "dns01").get("cnameStrategy") == "Follow":
+            return
+        challenge = f"_acme-challenge.{name}"
+        alias = self._resolve(challenge, "CNAME").data("CNAME")
+        # A CNAME that comes from a wildcard is harmless, because the challenge's TXT record takes precedence.
+        if alias and alias != self._resolve(f"_clusterspec-absent.{name}", "CNAME").data("CNAME"):
+            message = (
+                f"the record redirects the challenge of {ref_of(certificate)} to {alias[0]}, where no "
+                "solver writes"
+            )
+            yield Finding.of(CHALLENGE_DIVERTED, Ref("DNS", "", f"record {challenge} CNAME"), message)
 
     def _try_solver(self, solver: JsonObject, name: str) -> str:
         """Test a PowerDNS API or RFC 2136 solver's credential. Return the error; "" if it works or is untested."""
         config = get_mapping(solver, "webhook", "config")
-        rfc2136_config, uses_powerdns_api = (
-            get_mapping(solver, "rfc2136"),
-            "host" in config and "apiKeySecretRef" in config,
-        )
-        if not (rfc2136_config or uses_powerdns_api):
-            return ""
-        apexes = (domain for domain in _list_parent_domains(name) if self._resolve(domain, "SOA").data("SOA"))
-        zone = next((domain for domain in apexes if not self._resolve(domain, "CNAME").data("CNAME")), name)
-        return (
-            self._try_rfc2136(rfc2136_config, zone)
-            if rfc2136_config
-            else self._try_powerdns_api(config, zone)
-        )
+        if rfc2136 := get_mapping(solver, "rfc2136"):
+            return self._try_rfc2136(rfc2136, self._find_zone(name))
+        if "host" in config and "apiKeySecretRef" in config:
+            return self._try_powerdns_api(config, self._find_zone(name))
+        return ""
+
+    def _find_zone(self, name: str) -> str:
+        for domain in _list_parent_domains(name):
+            if self._resolve(domain, "SOA").data("SOA") and not self._resolve(domain, "CNAME").data("CNAME"):
+                return domain
+        return name
 
     def _pin_vantage(self, host: str) -> Vantage:
         """Return a node vantage point that connects to the host's ClusterIP: nodes cannot resolve Service names."""
@@ -301,9 +298,8 @@ def _find_secret_refs(value: object, key: str = "") -> Iterator[JsonObject]:
         elif key.lower().endswith("secretref") and table.get("name") and "namespace" not in table:
             yield {name: child for name, child in table.items() if child}
         else:
-            yield from (
-                reference for name, child in table.items() for reference in _find_secret_refs(child, name)
-            )
+            for name, child in table.items():
+                yield from _find_secret_refs(child, name)
 
 
 def _list_parent_domains(name: str) -> tuple[str, ...]:
@@ -317,13 +313,13 @@ def _select_solver(solvers: list[JsonObject], certificate: JsonObject, name: str
     ranked: list[tuple[tuple[int, int, int], JsonObject]] = []
     for solver in solvers:
         selector = get_mapping(solver, "selector")
-        labels, exact, zones = (
-            get_mapping(selector, "matchLabels"),
-            selector.get("dnsNames"),
-            selector.get("dnsZones"),
-        )
-        matching_zone_lengths = [len(zone) for zone in zones or () if f".{name}".endswith(f".{zone}")]
-        fits = labels.items() <= labels_of(certificate).items() and (not exact or name in exact)
-        if fits and (matching_zone_lengths or not zones) and ("dns01" in solver or not name.startswith("*.")):
-            ranked.append(((bool(exact), max(matching_zone_lengths, default=0), len(labels)), solver))
+        labels = get_mapping(selector, "matchLabels")
+        dns_names, zones = selector.get("dnsNames"), selector.get("dnsZones")
+        zone_lengths = [len(zone) for zone in zones or () if f".{name}".endswith(f".{zone}")]
+        matches_labels = labels.items() <= labels_of(certificate).items()
+        matches_name = (not dns_names or name in dns_names) and (not zones or zone_lengths)
+        can_solve = "dns01" in solver or not name.startswith("*.")
+        if matches_labels and matches_name and can_solve:
+            specificity = (bool(dns_names), max(zone_lengths, default=0), len(labels))
+            ranked.append((specificity, solver))
     return max(ranked, key=lambda candidate: candidate[0])[1] if ranked else None

@@ -80,7 +80,7 @@ class SimulatedCluster:
             self._running[pod["spec"]["nodeName"]][ref_of(pod)] = running
         self.pods: dict[str, list[Pod]] = {}
         self._requested: dict[str, defaultdict[str, float]] = {}
-        self._changed = set(self.nodes)
+        self._nodes_to_reset = set(self.nodes)
         # This list is kept sorted, because sorting all nodes for each pod would dominate the run time on a large
         # cluster.
         self._emptiest_first: list[tuple[float, str]] = []
@@ -90,7 +90,7 @@ class SimulatedCluster:
         """Reset the simulation to the real cluster, minus the pods in `without` and the failed node named `lost`."""
         removed_pod_nodes = {ref_of(pod): get_mapping(pod, "spec").get("nodeName", "") for pod in without}
         # Only the nodes that differ are counted again: this is called for every workload of a cluster.
-        for node in (self._changed | {*removed_pod_nodes.values()}) & self.nodes.keys():
+        for node in (self._nodes_to_reset | {*removed_pod_nodes.values()}) & self.nodes.keys():
             self.pods[node], self._requested[node] = [], defaultdict(float)
             for name, pod in self._running[node].items():
                 if name not in removed_pod_nodes:
@@ -98,28 +98,25 @@ class SimulatedCluster:
             self._rank(node)
         self.pods.pop(lost, None)
         self._rank(lost)
-        self._changed = {lost, *removed_pod_nodes.values()}
+        self._nodes_to_reset = {lost, *removed_pod_nodes.values()}
 
     def place(self, pod: Pod) -> dict[str, str]:
         """Schedule a pod. If no node accepts it, return each node's reason."""
         reasons: dict[str, str] = {}
-        anti_affinity_terms, affinity_terms = (
-            [
-                (term, self._list_topology_domains(pod, term))
-                for term in get_list(pod.spec, "affinity", kind, _REQUIRED)
-            ]
-            for kind in ("podAntiAffinity", "podAffinity")
-        )
+        anti_affinity = self._resolve_affinity(pod, "podAntiAffinity")
+        affinity = self._resolve_affinity(pod, "podAffinity")
         for _, node in self._emptiest_first:
-            reasons[node] = next(
-                self._list_rejection_reasons(pod, node, anti_affinity_terms, affinity_terms), ""
-            )
+            reasons[node] = next(self._list_rejection_reasons(pod, node, anti_affinity, affinity), "")
             if not reasons[node]:
                 self._add(pod, node)
                 self._rank(node)
-                self._changed.add(node)
+                self._nodes_to_reset.add(node)
                 return {}
         return reasons or {"any": "there is no node"}
+
+    def _resolve_affinity(self, pod: Pod, kind: str) -> _Terms:
+        terms = get_list(pod.spec, "affinity", kind, _REQUIRED)
+        return [(term, self._list_topology_domains(pod, term)) for term in terms]
 
     def _add(self, pod: Pod, node: str) -> None:
         self.pods[node].append(pod)
@@ -164,21 +161,16 @@ class SimulatedCluster:
                     yield f"{INSUFFICIENT}{resource}"
 
     def _check_volume(self, namespace: str, pvc_name: str, node: JsonObject) -> Iterator[str]:
-        volume_name = get_mapping(
-            self.objects.get(Ref("PersistentVolumeClaim", namespace, pvc_name)), "spec"
-        ).get("volumeName")
-        volume = (
-            get_mapping(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec")
-            if volume_name
-            else {}
-        )
+        pvc = self.objects.get(Ref("PersistentVolumeClaim", namespace, pvc_name))
+        volume_name = get_mapping(pvc, "spec").get("volumeName")
+        if not volume_name:
+            return
+        volume = get_mapping(self.objects.get(Ref("PersistentVolume", "", volume_name)), "spec")
         if not _matches_node_selector(node, get_mapping(volume, "nodeAffinity", "required")):
             yield f"the volume of PVC {pvc_name} is on another node"
         if driver := get_mapping(volume, "csi").get("driver"):
             registered = get_list(self.objects.get(Ref("CSINode", "", name_of(node))), "spec", "drivers")
-            if self.objects.all("CSINode") and driver not in {
-                csi_driver["name"] for csi_driver in registered
-            }:
+            if self.objects.all("CSINode") and driver not in {entry["name"] for entry in registered}:
                 yield f"the CSI driver {driver} is not registered"
 
     def _get_topology_domain(self, node: str, term: JsonObject) -> str | None:

@@ -144,17 +144,13 @@ def _list_env_readings(container: JsonObject) -> Iterator[Reading]:
     for source_field, kind in _SOURCES.items():
         for variable in filter_mappings(container.get("env")):
             if source := mapping_or_empty(variable, "valueFrom", f"{source_field}KeyRef"):
-                reference_fields = (
-                    kind,
-                    source.get("name", ""),
-                    source.get("key", ""),
-                    bool(source.get("optional")),
-                )
-                yield Reading(name, *reference_fields, "variable", variable.get("name", ""))
+                source_name, key = source.get("name", ""), source.get("key", "")
+                optional = bool(source.get("optional"))
+                yield Reading(name, kind, source_name, key, optional, "variable", variable.get("name", ""))
         for variables in filter_mappings(container.get("envFrom")):
             if source := mapping_or_empty(variables, f"{source_field}Ref"):
-                reference_fields = (kind, source.get("name", ""), "", bool(source.get("optional")))
-                yield Reading(name, *reference_fields, "variable", variables.get("prefix", ""))
+                source_name, optional = source.get("name", ""), bool(source.get("optional"))
+                yield Reading(name, kind, source_name, "", optional, "variable", variables.get("prefix", ""))
 
 
 def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) -> Iterator[Reading]:
@@ -170,15 +166,8 @@ def _list_mount_readings(container: str, mount: JsonObject, volume: JsonObject) 
             }
             # In a projected volume without `items`, the subPath file may come from any of the sources.
             if sub_path and (sub_path in keys or (not keys and volume_source is volume)):
-                yield Reading(
-                    container,
-                    kind,
-                    name,
-                    keys.get(sub_path) or str(sub_path),
-                    optional,
-                    "file",
-                    *path_and_volume,
-                )
-                continue
-            for key in keys.values() or ("",):
-                yield Reading(container, kind, name, key, optional, "folder", *path_and_volume)
+                key = keys.get(sub_path) or str(sub_path)
+                yield Reading(container, kind, name, key, optional, "file", *path_and_volume)
+            else:
+                for key in keys.values() or ("",):
+                    yield Reading(container, kind, name, key, optional, "folder", *path_and_volume)

@@ -104,12 +104,10 @@ def check_keys(sealed: Sealed, secret: Ref, values: Mapping[str, bytes] | None) 
             )
         ]
     combinations = itertools.islice(itertools.combinations(keys, sealed.threshold), _MAX_SHARE_COMBINATIONS)
-    valid_keys = {
-        name
-        for names in combinations
-        if _can_decrypt(sealed, _combine_shares([keys[key_name] for key_name in names]))
-        for name in names
-    }
+    valid_keys: set[str] = set()
+    for names in combinations:
+        if _can_decrypt(sealed, _combine_shares([keys[name] for name in names])):
+            valid_keys.update(names)
     # An unsealer sends the shares in order, so a single wrong one may stop it.
     invalid_keys = sorted(keys.keys() - valid_keys) if sealed.kind == "shamir" or not valid_keys else []
     message = f"{', '.join(invalid_keys)} would not unseal Vault: a restarted server stays sealed"
@@ -128,9 +126,9 @@ def _decode_key(value: bytes) -> bytes:
 
 
 def _can_decrypt(sealed: Sealed, key: bytes) -> bool:
-    for nonce, ciphertext in (
-        _find_ciphertexts(sealed.blob, len(sealed.plain)) if len(key) == _KEY_BYTES else ()
-    ):
+    if len(key) != _KEY_BYTES:
+        return False
+    for nonce, ciphertext in _find_ciphertexts(sealed.blob, len(sealed.plain)):
         with suppress(InvalidTag):
             # Vault writes the checksums twice from a map, so their order can differ.
             lines = AESGCM(key).decrypt(nonce, ciphertext, None).splitlines()
@@ -154,12 +152,9 @@ def _find_ciphertexts(blob: bytes, length: int) -> Iterator[tuple[bytes, bytes]]
 
 def _find_protobuf_fields(blob: bytes, number: int, length: int) -> list[bytes]:
     """Return every byte string that looks like the protobuf field with this number and length (below 2**14)."""
-    head = bytes(
-        [
-            number << 3 | 2,
-            *([length] if length <= _VARINT_LOW_BITS else [length & _VARINT_LOW_BITS | 0x80, length >> 7]),
-        ]
-    )
+    tag = number << 3 | 2  # wire type 2: length-delimited
+    varint = [length] if length <= _VARINT_LOW_BITS else [length & _VARINT_LOW_BITS | 0x80, length >> 7]
+    head = bytes([tag, *varint])
     return [blob[match.end() : match.end() + length] for match in re.finditer(re.escape(head), blob)]
 
 
@@ -170,10 +165,12 @@ def _combine_shares(shares: Sequence[bytes]) -> bytes:
     """
     if len(shares) == 1:
         return shares[0][:_KEY_BYTES]
-    if {len(share) for share in shares} != {_KEY_BYTES + 1} or len(
-        xs := {share[-1] for share in shares}
-    ) < len(shares):
+    if any(len(share) != _KEY_BYTES + 1 for share in shares):
         return b""
+    xs = {share[-1] for share in shares}
+    if not shares or len(xs) < len(shares):
+        return b""
+    # Lagrange interpolation at x = 0. In this field, addition and subtraction are both XOR.
     weights = [
         reduce(_gf_multiply, (_gf_multiply(x, _gf_invert(x ^ share[-1])) for x in xs - {share[-1]}))
         for share in shares

@@ -222,16 +222,22 @@ def _resolve_template_sources(template: JsonObject, spec: JsonObject) -> Iterato
     """Yield the origin of each key of the Secret. A templated key counts only if it is just `{{ .value }}`."""
     sources, texts = list(_list_sources(spec)), get_mapping(template, "data")
     # Fetched keys reach the Secret unchanged without a template, or if a merged template does not overwrite them.
-    if not template.get("templateFrom") and (not texts or template.get("mergePolicy") == "Merge"):
-        yield from (source for source in sources if not texts or (source.key and source.key not in texts))
+    if not template.get("templateFrom"):
+        if not texts:
+            yield from sources
+        elif template.get("mergePolicy") == "Merge":
+            yield from (source for source in sources if source.key and source.key not in texts)
     secret_keys = {entry.get("secretKey") for entry in get_list(spec, "data")}
     for key, text in texts.items():
-        match = _SINGLE_VALUE_TEMPLATE.fullmatch(str(text))
-        name = str(match[1] or match[2]) if match else ""
+        if not (match := _SINGLE_VALUE_TEMPLATE.fullmatch(str(text))):
+            continue
+        variable = str(match[1] or match[2])
         # The variable is a key of `data`, or else a property that the only `dataFrom` entry extracts.
-        if name and (name in secret_keys or len(get_list(spec, "dataFrom")) == 1):
-            wanted = (source for source in sources if source.key == (name if name in secret_keys else ""))
-            yield from (Source(key, source.path, source.property or name) for source in wanted)
+        if variable in secret_keys or len(get_list(spec, "dataFrom")) == 1:
+            source_key = variable if variable in secret_keys else ""
+            for source in sources:
+                if source.key == source_key:
+                    yield Source(key, source.path, source.property or variable)
 
 
 def _list_generators(spec: JsonObject) -> list[str]:

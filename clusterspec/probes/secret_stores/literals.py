@@ -136,12 +136,8 @@ def find_env_literals(api: Api) -> Search:
             for variable in get_list(container, "env"):
                 variables += _is_secret_name(str(variable.get("name")))
                 if _is_literal(variable):
-                    literals.add(
-                        Literal(
-                            f"{_format_name(kind, item)}: {container.get('name')}",
-                            f"{variable['name']} as a literal",
-                        )
-                    )
+                    where = f"{_format_name(kind, item)}: {container.get('name')}"
+                    literals.add(Literal(where, f"{variable['name']} as a literal"))
     if not count:
         raise CannotObserve("secrets in environments", api.vantage.name, "there is no workload")
     return Search(variables, count, tuple(sorted(literals)))
@@ -154,9 +150,9 @@ def _to_upper_snake_case(name: str) -> str:
 
 def _is_secret_name(name: str) -> bool:
     words = _to_upper_snake_case(name)
-    return bool(
-        _PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words)
-    ) and not _NON_SECRET_NAMES.search(words)
+    if _NON_SECRET_NAMES.search(words):
+        return False
+    return bool(_PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words))
 
 
 def _is_literal(variable: Mapping[str, Any]) -> bool:
@@ -203,10 +199,9 @@ class _Index:
     def __init__(self, values: Iterable[str]) -> None:
         self._by_piece: dict[str, set[str]] = {}
         for value in values:
+            tail = value[-MIN_SECRET_LENGTH:]
             for start in range(self._STRIDE):
-                self._by_piece.setdefault(value[-MIN_SECRET_LENGTH:][start : start + self._PIECE], set()).add(
-                    value
-                )
+                self._by_piece.setdefault(tail[start : start + self._PIECE], set()).add(value)
 
     def within(self, text: str) -> set[str]:
         """Return the values that occur in a text."""

@@ -6,7 +6,7 @@ then. A route is recorded as HOST/PATH, with its guards, such as a required logi
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -166,12 +166,6 @@ def _split_values(tracked_fields: Mapping[str, str], key: str) -> list[str]:
     return [*filter(None, tracked_fields.get(key, "").split(", "))]
 
 
-def _find_lost_guards(old: Mapping[str, str], current_routes: set[str], current_guards: set[str]) -> str:
-    """Return the access restrictions that were removed from paths that are still published."""
-    lost = (guard for guard in _split_values(old, GUARDED) if guard not in current_guards)
-    return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in current_routes)
-
-
 def _has_moved(old: Mapping[str, str], current_routes: set[str], current_guards: set[str]) -> bool:
     """Whether other objects publish all of a route's paths, as after a move from Ingress to HTTPRoute."""
     routes = _split_values(old, "routes")
@@ -187,63 +181,56 @@ def find_losses(accepted: Settings, present: Settings) -> list[Finding]:
     Changed volumes and addresses are ignored if the cluster was rebuilt. Raises CannotObserve if the kind of an
     accepted object could not be listed.
     """
-    unlisted_kinds = {name.partition(" ")[0] for name in accepted} & {
-        *_split_values(present.get(NOT_LISTED, {}), "kinds")
-    }
-    if unlisted_kinds:
-        raise CannotObserve(
-            f"every {min(unlisted_kinds)}",
-            "the operator's workstation",
-            "the user may not list this kind",
-        )
-    current_guards = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
+    accepted_kinds = {name.partition(" ")[0] for name in accepted}
+    if unlisted := accepted_kinds.intersection(_split_values(present.get(NOT_LISTED, {}), "kinds")):
+        reason = "the user may not list this kind"
+        raise CannotObserve(f"every {min(unlisted)}", "the operator's workstation", reason)
+    guards = {guard for values in present.values() for guard in _split_values(values, GUARDED)}
+    routes = {route for values in present.values() for route in _split_values(values, "routes")}
     findings: list[Finding] = []
-    current_routes = {route for values in present.values() for route in _split_values(values, "routes")}
     for name, old in sorted(accepted.items()):
-        accept = f"If the change is intended, run: clusterspec drift --accept '{name}'"
-        advice = f"Restore it. {accept}"
-        subject, new = Ref.read(name), present.get(name)
-        lost_guards = _find_lost_guards(old, current_routes, current_guards)
-        if name == NOT_LISTED or (
-            new is None and not lost_guards and _has_moved(old, current_routes, current_guards)
-        ):
+        if name == NOT_LISTED:
             continue
-        # If a guard annotation was removed, the loop over the fields below reports that cause instead.
-        if lost_guards and not (new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}):
+        new = present.get(name)
+        lost_guards = _find_lost_guards(old, routes, guards)
+        # If a guard annotation was removed, `_find_lost_values` reports that cause instead.
+        has_lost_annotation = new and {*_split_values(old, "guards")} - {*_split_values(new, "guards")}
+        if lost_guards and not has_lost_annotation:
             evidence = (
-                (f"access was previously restricted by: {old[GUARDED_BY]}",) if GUARDED_BY in old else ()
+                [f"access was previously restricted by: {old[GUARDED_BY]}"] if GUARDED_BY in old else []
             )
-            findings.append(
-                Finding.of(
-                    GUARD_LOST,
-                    subject,
-                    f"the route no longer requires the {lost_guards}",
-                    *evidence,
-                    remediation=advice,
-                )
-            )
-        elif new is None:
-            evidence = tuple(f"its {key}: {value}" for key, value in old.items() if key != "cluster")
-            findings.append(
-                Finding.of(DELETED, subject, "it no longer exists", *evidence, remediation=advice)
-            )
+            message = f"the route no longer requires the {lost_guards}"
+            findings.append(_report_loss(GUARD_LOST, name, message, *evidence))
+        elif new is None and not _has_moved(old, routes, guards):
+            evidence = [f"its {key}: {value}" for key, value in old.items() if key != "cluster"]
+            findings.append(_report_loss(DELETED, name, "it no longer exists", *evidence))
         if new is not None and old.get("cluster") == new.get("cluster"):  # the UID changes with a rebuild
-            for key, (rule, template) in _RULE_AND_MESSAGE_BY_FIELD.items():
-                # A route may move to another Ingress.
-                remaining_values = current_routes if key == "routes" else _split_values(new, key)
-                if lost := ", ".join(
-                    value
-                    for value in _split_values(old, key)
-                    if {value, _ANY_TAINT}.isdisjoint(remaining_values)
-                ):
-                    change = f"{key}: {old[key]} → {new.get(key, '(none)')}"
-                    # The new volume may have data of its own by now.
-                    remediation = (
-                        f"Find the previous volume {lost}, and do not delete either volume. {accept}"
-                        if key == "volume"
-                        else advice
-                    )
-                    findings.append(
-                        Finding.of(rule, subject, template.format(lost), change, remediation=remediation)
-                    )
+            findings += _find_lost_values(name, old, new, routes)
     return findings
+
+
+def _find_lost_guards(old: Mapping[str, str], current_routes: set[str], current_guards: set[str]) -> str:
+    """Return the access restrictions that were removed from paths that are still published."""
+    lost = (guard for guard in _split_values(old, GUARDED) if guard not in current_guards)
+    return ", ".join(guard for guard in lost if guard.partition(" at ")[2] in current_routes)
+
+
+def _find_lost_values(
+    name: str, old: Mapping[str, str], new: Mapping[str, str], current_routes: set[str]
+) -> Iterator[Finding]:
+    for key, (rule, template) in _RULE_AND_MESSAGE_BY_FIELD.items():
+        # A route may move to another Ingress.
+        remaining = current_routes if key == "routes" else _split_values(new, key)
+        lost = ", ".join(value for value in _split_values(old, key) if value not in remaining)
+        if not lost or _ANY_TAINT in remaining:
+            continue
+        fix = "Restore it."
+        if key == "volume":  # the new volume may have data of its own by now
+            fix = f"Find the previous volume {lost}, and do not delete either volume."
+        change = f"{key}: {old[key]} → {new.get(key, '(none)')}"
+        yield _report_loss(rule, name, template.format(lost), change, fix=fix)
+
+
+def _report_loss(rule: Rule, name: str, message: str, *evidence: str, fix: str = "Restore it.") -> Finding:
+    advice = f"{fix} If the change is intended, run: clusterspec drift --accept '{name}'"
+    return Finding.of(rule, Ref.read(name), message, *evidence, remediation=advice)

@@ -51,14 +51,9 @@ def read_vault_settings(vault: VaultReader) -> Settings:
     """Return Vault's engines, auth methods, roles, policies, groups, quotas, audit devices and seal."""
     settings: dict[str, object] = {f"Vault setting {path}": vault.get(path) for path in _VAULT_CONFIG_PATHS}
     for mount, mount_info in vault.mounts("sys/mounts").items():
-        config = (
-            vault.get(f"{mount}/config") if flatten_json(mount_info).get("options.version") == "2" else {}
-        )
-        settings[f"Vault engine {mount}"] = {
-            **mount_info,
-            "settings": config,
-            "kv": flatten_json(mount_info).get("options.version"),
-        }
+        kv_version = flatten_json(mount_info).get("options.version")
+        config = vault.get(f"{mount}/config") if kv_version == "2" else {}
+        settings[f"Vault engine {mount}"] = {**mount_info, "settings": config, "kv": kv_version}
     for mount, mount_info in vault.mounts("sys/auth").items():
         settings[f"Vault method auth/{mount}"] = {**mount_info, "settings": vault.get(f"auth/{mount}/config")}
     settings |= {f"Vault role {path}": role for _, path, role in vault.roles()}
@@ -87,18 +82,15 @@ def read_zone_settings(inside: Vantage, zone: str) -> Settings:
     }
     record_sets = defaultdict[str, list[tuple[int, str]]](list)
     for record in records:
-        is_owned_by_external_dns = record.rdtype in {
-            "A",
-            "AAAA",
-            "CNAME",
-        } and not ownership_records.isdisjoint({record.name, f"{record.rdtype.lower()}-{record.name}"})
-        is_transient = record.rdtype == "TXT" and (
-            record.name.startswith("_acme-challenge.") or "heritage=external-dns" in record.data
-        )
-        if not (is_owned_by_external_dns or is_transient):
-            words = record.data.split()
-            data = " ".join((*words[:2], *words[3:])) if record.rdtype == "SOA" else record.data
-            record_sets[f"DNS record {record.name.rstrip('.')} {record.rdtype}"].append((record.ttl, data))
+        marker_names = {record.name, f"{record.rdtype.lower()}-{record.name}"}
+        if record.rdtype in {"A", "AAAA", "CNAME"} and ownership_records & marker_names:
+            continue
+        is_transient = record.name.startswith("_acme-challenge.") or "heritage=external-dns" in record.data
+        if record.rdtype == "TXT" and is_transient:
+            continue
+        words = record.data.split()
+        data = " ".join((*words[:2], *words[3:])) if record.rdtype == "SOA" else record.data
+        record_sets[f"DNS record {record.name.rstrip('.')} {record.rdtype}"].append((record.ttl, data))
     settings = {
         name: flatten_json({"ttl": max(record_set)[0], "data": [data for _, data in record_set]})
         for name, record_set in record_sets.items()
@@ -122,10 +114,9 @@ def _flatten_rbac_object(item: JsonObject) -> dict[str, str]:
         f"{subject['kind']} {subject.get('namespace', '')}/{subject['name']}"
         for subject in get_list(item, "subjects")
     )
+    rules = [] if "aggregationRule" in item else get_list(item, "rules")
     settings = {
-        "rules": ""
-        if "aggregationRule" in item
-        else "".join(sorted(f"{format_rbac_rule(rule)};\n" for rule in get_list(item, "rules"))),
+        "rules": "".join(sorted(f"{format_rbac_rule(rule)};\n" for rule in rules)),
         "aggregates": item.get("aggregationRule"),
         "role": item.get("roleRef", {}).get("name"),
         "subjects": [subject.replace(" /", " ") for subject in subjects],

@@ -115,26 +115,25 @@ def _index_by_name(item: JsonObject) -> JsonObject:
 
 def _read_users(request_json: KeycloakRequest, realm: str) -> dict[str, object]:
     base, users = f"/admin/realms/{quote(realm, safe='')}/users", dict[str, object]()
-    for user in require_shape(
-        request_json("GET", f"{base}?max={_MAX_USERS}&briefRepresentation=true"), [dict]
-    ):
-        if not SCRATCH_NAME_PATTERN.search(user["username"]):
-            role_mappings: JsonObject = require_shape(
-                request_json("GET", f"{base}/{user['id']}/role-mappings"), dict
-            )
-            clients = get_mapping(role_mappings, "clientMappings").items()
-            users[f"Keycloak user {realm}/{user['username']}"] = {
-                "enabled": user["enabled"],
-                "email": user.get("email"),
-                "groups": [group["path"] for group in request_json("GET", f"{base}/{user['id']}/groups")],
-                "roles": [role["name"] for role in get_list(role_mappings, "realmMappings")]
-                + [
-                    f"{client}/{role['name']}"
-                    for client, client_roles in clients
-                    for role in client_roles["mappings"]
-                ],
-            }
+    listed = request_json("GET", f"{base}?max={_MAX_USERS}&briefRepresentation=true")
+    for user in require_shape(listed, [dict]):
+        if SCRATCH_NAME_PATTERN.search(user["username"]):
+            continue
+        mappings: JsonObject = require_shape(request_json("GET", f"{base}/{user['id']}/role-mappings"), dict)
+        users[f"Keycloak user {realm}/{user['username']}"] = {
+            "enabled": user["enabled"],
+            "email": user.get("email"),
+            "groups": [group["path"] for group in request_json("GET", f"{base}/{user['id']}/groups")],
+            "roles": _list_role_names(mappings),
+        }
     return users
+
+
+def _list_role_names(mappings: JsonObject) -> list[str]:
+    names = [role["name"] for role in get_list(mappings, "realmMappings")]
+    for client, client_roles in get_mapping(mappings, "clientMappings").items():
+        names += [f"{client}/{role['name']}" for role in client_roles["mappings"]]
+    return names
 
 
 def list_keycloak_expiries(ask: KeycloakRequest, realm: str) -> Iterator[Expiry]:
@@ -179,13 +178,10 @@ def read_authentik_settings(listed: AuthentikLister) -> Settings:
         names |= {resource[key]: name for key in ("pk", "policybindingmodel_ptr_id") if key in resource}
         objects[f"authentik binding {name}"] = resource
     for resource in listed("/policies/bindings/"):
-        bound_subject = names.get(resource.get("policy") or resource.get("group") or "") or get_mapping(
-            resource, "user_obj"
-        ).get("username")
-        objects[f"authentik binding {names.get(resource['target'], 'an object')}: {bound_subject}"] = {
-            **resource,
-            "user": None,
-        }
+        policy_or_group = names.get(resource.get("policy") or resource.get("group") or "")
+        subject = policy_or_group or get_mapping(resource, "user_obj").get("username")
+        target = names.get(resource["target"], "an object")
+        objects[f"authentik binding {target}: {subject}"] = {**resource, "user": None}
     for resource in objects.values():
         resource["served by"] = get_mapping(resource, "provider_obj").get("name")
         resource["serves"] = [provider["name"] for provider in get_list(resource, "providers_obj")]

@@ -33,6 +33,7 @@ _SIGNED_URL_QUERY = re.compile(
 """The query of a signed URL, which changes on every request: "/files/media/public/wiki.png?token=eyJhbGciOi…"."""
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*-----END [A-Z ]+-----", re.DOTALL)
 _MAX_LENGTH = 160
+_MAX_LISTED = 3
 _REVERT_ADVICE = "Revert the change. If it is intended, run: clusterspec drift --accept"
 
 SETTING_ADDED = Rule(
@@ -109,20 +110,23 @@ def find_drift(accepted: Settings, present: Settings) -> list[Finding]:
     findings: list[Finding] = []
     for name in sorted({*accepted, *present}):
         old, new = accepted.get(name), present.get(name)
-        if DECLARED_BY_KEY in ((old or {}) if new is None else new):
+        latest = accepted[name] if new is None else new
+        if DECLARED_BY_KEY in latest:
             continue
-        if (lines := tuple(_describe_changes(old or {}, new or {}))) or None in (old, new):
-            summary = "; ".join(map(_truncate, lines[:3])) + (
-                f"; and {len(lines) - 3} more" if lines[3:] else ""
-            )
-            details = f" ({summary})" if summary else ""
-            if old is None:
-                rule, message = SETTING_ADDED, f"it was added{details}"
-            elif new is None:
-                rule, message = SETTING_REMOVED, f"it was removed{details}"
-            else:
-                rule, message = SETTING_CHANGED, summary
-            findings.append(Finding.of(rule, Ref.read(name), message, *lines))
+        changes = list(_describe_changes(old or {}, new or {}))
+        summary = "; ".join(map(_truncate, changes[:_MAX_LISTED]))
+        if len(changes) > _MAX_LISTED:
+            summary += f"; and {len(changes) - _MAX_LISTED} more"
+        details = f" ({summary})" if summary else ""
+        if old is None:
+            rule, message = SETTING_ADDED, f"it was added{details}"
+        elif new is None:
+            rule, message = SETTING_REMOVED, f"it was removed{details}"
+        elif changes:
+            rule, message = SETTING_CHANGED, summary
+        else:
+            continue
+        findings.append(Finding.of(rule, Ref.read(name), message, *changes))
     return findings
 
 

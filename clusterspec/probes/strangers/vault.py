@@ -64,21 +64,21 @@ def find_open_access(vault: VaultReader) -> list[Finding]:
 def _describe_open_access(kind: str, role: JsonObject, policies: list[str]) -> str:
     """Describe who can log in with an overly broad role, or return "" if the role is restricted."""
     if kind == "kubernetes":
-        names, namespaces = (
-            role.get(f"bound_service_account_{key}") or () for key in ("names", "namespaces")
-        )
+        names = role.get("bound_service_account_names") or ()
+        namespaces = role.get("bound_service_account_namespaces") or ()
         scope = "any namespace" if "*" in namespaces else ", ".join(namespaces) or "the selected namespaces"
         if "*" in names:
             return f"every pod of {scope}"
-        return f"each pod of {scope} with the ServiceAccount {', '.join(names)}" * (
-            "*" in namespaces or "default" in names
-        )
-    if kind in {"jwt", "oidc"} and set(policies) - {"default"}:
-        return "every user of the identity provider" * (not any(map(role.get, _JWT_RESTRICTION_FIELDS)))
-    unbound = not (role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs"))
-    return "whoever knows its role_id" * (
-        kind == "approle" and not role.get("bind_secret_id", True) and unbound
-    )
+        if "*" in namespaces or "default" in names:
+            return f"each pod of {scope} with the ServiceAccount {', '.join(names)}"
+    elif kind in {"jwt", "oidc"}:
+        if set(policies) - {"default"} and not any(map(role.get, _JWT_RESTRICTION_FIELDS)):
+            return "every user of the identity provider"
+    elif kind == "approle":
+        has_cidrs = role.get("secret_id_bound_cidrs") or role.get("token_bound_cidrs")
+        if not role.get("bind_secret_id", True) and not has_cidrs:
+            return "whoever knows its role_id"
+    return ""
 
 
 def _find_extra_paths(policy: str) -> Iterator[str]:

@@ -105,43 +105,39 @@ def list_pvc_mounts(api: Api) -> dict[str, list[Mount]]:
     objects = snapshots.take_snapshot(api, "Pod", "PersistentVolumeClaim", "PersistentVolume")
     mounts_by_node = defaultdict[str, list[Mount]](list)
     for pod in running_pods(objects):
-        claims = {
-            volume["name"]: get_mapping(volume, "persistentVolumeClaim")
-            for volume in get_list(pod, "spec", "volumes")
-        }
-        statuses = get_list(pod, "status", "containerStatuses")
-        running = {
-            status["name"]: status.get("containerID", "")
-            for status in statuses
-            if get_mapping(status, "state", "running")
-        }
-        for container in get_list(pod, "spec", "containers"):
-            for mount in get_list(container, "volumeMounts") if running.get(container["name"]) else ():
-                if source := claims.get(mount["name"]):
-                    claim = objects.get(Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]))
-                    read_only = (
-                        mount.get("readOnly") or source.get("readOnly") or _is_read_only(objects, claim)
-                    )
-                    mounts_by_node[pod["spec"]["nodeName"]].append(
-                        Mount(
-                            Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"]),
-                            ref_of(pod),
-                            container["name"],
-                            running[container["name"]].rpartition("/")[2],
-                            posixpath.normpath(posixpath.join("/", mount["mountPath"])),
-                            writable=not read_only,
-                        )
-                    )
+        for mount in _list_pod_mounts(objects, pod):
+            mounts_by_node[pod["spec"]["nodeName"]].append(mount)
     return dict(mounts_by_node)
 
 
-def _is_read_only(objects: Objects, claim: JsonObject) -> bool:
+def _list_pod_mounts(objects: Objects, pod: JsonObject) -> Iterator[Mount]:
+    pvc_sources = {
+        volume["name"]: get_mapping(volume, "persistentVolumeClaim")
+        for volume in get_list(pod, "spec", "volumes")
+    }
+    running_ids = {
+        status["name"]: status.get("containerID", "")
+        for status in get_list(pod, "status", "containerStatuses")
+        if get_mapping(status, "state", "running")
+    }
+    for container in get_list(pod, "spec", "containers"):
+        if not running_ids.get(container["name"]):
+            continue
+        container_id = running_ids[container["name"]].rpartition("/")[2]
+        for mount in get_list(container, "volumeMounts"):
+            if source := pvc_sources.get(mount["name"]):
+                pvc = Ref("PersistentVolumeClaim", namespace_of(pod), source["claimName"])
+                path = posixpath.normpath(posixpath.join("/", mount["mountPath"]))
+                read_only = mount.get("readOnly") or source.get("readOnly") or _is_read_only(objects, pvc)
+                yield Mount(pvc, ref_of(pod), container["name"], container_id, path, writable=not read_only)
+
+
+def _is_read_only(objects: Objects, pvc: Ref) -> bool:
     """Whether a PVC, or its volume, is meant only to be read."""
-    volume = get_mapping(
-        objects.get(Ref("PersistentVolume", "", get_mapping(claim, "spec").get("volumeName", ""))), "spec"
-    )
+    spec = get_mapping(objects.get(pvc), "spec")
+    volume = get_mapping(objects.get(Ref("PersistentVolume", "", spec.get("volumeName", ""))), "spec")
     return (
-        get_mapping(claim, "spec").get("accessModes") == ["ReadOnlyMany"]
+        spec.get("accessModes") == ["ReadOnlyMany"]
         or "ro" in (volume.get("mountOptions") or ())
         or any(mapping_or_empty(source).get("readOnly") for source in volume.values())
     )

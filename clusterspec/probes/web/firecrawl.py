@@ -76,10 +76,8 @@ def check_scrape(
             ),
         )
     # Firecrawl also reports success for an error page.
-    status, markdown = (
-        get_mapping(document, "data", "metadata").get("statusCode"),
-        get_mapping(document, "data").get("markdown"),
-    )
+    status = get_mapping(document, "data", "metadata").get("statusCode")
+    markdown = get_mapping(document, "data").get("markdown")
     # Markdown escapes punctuation.
     if status == HTTPStatus.OK and _strip_punctuation(text) in _strip_punctuation(str(markdown)):
         return ()

@@ -141,22 +141,23 @@ def _list_creator_edges(
 
 
 def _get_target_secret(kind: str, item: JsonObject) -> str:
-    name = name_of(item)
-    names = {
-        "Certificate": get_mapping(item, "spec").get("secretName"),
-        "ExternalSecret": get_mapping(item, "spec", "target").get("name"),
-    }
-    return str(names.get(kind) or name)
+    if kind == "Certificate":
+        return str(get_mapping(item, "spec").get("secretName") or name_of(item))
+    if kind == "ExternalSecret":
+        return str(get_mapping(item, "spec", "target").get("name") or name_of(item))
+    return name_of(item)
 
 
 def _get_issuer_or_store(kind: str, item: JsonObject) -> Iterator[str]:
-    namespace, spec = namespace_of(item), get_mapping(item, "spec")
-    reference = get_mapping(
-        spec, {"Certificate": "issuerRef", "ExternalSecret": "secretStoreRef"}.get(kind, "")
-    )
+    if kind == "Certificate":
+        reference, default_kind = get_mapping(item, "spec", "issuerRef"), "Issuer"
+    elif kind == "ExternalSecret":
+        reference, default_kind = get_mapping(item, "spec", "secretStoreRef"), "SecretStore"
+    else:
+        return
     if reference.get("name"):
-        source_kind = reference.get("kind") or {"Certificate": "Issuer"}.get(kind, "SecretStore")
-        prefix = "" if source_kind.startswith("Cluster") else f"{namespace}/"
+        source_kind = reference.get("kind") or default_kind
+        prefix = "" if source_kind.startswith("Cluster") else f"{namespace_of(item)}/"
         yield f"{source_kind} {prefix}{reference['name']}"
 
 
@@ -168,11 +169,9 @@ def _list_store_edges(api: Api, workloads: list[tuple[str, JsonObject]]) -> Edge
         for item in _list_custom_resources(api, "external-secrets.io", plural):
             vault = get_mapping(item, "spec", "provider", "vault")
             name, _, rest = (urlsplit(str(vault.get("server") or "")).hostname or "").partition(".")
-            service = services.get((rest.partition(".")[0], name))
-            yield from (
-                (_format_name(kind, item), server)
-                for server in (_list_backends(service, workloads) if service else ())
-            )
+            if service := services.get((rest.partition(".")[0], name)):
+                for server in _list_backends(service, workloads):
+                    yield _format_name(kind, item), server
             for secret in _find_secret_references(vault):
                 yield _format_name(kind, item), secret
 
@@ -190,12 +189,8 @@ def _find_secret_references(value: Any) -> Iterator[str]:
     """Yield the Secrets with a namespace that a store authenticates with, or verifies servers with."""
     if isinstance(value, dict):
         reference = cast("JsonObject", value)
-        if (
-            reference.get("namespace")
-            and reference.get("name")
-            and reference.get("type", "Secret") == "Secret"
-            and reference.get("key")
-        ):
+        is_complete = all(reference.get(field) for field in ("namespace", "name", "key"))
+        if is_complete and reference.get("type", "Secret") == "Secret":
             yield f"Secret {reference['namespace']}/{reference['name']}"
         for inner in reference.values():
             yield from _find_secret_references(inner)
