@@ -1,4 +1,8 @@
-"""Observes the main API paths of known products, and the URLs that their discovery documents publish."""
+"""Detect API paths of known products, such as a registry's /v2/, that have stopped working.
+
+The product behind each host is recognized by its container images. Each of its paths is requested anonymously, and the
+kind of response is compared with the earlier run. `documents` then follows the URLs that the response publishes.
+"""
 
 from __future__ import annotations
 
@@ -53,6 +57,7 @@ _OPTIONAL_PREFIXES = (
 )
 """Paths that operators hide on purpose: federation, and endpoints that only disclose a version or health."""
 _WORKING_RESPONSES = frozenset({"data", "challenge"})
+_DETAIL_BY_RESPONSE = {"page": " with an HTML page", "empty": " with no content"}
 
 
 def observe_apis(context: SignalContext, before: Signals) -> Iterator[Signal]:
@@ -70,12 +75,12 @@ def _list_paths(context: SignalContext, host: PublishedHost) -> dict[str, bool]:
     """Return the paths to request, each with whether it belongs to a feature that may be switched off."""
     workloads = (ref for service in host.services for ref in Service(context.snapshot, service).workloads())
     images = {image for ref in workloads if context.is_running(ref) for image in context.list_images(ref)}
-    paths = {  # Gitea's registry and OIDC provider are optional; only its first path is always served.
-        path: path.startswith(_OPTIONAL_PREFIXES) or ("gitea" in names and path != product_paths[0])
-        for names, product_paths in _PATHS_BY_IMAGES.items()
-        if not images.isdisjoint(names)
-        for path in product_paths
-    }
+    paths: dict[str, bool] = {}
+    for names, product_paths in _PATHS_BY_IMAGES.items():
+        if not images.isdisjoint(names):
+            paths |= {path: path.startswith(_OPTIONAL_PREFIXES) for path in product_paths}
+            if "gitea" in names:  # its registry and OIDC provider are optional
+                paths |= dict.fromkeys(product_paths[1:], True)
     for path in (_OIDC, *_MATRIX_DISCOVERY):
         if (rule := host.path_for(path)) and rule.value.startswith("/.well-known"):
             paths[path] = False
@@ -95,17 +100,13 @@ def _observe_host(context: SignalContext, host: PublishedHost, before: Signals) 
         state = _compare_responses(path, previous.memory.get("response", "") if previous else "", kind)
         if is_optional and kind == "missing":
             state = "suspect"
-        detail = describe_response(page) + {"page": " with an HTML page", "empty": " with no content"}.get(
-            kind, ""
-        )
-        memory = (
-            {"host": host.name, "response": kind} if kind in _WORKING_RESPONSES or state == "works" else {}
-        )
-        yield Signal(name, routes, state, detail, memory)
+        detail = describe_response(page) + _DETAIL_BY_RESPONSE.get(kind, "")
+        has_responded = kind in _WORKING_RESPONSES or state == "works"
+        memory = {"host": host.name, "response": kind} if has_responded else {}
+        signal = Signal(name, routes, state, detail, memory)
+        yield signal
         if isinstance(page, Page) and kind in _WORKING_RESPONSES:
-            yield from documents.observe_links(
-                context, Signal(name, routes, state, memory=memory), page, before
-            )
+            yield from documents.observe_links(context, signal, page, before)
 
 
 def _classify_response(page: PageResult) -> str:
@@ -123,14 +124,10 @@ def _classify_response(page: PageResult) -> str:
         return "login"
     if not page.served:
         return "unclear" if state == "open" else state
-    body = page.response.body.lstrip()
-    return (
-        "page"
-        if body[:15].lower().startswith((b"<!doctype html", b"<html", b"<title"))
-        else "data"
-        if body
-        else "empty"
-    )
+    start = page.response.body.lstrip()[:15].lower()
+    if start.startswith((b"<!doctype html", b"<html", b"<title")):
+        return "page"
+    return "data" if start else "empty"
 
 
 def _compare_responses(path: str, previous: str, current: str) -> SignalState:
@@ -141,6 +138,6 @@ def _compare_responses(path: str, previous: str, current: str) -> SignalState:
         return "suspect"
     if current == "login":
         return "broken" if path.startswith(_PROTOCOL_PREFIXES) else "suspect"
-    return (
-        "works" if current in _WORKING_RESPONSES or (current == "empty" and previous != "data") else "broken"
-    )
+    if current == "empty":
+        return "broken" if previous == "data" else "works"
+    return "works" if current in _WORKING_RESPONSES else "broken"

@@ -71,11 +71,10 @@ def _request_link(context: SignalContext, publisher: str, url: str) -> tuple[Sig
         return "broken", "cannot be reached from outside the cluster"
     elif client.may_ask(name):
         reply = client.page(url)
-        state, detail = (
-            ("fails", str(reply))
-            if isinstance(reply, NetworkFailure)
-            else (served.classify_status(reply.status), f"HTTP {reply.status}")
-        )
+        if isinstance(reply, NetworkFailure):
+            state, detail = "fails", str(reply)
+        else:
+            state, detail = served.classify_status(reply.status), f"HTTP {reply.status}"
     else:
         return "suspect", "is not served by this cluster"
     if state == "missing" and target.path.startswith("/_matrix/key/"):

@@ -1,7 +1,10 @@
-"""Observes which errors each container logs, and finds those that began with a change.
+"""Find the errors that containers began to log after a change.
 
-A run stores only digests of the errors' wording. Logs are read after the website requests, so that errors which
-those requests provoke are part of the baseline. Quotations come from the snapshot, whose logs are redacted.
+Each container's errors are compared with those of earlier runs, which store only digests of the wording. A new error
+counts if it is linked to a changed object, and the log is then watched to see whether the error recurs.
+
+Logs are read after the website requests, so that errors which those requests provoke are part of the baseline.
+Quotations come from the snapshot, whose logs are redacted.
 """
 
 from __future__ import annotations
@@ -103,29 +106,33 @@ class _ContainerErrors:
     def _compare(self, errors: Errors) -> Signal:
         """Return "broken" for a recurring error that is certainly new, and "suspect" for another notable new error."""
         new = {digest: ref for digest in errors if (ref := self._find_subject(digest, errors[digest]))}
-        memory = {
+        memory = self._build_memory(errors)
+        is_reported = "reported" in self._memory
+        if recurring := self._wait_for_recurrence({digest: errors[digest] for digest in new}):
+            digest, occurrences = next(iter(recurring.items()))
+            signal = self._report(new[digest], occurrences, "keeps logging")
+            if is_reported or (not self._may_be_reworded(errors) and self._has_comparable_baseline(digest)):
+                return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
+            return replace(signal, memory=memory)
+        for digest, subject in new.items():
+            if not is_reported and self._is_notable(errors[digest][-1]):
+                return replace(self._report(subject, errors[digest], "has logged"), memory=memory)
+        return Signal(self._name, (self._workload,), "works", memory=memory)
+
+    def _build_memory(self, errors: Errors) -> dict[str, str]:
+        cutoff = self._snapshot_time - _RECENT_PERIOD
+        recent = [digest for digest in errors if errors[digest][-1].at > cutoff and len(errors[digest]) > 1]
+        return {
             "known": " ".join([*dict.fromkeys((*errors, *self._known))][:_MAX_KNOWN_ERRORS]),
-            "recent": " ".join(
-                digest
-                for digest in errors
-                if errors[digest][-1].at > self._snapshot_time - _RECENT_PERIOD and len(errors[digest]) > 1
-            ),
+            "recent": " ".join(recent),
             "pod": self._run.pod.name,
             "read": text.format_timestamp(self._snapshot_time),
         }
-        if recurring := self._watch({digest: errors[digest] for digest in new}):
-            digest, occurrences = next(iter(recurring.items()))
-            signal = self._report(new[digest], occurrences, "keeps logging")
-            # A new version or log format rewords the errors that a container has always had.
-            recent = self._memory.get("recent", "").split()
-            may_be_reworded = bool(recent) and errors.keys().isdisjoint(recent)
-            if "reported" in self._memory or (not may_be_reworded and self._has_comparable_baseline(digest)):
-                return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
-            return replace(signal, memory=memory)
-        for digest, subject in () if "reported" in self._memory else new.items():
-            if self._is_notable(errors[digest][-1]):
-                return replace(self._report(subject, errors[digest], "has logged"), memory=memory)
-        return Signal(self._name, (self._workload,), "works", memory=memory)
+
+    def _may_be_reworded(self, errors: Errors) -> bool:
+        """Whether all errors that used to repeat are gone, as when a new version or log format rewords them."""
+        recent = self._memory.get("recent", "").split()
+        return bool(recent) and errors.keys().isdisjoint(recent)
 
     def _has_comparable_baseline(self, digest: str) -> bool:
         """Rule out an old error of only some replicas, such as the leader, whose logs were never read."""
@@ -140,14 +147,12 @@ class _ContainerErrors:
         scope, snapshot, line = self._context.scope, self._context.snapshot, occurrences[-1].text
         if digest in self._memory.get("reported", "").split():
             return self._workload
-        if (
-            not (self._memory and scope.started)
-            or digest in self._known
-            or occurrences[0].at < scope.started
-            or SCRATCH_NAME_PATTERN.search(line)
-            or _TRANSIENT.search(line)
-            or harmless_errors.is_harmless(snapshot.get(self._run.pod), self._run.container, occurrences)
-        ):
+        if not self._memory or not scope.started:  # there is no earlier run to compare with
+            return None
+        is_old = digest in self._known or occurrences[0].at < scope.started
+        if is_old or SCRATCH_NAME_PATTERN.search(line) or _TRANSIENT.search(line):
+            return None
+        if harmless_errors.is_harmless(snapshot.get(self._run.pod), self._run.container, occurrences):
             return None
         services = find_unreachable_services(snapshot, line, self._run.pod.namespace)
         affected = (ref for ref in (self._workload, *services) if scope.find_changes(ref))
@@ -158,15 +163,12 @@ class _ContainerErrors:
         if not controllers.is_cluster_controller(self._context.snapshot, self._run.pod):
             return None
         words = {"", *re.findall(r"[\w.-]+", line)}
-        changed = (change.object for change in self._context.scope.differences if change.action != "removed")
-        return next(
-            (
-                ref
-                for ref in changed
-                if {ref.namespace, ref.name} <= words and ref.kind.lower() in line.lower()
-            ),
-            None,
-        )
+        for change in self._context.scope.differences:
+            ref = change.object
+            is_named = {ref.namespace, ref.name} <= words and ref.kind.lower() in line.lower()
+            if is_named and change.action != "removed":
+                return ref
+        return None
 
     def _is_notable(self, line: Line) -> bool:
         """Whether an error that does not recur deserves a warning. Connections fail during every rollout."""
@@ -178,7 +180,7 @@ class _ContainerErrors:
             or lines.parse_level(line.text) == "error"
         )
 
-    def _watch(self, errors: Errors) -> Errors:
+    def _wait_for_recurrence(self, errors: Errors) -> Errors:
         """Return the errors that recur after the recovery period."""
         thresholds = {
             digest: max(occurrences[-1].at, self._snapshot_time + _RECOVERY_PERIOD)
@@ -187,22 +189,21 @@ class _ContainerErrors:
         }
 
         def find_recurring() -> Errors:
-            return {
-                digest: occurrences
-                for digest, occurrences in self._read_errors().items()
-                if digest in thresholds and occurrences[-1].at > thresholds[digest]
-                if len({int(line.at.timestamp()) for line in (*errors[digest], *occurrences)})
-                >= _MIN_OCCURRENCES
-            }
+            recurring: Errors = {}
+            for digest, occurrences in self._read_errors().items():
+                if digest in thresholds and occurrences[-1].at > thresholds[digest]:
+                    seconds = {int(line.at.timestamp()) for line in (*errors[digest], *occurrences)}
+                    if len(seconds) >= _MIN_OCCURRENCES:
+                        recurring[digest] = occurrences
+            return recurring
 
         return poll_until(find_recurring, bool, _WATCH_SECONDS) if thresholds else {}
 
     def _is_still_active(self, occurrences: list[Line]) -> bool:
         last = occurrences[-1]
         interval = last.at - occurrences[-2].at if occurrences[1:] else timedelta()
-        return last.at > self._snapshot_time - max(
-            _QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS))
-        )
+        allowed_pause = max(_QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS)))
+        return last.at > self._snapshot_time - allowed_pause
 
     def _report(self, subject: Ref, occurrences: list[Line], verb: str) -> Signal:
         run, last = self._run, occurrences[-1]
@@ -215,18 +216,11 @@ class _ContainerErrors:
             if line.at in times
         ]
         quote = max(quotes, key=lambda line: _hash_wording(line) == _hash_wording(last.text), default="")
-        rule, command = (
-            lines.match_rule(last.text),
-            run.pod.kubectl("logs", "-c", run.container, "--timestamps"),
-        )
+        rule = lines.match_rule(last.text)
         detail = f"it {verb} a new error since {occurrences[0].at:%H:%M:%S} UTC"
-        return Signal(
-            self._name,
-            (subject,),
-            "suspect",
-            f"{detail}: {to_single_line(quote)}" if quote else detail,
-            rule=NEW_ERROR_LOGGED,
-            advice=rule.remediation
-            if rule and rule.remediation and quote
-            else f"Read the error with `{command}`.",
-        )
+        advice = f"Read the error with `{run.pod.kubectl('logs', '-c', run.container, '--timestamps')}`."
+        if quote:
+            detail += f": {to_single_line(quote)}"
+            if rule and rule.remediation:
+                advice = rule.remediation
+        return Signal(self._name, (subject,), "suspect", detail, rule=NEW_ERROR_LOGGED, advice=advice)

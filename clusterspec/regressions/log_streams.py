@@ -1,4 +1,7 @@
-"""Observes which namespaces' logs reach Loki or VictoriaLogs."""
+"""Detect namespaces whose logs no longer reach Loki or VictoriaLogs.
+
+A log store is recognized by its image and port, and a collector by its image or its /var/log mount.
+"""
 
 from __future__ import annotations
 
@@ -46,19 +49,19 @@ def observe_log_streams(context: SignalContext, before: Signals) -> Iterator[Sig
     if context.snapshot.namespace or in_pod is None:
         return
     collectors = [ref for ref in pods.of if _is_collector(context, ref)]
-    for workload in pods.of if collectors else ():
-        for pod, item in [(pod, item) for pod, item in pods.alive(workload) if is_ready(item)][:1]:
-            ports = {
-                port.get("containerPort")
-                for spec in get_containers(item)
-                for port in filter_mappings(spec.get("ports"))
-            }
-            for (image, port), kind in _STORES.items():
-                if port in ports and image in context.list_images(pod):
-                    store = logs.make_log_store(
-                        kind, Server(workload, in_pod(pod), f"http://localhost:{port}")
-                    )
-                    yield from _observe_store(context, store, kind, (*collectors, workload), before)
+    if not collectors:
+        return
+    for workload in pods.of:
+        ready_pods = [(pod, item) for pod, item in pods.alive(workload) if is_ready(item)]
+        if not ready_pods:
+            continue
+        pod, item = ready_pods[0]
+        ports = [port for spec in get_containers(item) for port in filter_mappings(spec.get("ports"))]
+        port_numbers = {port.get("containerPort") for port in ports}
+        for (image, port), kind in _STORES.items():
+            if port in port_numbers and image in context.list_images(pod):
+                store = logs.make_log_store(kind, Server(workload, in_pod(pod), f"http://localhost:{port}"))
+                yield from _observe_store(context, store, kind, (*collectors, workload), before)
 
 
 def _is_collector(context: SignalContext, workload: Ref) -> bool:
@@ -87,9 +90,8 @@ def _observe_store(
     previous = {
         signal.memory.get("namespace", ""): signal for name, signal in before.items() if name.endswith(suffix)
     }
-    if previous and (
-        context.scope.find_changes(*pipeline) or any(signal.lost for signal in previous.values())
-    ):
+    has_lost_logs = any(signal.lost for signal in previous.values())
+    if previous and (context.scope.find_changes(*pipeline) or has_lost_logs):
         expected = _find_writing_namespaces(context, previous, pipeline)
         stored = poll_until(
             lambda: list_namespaces(_TIMESTAMP_TOLERANCE_SECONDS), expected.issubset, _DELIVERY_WAIT_SECONDS
@@ -103,10 +105,8 @@ def _observe_store(
         elif namespace in expected:
             # Filtering out a noisy namespace is a common deliberate change.
             state = "suspect" if stored or len(expected) == 1 else "broken"
-            detail, advice = (
-                "the pods write logs, but none arrive in the log store",
-                "Check the log collector's filters, destination and own logs.",
-            )
+            detail = "the pods write logs, but none arrive in the log store"
+            advice = "Check the log collector's filters, destination and own logs."
             yield Signal(name, pipeline, state, detail, rule=SIGNAL_LOST, advice=advice)
         elif context.snapshot.of("Pod", namespace):
             yield Signal(name, pipeline, "unknown", "the pods have written no recent log lines")

@@ -1,4 +1,7 @@
-"""Observes the scrape targets, alerting rules, alert inputs and Alertmanagers of each Prometheus."""
+"""Detect scrape targets, alerting rules, alert input metrics and Alertmanagers that a Prometheus has lost.
+
+Each is one signal. A signal of the earlier run that is missing now is reported only if its source still exists.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +61,9 @@ class PrometheusSignals:
             self._wait_for_reload()
         return poll_until(lambda: [*self._read_signals()], self._is_settled, _SCRAPE_WAIT_SECONDS)
 
+    def _get_data(self, path: str, **query: str) -> JsonObject:
+        return mapping_or_empty(self._server.json(path, **query), "data")
+
     def _wait_for_reload(self) -> None:
         write_times = [
             written
@@ -67,7 +73,7 @@ class PrometheusSignals:
         ]
 
         def has_reloaded() -> bool:
-            status = mapping_or_empty(self._server.json("/api/v1/status/runtimeinfo"), "data")
+            status = self._get_data("/api/v1/status/runtimeinfo")
             loaded = text.parse_utc_time(str(status.get("lastConfigTime", "")))
             return loaded is None or loaded >= max(write_times) or not status.get("reloadConfigSuccess")
 
@@ -112,6 +118,9 @@ class PrometheusSignals:
         yield from self._read_sample_counts(targets)
         yield from self._read_rules()
         yield from self._read_alert_inputs(targets)
+        yield from self._read_alert_delivery()
+
+    def _read_alert_delivery(self) -> Iterator[Signal]:
         pods = self._context.snapshot.derived(PodIndex).of
         alertmanagers = tuple(
             ref
@@ -119,22 +128,14 @@ class PrometheusSignals:
             if "alertmanager" in self._context.list_images(ref) and self._context.is_running(ref)
         )
         if alertmanagers:
-            active = filter_mappings(
-                mapping_or_empty(self._server.json("/api/v1/alertmanagers"), "data").get(
-                    "activeAlertmanagers"
-                )
-            )
+            active = filter_mappings(self._get_data("/api/v1/alertmanagers").get("activeAlertmanagers"))
             detail = f"Prometheus knows {text.pluralize(len(active), 'Alertmanager')}"
             yield self._build_signal("alert delivery", alertmanagers, "works" if active else "broken", detail)
 
     def _read_targets(self) -> Iterator[Signal]:
         """Yield one signal per scrape pool and workload, because pods and their addresses come and go."""
         snapshot, groups = self._context.snapshot, defaultdict[tuple[str, Ref], list[JsonObject]](list)
-        for target in filter_mappings(
-            mapping_or_empty(self._server.json("/api/v1/targets", state="active"), "data").get(
-                "activeTargets"
-            )
-        ):
+        for target in filter_mappings(self._get_data("/api/v1/targets", state="active").get("activeTargets")):
             pod, pool = _get_pod(target), str(target.get("scrapePool"))
             if not pod.name and not TEST_NAMESPACE_PATTERN.fullmatch(pod.namespace):
                 groups[pool, self._workload].append(target)
@@ -209,17 +210,19 @@ class PrometheusSignals:
         )
         for sample in samples:
             job = sample.labels.get("job", "")
-            if sources := tuple(
+            sources = tuple(
                 ref for target in targets if target.memory["job"] == job for ref in target.objects
-            ):
-                detail = f"a scrape stores {text.pluralize(int(sample.value), 'sample')}"
-                signal = self._build_signal(f"the samples of the job {job}", sources, "works", detail)
-                if sample.value:
-                    yield signal
-                elif previous := self._before.get(signal.name):
-                    # A program that has merely restarted may have nothing to report yet.
-                    is_lost = previous.lost or self._is_reconfigured(*signal.objects)
-                    yield replace(signal, state="broken" if is_lost else "unknown")
+            )
+            if not sources:
+                continue
+            detail = f"a scrape stores {text.pluralize(int(sample.value), 'sample')}"
+            signal = self._build_signal(f"the samples of the job {job}", sources, "works", detail)
+            if sample.value:
+                yield signal
+            elif previous := self._before.get(signal.name):
+                # A program that has merely restarted may have nothing to report yet.
+                is_lost = previous.lost or self._is_reconfigured(*signal.objects)
+                yield replace(signal, state="broken" if is_lost else "unknown")
 
     def _is_reconfigured(self, *refs: Ref) -> bool:
         return any(
@@ -229,19 +232,13 @@ class PrometheusSignals:
 
     def _read_rules(self) -> Iterator[Signal]:
         errors = dict[str, str]()
-        for rule in (
-            rule
-            for group in rules.list_rule_groups(self._server)
-            for rule in filter_mappings(group.get("rules"))
-        ):
-            if rule.get("type") == "alerting":
-                errors[rule["name"]] = errors.get(rule["name"]) or text.first_line(
-                    rule.get("lastError") or ""
-                )
+        for group in rules.list_rule_groups(self._server):
+            for rule in filter_mappings(group.get("rules")):
+                if rule.get("type") == "alerting" and not errors.get(rule["name"]):
+                    errors[rule["name"]] = text.first_line(rule.get("lastError") or "")
         for alert, error in errors.items():
-            state, detail = (
-                ("broken", f"its evaluation fails: {error}") if error else ("works", "it is loaded")
-            )
+            state = "broken" if error else "works"
+            detail = f"its evaluation fails: {error}" if error else "it is loaded"
             yield self._build_signal(f"the alerting rule {alert}", (), state, detail, alert=alert)
         for signal in self._before.values():
             alert = signal.memory.get("alert")
@@ -262,37 +259,35 @@ class PrometheusSignals:
             for item in list_custom_resources(api, prometheus.OPERATOR_API_VERSION, "prometheusrules"):
                 ref = Ref("PrometheusRule", item["metadata"]["namespace"], item["metadata"]["name"])
                 for group in filter_mappings(mapping_or_empty(item, "spec").get("groups")):
-                    sources.update(
-                        (str(rule.get("alert")), ref) for rule in filter_mappings(group.get("rules"))
-                    )
+                    for rule in filter_mappings(group.get("rules")):
+                        sources[str(rule.get("alert"))] = ref
         return sources
 
     def _read_alert_inputs(self, targets: list[Signal]) -> Iterator[Signal]:
         """Yield a signal for each metric that an alerting rule reads."""
-        readers = {
+        alerts_by_selector = {
             selector: alerts
             for selector, alerts in series.map_selectors_to_alerts(self._server).items()
             if not _EVENT_METRIC.fullmatch(selector.metric)
         }
         jobs_by_metric = defaultdict[str, set[str]](set)
-        for labels in series.list_stored_series(
-            self._server, {selector.metric for selector in readers}, ("job",)
-        ):
+        metrics = {selector.metric for selector in alerts_by_selector}
+        for labels in series.list_stored_series(self._server, metrics, ("job",)):
             jobs_by_metric[labels["__name__"]].add(labels.get("job", ""))
-        for selector, alerts in readers.items():
+        for selector, alerts in alerts_by_selector.items():
             jobs = {job for job in jobs_by_metric[selector.metric] if selector.job in {"", job}}
             exporters = tuple(
                 Ref.read(target.memory["workload"]) for target in targets if target.memory["job"] in jobs
             )
-            subject = f"the metric {selector.metric}" + (
-                f" of the job {selector.job}" if selector.job else ""
-            )
+            subject = f"the metric {selector.metric}"
+            if selector.job:
+                subject += f" of the job {selector.job}"
             signal = self._build_signal(subject, exporters, "works", "it has series")
             if jobs:
                 yield signal
-            elif (previous := self._before.get(signal.name)) and (
-                state := self._classify_absence(selector, previous, targets)
-            ):
+                continue
+            previous = self._before.get(signal.name)
+            if previous and (state := self._classify_absence(selector, previous, targets)):
                 detail = f"the metric has no series, but is read by {text.join_with_and(sorted(alerts), 3)}"
                 advice = "Restore the metric and its job label, or update the alerting rules."
                 yield Signal(signal.name, previous.objects, state, detail, rule=SIGNAL_LOST, advice=advice)
@@ -307,10 +302,8 @@ class PrometheusSignals:
         }
         if states != {"works"}:
             return "unknown" if states else None
-        if any(
-            selector.job in {"", job}
-            for job, _ in series.list_exposing_targets(self._server, selector.metric)
-        ):
+        exposing_targets = series.list_exposing_targets(self._server, selector.metric)
+        if any(selector.job in {"", job} for job, _ in exposing_targets):
             return None  # a target still declares the metric
         # After a mere restart, a gauge may be missing until it is first set.
         if previous.lost or (exporters and self._is_reconfigured(*previous.objects)):

@@ -35,16 +35,14 @@ def observe_status_urls(context: SignalContext, _before: Signals) -> Iterator[Si
     for ref, item in snapshot.objects.items():
         status = mapping_or_empty(item, "status")
         artifact_url = mapping_or_empty(status, "artifact").get("url")
-        origin = _ORIGIN.match(
-            str(artifact_url or mapping_or_empty(status, "address").get("url") or status.get("url"))
-        )
+        url = artifact_url or mapping_or_empty(status, "address").get("url") or status.get("url")
+        origin = _ORIGIN.match(str(url))
         if not origin or is_scratch(snapshot, ref):
             continue
-        name, port = (
-            f"the URL in the status of {ref}",
-            int(origin[3] or (443 if origin[1] == "https" else 80)),
-        )
-        if service := resolve_service(snapshot, origin[2], ref.namespace):
+        scheme, host, explicit_port = origin.groups()
+        name = f"the URL in the status of {ref}"
+        port = int(explicit_port or (443 if scheme == "https" else 80))
+        if service := resolve_service(snapshot, host, ref.namespace):
             state, detail = check_port(service, port, connect=bool(artifact_url))
             advice = "Change the controller's advertised address or its Service so that they match."
             yield Signal(name, (service, ref), state, f"{origin[0]} {detail}", advice=advice)
@@ -60,17 +58,18 @@ def _check_service_port(
         return "broken", f"points to {ref}, which does not exist"
     if not (service.spec.get("selector") and service.pods()):
         return "unknown", "has no known pods"
-    backend = next(iter_ready_endpoints(service, port), None)  # (pod, IP address, target port)
+    backend = next(iter_ready_endpoints(service, port), None)
     if backend is None:
         return "broken", f"points to port {port} of {ref}, which leads to no ready pod"
+    pod, _, target_port = backend
     if connect and in_pod:
         # Port forwarding is optional. Without it, the Service's endpoints are the only evidence.
         with suppress(CannotObserve):
-            endpoint = Endpoint(in_pod(backend[0]), ref.name, "127.0.0.1", backend[2], tls=False)
+            endpoint = Endpoint(in_pod(pod), ref.name, "127.0.0.1", target_port, tls=False)
             response = exchange.send_request(endpoint, "/")
             if isinstance(response, NetworkFailure):
                 state = "unknown" if isinstance(response, TimedOut) else "broken"
-                return state, f"leads to port {backend[2]} of {backend[0]}: {response}"
+                return state, f"leads to port {target_port} of {pod}: {response}"
     return "works", "leads to a ready pod"
 
 
@@ -117,9 +116,13 @@ def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterato
             )
         else:
             yield current[name]
-    # A deleted Receiver is a regression if a new one has the same type and resources: senders use the old path.
-    is_restored = any(name in before and before[name].lost for name in current)
-    for name in () if is_restored else sorted(before.keys() - current.keys()):
+    if not any(name in before and before[name].lost for name in current):  # no lost Receiver was restored
+        yield from _find_replaced_receivers(current, before)
+
+
+def _find_replaced_receivers(current: Signals, before: Signals) -> Iterator[Signal]:
+    """A deleted Receiver is a regression if a new one has the same type and resources: senders use the old path."""
+    for name in sorted(before.keys() - current.keys()):
         for successor in current.values():
             is_replacement = successor.name not in before or before[name].lost
             if is_replacement and successor.memory["purpose"] == before[name].memory.get("purpose"):

@@ -68,12 +68,10 @@ def _check_redirect(
     if previous and not isinstance(response, Response):  # retry once before reporting a regression
         response = exchange.send_request(plain, path)
     detail = browser.describe_response(response)
-    is_redirect = isinstance(response, Response) and response.status in REDIRECTS
-    if (
-        isinstance(response, Response)
-        and is_redirect
-        and response.headers.get("location") == secure.url(path)
-    ):
+    status = response.status if isinstance(response, Response) else None
+    location = response.headers.get("location") if isinstance(response, Response) else None
+    is_redirect = status in REDIRECTS
+    if is_redirect and location == secure.url(path):
         return "works", detail
     if not (is_redirect or previous):  # the website has never been seen to redirect
         return "unknown", detail
@@ -81,14 +79,12 @@ def _check_redirect(
         return "unknown", "HTTPS does not work at this address either"
     if not is_redirect:
         # Closing port 80, removing its route or serving plain HTTP may all be deliberate.
-        is_server_error = (
-            isinstance(response, Response) and served.classify_status(response.status) == "fails"
-        )
+        is_server_error = status is not None and served.classify_status(status) == "fails"
         return "broken" if is_server_error else "suspect", f"{detail} instead of a redirect"
     page = survey.page(plain, path)  # follow a redirect to any other URL
     state = served.classify_response(page)
     # A 404 counts only if the same path does not also return 404 over HTTPS.
-    is_dead = state == "fails" or state == "missing" != served.classify_response(survey.page(secure, path))
-    if is_dead or not isinstance(page, Page):
+    is_missing = state == "missing" and served.classify_response(survey.page(secure, path)) != "missing"
+    if state == "fails" or is_missing or not isinstance(page, Page):
         return "broken", page.reason if isinstance(page, Malformed) else browser.describe_response(page)
     return "works", detail

@@ -85,15 +85,19 @@ def compare_signals(
             findings.append(finding)
             should_repeat = signal.rule is not NEW_ERROR_LOGGED and _find_affected(signal, scope)
             if signal.state == "broken" or previous.lost or should_repeat:
-                objects = tuple(dict.fromkeys((finding.object, *previous.objects)))
-                memory, lost = (
-                    {**signal.memory, **previous.memory},
-                    previous.lost or text.format_timestamp(now),
-                )
-                stored.append(replace(previous, objects=objects, memory=memory, lost=lost))
+                stored.append(_mark_lost(previous, signal, finding.object, now))
             elif signal.memory:
                 stored.append(signal)
     return stored, findings
+
+
+def _mark_lost(previous: Signal, signal: Signal, subject: Ref, now: datetime) -> Signal:
+    return replace(
+        previous,
+        objects=tuple(dict.fromkeys((subject, *previous.objects))),
+        memory={**signal.memory, **previous.memory},
+        lost=previous.lost or text.format_timestamp(now),
+    )
 
 
 def _find_affected(signal: Signal, scope: ChangeScope) -> Ref | None:
