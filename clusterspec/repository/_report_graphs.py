@@ -33,10 +33,10 @@ def build_graphs(repo: Repository) -> Iterator[model.Graph]:
 def _build_flux_graph(cluster: Cluster, bootstrap: Simulation) -> model.Graph:
     declared = graph.build_graph(cluster)
     drawn = {node.name for node in declared.nodes}
-    names = {
-        stage: key[1] if key[1] in drawn and key != cluster.root.key else "/".join(key)
-        for key, stage in bootstrap.by_key.items()
-    }
+    names: dict[Stage, str] = {}
+    for (namespace, name), stage in bootstrap.by_key.items():
+        is_drawn = name in drawn and (namespace, name) != cluster.root.key
+        names[stage] = name if is_drawn else f"{namespace}/{name}"
     nodes = {
         node.name: model.GraphNode(
             node.name,
@@ -78,12 +78,12 @@ def _find_cycle_edges(bootstrap: Simulation) -> dict[_Edge, str]:
     """Return the edges of the proven deadlocks, each with its chain. A deadlock within one stage is a loop."""
     edges: dict[_Edge, str] = {}
     for deadlock in bootstrap.deadlocks:
-        pairs = [
-            (first, step.stage)
-            for step, need in deadlock.chain
-            if (first := need.options[0].stage) and step.stage
-        ]
-        for edge in ([pair for pair in pairs if pair[0] is not pair[1]] or pairs) if deadlock.certain else ():
+        if not deadlock.certain:
+            continue
+        links = [(need.options[0].stage, step.stage) for step, need in deadlock.chain]
+        pairs = [(provider, waiter) for provider, waiter in links if provider and waiter]
+        across_stages = [(provider, waiter) for provider, waiter in pairs if provider is not waiter]
+        for edge in across_stages or pairs:
             edges.setdefault(edge, deadlock.describe_chain())
     return edges
 

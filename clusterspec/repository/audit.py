@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from enum import Enum
 from fnmatch import fnmatchcase
+from types import FrameType
 
 from clusterspec.repository import baseline
 from clusterspec.repository.decision import Decision, Undetermined, Violation
@@ -137,7 +138,7 @@ class _WaiverMatcher:
         self._earlier = Counter(waivers.earlier)
 
     def find_waiver(self, rule: str, finding: Violation | Undetermined | UnreadFile) -> Waiver | None:
-        is_preexisting = self._is_preexisting(rule, finding)
+        is_preexisting = self._consume_earlier_finding(rule, finding)
         if waiver := self._waivers.of_finding(rule, finding.object):
             self.used.add(waiver)
             return waiver
@@ -155,7 +156,7 @@ class _WaiverMatcher:
             return Waiver(finding.place, rule, finding.object, IN_BASELINE, date.max)
         return Waiver(finding.place, rule, finding.object, PREEXISTING, date.max) if is_preexisting else None
 
-    def _is_preexisting(self, rule: str, finding: Violation | Undetermined | UnreadFile) -> bool:
+    def _consume_earlier_finding(self, rule: str, finding: Violation | Undetermined | UnreadFile) -> bool:
         if not self._earlier:
             return False
         identity = baseline.make_entry(rule, finding)
@@ -174,20 +175,19 @@ def _run_rule_safely(
         frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
         where = f"line {frames[-1].f_lineno} of {frames[-1].f_code.co_filename}"
         why = f"the rule itself broke: {type(error).__name__}: {error} ({where})"
-        # The object that the rule was processing tells the user which file to look at.
-        frame_locals = (variable for frame in reversed(frames) for variable in frame.f_locals.values())
-        place = next(
-            (
-                variable.at()
-                for variable in frame_locals
-                if isinstance(variable, RenderedObject | Document | Block)
-            ),
-            FileLocation("."),
-        )
-        rule_result = RuleResult(
-            rule, Verdict.UNKNOWN, unsure=(Undetermined(place, place.file, why),), why=why
-        )
+        place = _locate_current_object(frames)
+        unsure = Undetermined(place, place.file, why)
+        rule_result = RuleResult(rule, Verdict.UNKNOWN, unsure=(unsure,), why=why)
     return replace(rule_result, seconds=time.perf_counter() - started_at)
+
+
+def _locate_current_object(frames: list[FrameType]) -> FileLocation:
+    """Locate the object that a crashed rule was processing, which tells the user which file to look at."""
+    for frame in reversed(frames):
+        for variable in frame.f_locals.values():
+            if isinstance(variable, RenderedObject | Document | Block):
+                return variable.at()
+    return FileLocation(".")
 
 
 @contextmanager
@@ -241,13 +241,9 @@ def _evaluate_rule(
             outside.append(finding)
         else:
             unsure.append(finding)
-    verdict = (
-        Verdict.FAIL
-        if violations and not warns
-        else Verdict.UNKNOWN
-        if unsure or relevant_unread
-        else Verdict.PASS
-    )
+    verdict = Verdict.UNKNOWN if unsure or relevant_unread else Verdict.PASS
+    if violations and not warns:
+        verdict = Verdict.FAIL
     return RuleResult(
         rule,
         verdict,

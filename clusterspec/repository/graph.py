@@ -69,12 +69,9 @@ def build_graph(cluster: Cluster) -> Graph:
     for key in order:
         visited_dependencies = [node for node in nodes[key] if node in depth]
         depth[key] = 1 + max((depth[node] for node in visited_dependencies), default=-1)
-        predecessors[key] = max(
-            visited_dependencies, key=lambda node: (total_seconds[node], node), default=None
-        )
-        total_seconds[key] = timeouts[key] + (
-            total_seconds[predecessor] if (predecessor := predecessors[key]) is not None else 0
-        )
+        slowest = max(visited_dependencies, key=lambda node: (total_seconds[node], node), default=None)
+        predecessors[key] = slowest
+        total_seconds[key] = timeouts[key] + (total_seconds[slowest] if slowest else 0)
     chain = _find_critical_path(total_seconds, predecessors)
     names = {key: _display_name(key, nodes) for key in nodes}
     return Graph(

@@ -83,13 +83,8 @@ def explain_incomplete_rules(checked: Audit) -> dict[str, str]:
     """Map the name of each rule that could not be checked completely to a message that lists the files at fault."""
     reasons: dict[str, str] = {}
     for slug, rule_result in checked.judgements.items():
-        files = list(
-            dict.fromkeys(
-                paths.to_printable(finding.place.file)
-                for finding in (*rule_result.unread, *rule_result.unsure)
-            )
-        )
-        if files:
+        unchecked = (*rule_result.unread, *rule_result.unsure)
+        if files := list(dict.fromkeys(paths.to_printable(finding.place.file) for finding in unchecked)):
             reasons[slug] = f"{slug} could not be checked in full, because of {join_with_and(files)}"
     return reasons
 
@@ -100,19 +95,17 @@ def _group_by_cause(
     causes: dict[Hashable, list[AuditFinding]] = {}
     for finding in findings:
         message = finding.found if isinstance(finding, Violation) else finding.why
-        causes.setdefault(
-            (type(finding), finding.cause or (finding.place, message)) if should_group else finding, []
-        ).append(finding)
-    for first, *others in _merge_habits(list(causes.values())) if should_group else causes.values():
+        cause = type(finding), finding.cause or (finding.place, message)
+        causes.setdefault(cause if should_group else finding, []).append(finding)
+    groups = _merge_habits(list(causes.values())) if should_group else causes.values()
+    for first, *others in groups:
         entry = record(rule, first)
         if others:
-            names = [
-                finding.object if finding.place == first.place else str(finding.place) for finding in others
-            ]
-            examples = ", ".join(list(dict.fromkeys(names))[:_MAX_EXAMPLES]) + ", …" * (
-                len(set(names)) > _MAX_EXAMPLES
-            )
-            entry = replace(entry, found=f"{entry.found} (and {len(others)} more: {examples})")
+            names = (other.object if other.place == first.place else str(other.place) for other in others)
+            examples = list(dict.fromkeys(names))
+            if len(examples) > _MAX_EXAMPLES:
+                examples = [*examples[:_MAX_EXAMPLES], "…"]
+            entry = replace(entry, found=f"{entry.found} (and {len(others)} more: {', '.join(examples)})")
         yield entry
 
 

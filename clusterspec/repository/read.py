@@ -8,6 +8,7 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
+from itertools import chain
 from pathlib import Path
 
 from clusterspec.repository.reading import charts, files, flux, hcl, manifests, markdown, roots, shapes, shell
@@ -52,43 +53,28 @@ def read(
     with Renderer(repo_files, index, temporary) as renderer:
         rendering = RenderTracker(renderer, index, objects, known_scopes)
         cluster_builder = ClusterBuilder(rendering, objects, sources)
-        clusters = tuple(
-            map(
-                cluster_builder.cluster,
-                roots.locate_roots(objects, documents, terraform.blocks, index, sources),
-            )
-        )
+        cluster_roots = roots.locate_roots(objects, documents, terraform.blocks, index, sources)
+        clusters = tuple(map(cluster_builder.cluster, cluster_roots))
         helm = ChartRenderer(rendering, {chart.folder: chart for chart in local_charts})
+
+        def render_releases(*object_groups: Iterable[RenderedObject]) -> list[HelmRelease]:
+            declared = (charts.read_releases(group, local_charts, index.by_file) for group in object_groups)
+            return list(helm.render_releases(list(chain.from_iterable(declared))))
+
         flux_objects = [obj for cluster in clusters for obj in cluster.objects]
-        releases = [
-            release
-            for cluster in clusters
-            for release in charts.read_releases(cluster.objects, local_charts, index.by_file)
-        ]
-        releases = list(helm.render_releases(releases))
+        releases = render_releases(*(cluster.objects for cluster in clusters))
         rendering.unread += _find_missing_charts(releases, sources)
         non_flux_reader = NonFluxReader(rendering, helm, objects, sources.own)
         non_flux_reader.read(flux_objects, tell=not clusters)
         unused = [obj for obj in non_flux_reader.unused if not NOT_APPLIED_PATH.search(obj.file)]
-        releases += (
-            *non_flux_reader.releases,
-            *helm.render_releases(
-                list(charts.read_releases(non_flux_reader.applied, local_charts, index.by_file))
-            ),
-        )
-        unused_releases = [
-            *non_flux_reader.unused_releases,
-            *helm.render_releases(list(charts.read_releases(unused, local_charts, index.by_file))),
-        ]
+        releases += non_flux_reader.releases + render_releases(non_flux_reader.applied)
+        unused_releases = non_flux_reader.unused_releases + render_releases(unused)
     deployed = [*flux_objects, *non_flux_reader.applied]
     if not flux_objects:
         # Without Flux there is no way to tell which manifests are applied, so assume that all are.
-        deployed, releases, unused, unused_releases = (
-            [*deployed, *unused],
-            [*releases, *unused_releases],
-            [],
-            [],
-        )
+        deployed += unused
+        releases += unused_releases
+        unused, unused_releases = [], []
     repository = Repository(
         root=root,
         files=repo_files,
@@ -124,24 +110,24 @@ def read(
         *scripts.unread,
         *unreadable_markdown,
     )
-    unread += shapes.find_type_errors(repository.manifests)
-    if not (unread or objects or repository.manifests or repository.releases or terraform.blocks):
-        reason = "there is nothing to check: no manifests, Helm charts or Terraform files"
-        unread.append(UnreadFile(FileLocation("."), "yaml", reason))
-    applied_names = {
-        "/".join(kustomization.key) for cluster in clusters for kustomization in cluster.kustomizations
-    }
-    unread = [
-        unreadable if unreadable.renderer in applied_names else replace(unreadable, renderer="")
-        for unreadable in unread
-    ]
-    repository = replace(repository, unread=tuple(sorted(set(unread))), _once={})
+    repository = replace(repository, unread=_complete_unread(repository, unread), _once={})
     repository.seconds.update(
         parse=parsed_at - started_at,
         render=time.perf_counter() - parsed_at,
         read=time.perf_counter() - started_at,
     )
     return repository
+
+
+def _complete_unread(repository: Repository, unread: list[UnreadFile]) -> tuple[UnreadFile, ...]:
+    """Add type errors or the lack of any input, and keep only renderers that are Flux Kustomizations."""
+    unread = [*unread, *shapes.find_type_errors(repository.manifests)]
+    if not (unread or repository.written or repository.manifests or repository.releases or repository.blocks):
+        reason = "there is nothing to check: no manifests, Helm charts or Terraform files"
+        return (UnreadFile(FileLocation("."), "yaml", reason),)
+    renderers = {"/".join(key) for cluster in repository.clusters for key in cluster.by_key}
+    entries = {entry if entry.renderer in renderers else replace(entry, renderer="") for entry in unread}
+    return tuple(sorted(entries))
 
 
 def _may_be_helm_values(unread: UnreadFile) -> bool:

@@ -44,22 +44,20 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     kinds_with_data = {key[:3] for key, (owned, *_) in before.held.items() if _holds_data(owned.object)}
     for entries in before.held.values():
         for owned in entries:
-            obj = owned.object
-            crd_kind_key = (
-                owned.key.cluster,
-                str(obj.get("spec", "group")),
-                str(obj.get("spec", "names", "kind")),
-            )
-            if not (
-                _holds_data(obj)
-                or (obj.kind == "CustomResourceDefinition" and crd_kind_key in kinds_with_data)
-            ):
+            if not (_holds_data(owned.object) or _defines_one_of(owned, kinds_with_data)):
                 continue
             # Skip an object that a second owner applies both before and after the change.
             if (before.owners(owned.key) & after.owners(owned.key)) - {owned.owner}:
                 continue
             if deletion := pruning.predict_deletion(owned, before, after):
                 yield _build_finding(owned, deletion, after)
+
+
+def _defines_one_of(owned: OwnedObject, kinds: set[tuple[str, str, str]]) -> bool:
+    """Whether an object is the CRD of one of these kinds, each given as (cluster, group, kind)."""
+    crd = owned.object
+    defined = owned.key.cluster, str(crd.get("spec", "group")), str(crd.get("spec", "names", "kind"))
+    return crd.kind == "CustomResourceDefinition" and defined in kinds
 
 
 def _holds_data(obj: RenderedObject) -> bool:
@@ -98,13 +96,10 @@ def _build_finding(owned: OwnedObject, deletion: Deletion, after: Ownership) -> 
     if owned.key.kind in ("CustomResourceDefinition", "Namespace"):
         message += ", with all its objects"
     place, cause = pruned.object.at("metadata", "name"), f"{pruned.key.cluster} {pruned.key}"
-    if owned.key.kind == INFERRED_PVC_KIND and owned.object.get("chart") not in _CHARTS_DELETING_PVCS:
-        return Undetermined(
-            place,
-            str(owned.key),
-            f"cannot determine whether the chart {owned.object.get('chart')} keeps its data: {message}",
-            cause,
-        )
+    chart = owned.object.get("chart")
+    if owned.key.kind == INFERRED_PVC_KIND and chart not in _CHARTS_DELETING_PVCS:
+        why = f"cannot determine whether the chart {chart} keeps its data: {message}"
+        return Undetermined(place, str(owned.key), why, cause)
     protection = _PROTECTION_BY_OWNER_KIND.get(owned.owner.kind if owned.owner else "", "")
     remedy = f"{protection} on it, applied by an earlier commit; or a waiver, if its data may be deleted"
     return Violation(place, str(owned.key), message, remedy, cause=cause)

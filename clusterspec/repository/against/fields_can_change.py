@@ -78,9 +78,8 @@ def check(repo: Repository) -> Iterator[Violation]:
         if earlier is None or other_owners or len(before.held[key]) > 1 or _is_short_lived(earlier.object):
             continue
         obj = owned.object
-        if not (fields := list(_find_changed_fields(earlier.object, obj))) or find_exemption(
-            obj.body, "update"
-        ):
+        fields = list(_find_changed_fields(earlier.object, obj))
+        if not fields or find_exemption(obj.body, "update"):
             continue
         message = f"{', '.join(fields)} cannot be changed"
         if not _is_forced(owned, after):
@@ -104,11 +103,8 @@ def _find_changed_fields(old: RenderedObject, new: RenderedObject) -> Iterator[s
             old_value, new_value
         ):
             yield field
-    old_value, new_value = (
-        _parse_quantity(old.get(*_PVC_SIZE_PATH)),
-        _parse_quantity(new.get(*_PVC_SIZE_PATH)),
-    )
-    if new.kind == "PersistentVolumeClaim" and old_value and new_value and new_value < old_value:
+    old_size, new_size = (_parse_quantity(obj.get(*_PVC_SIZE_PATH)) for obj in (old, new))
+    if new.kind == "PersistentVolumeClaim" and old_size and new_size and new_size < old_size:
         yield ".".join(_PVC_SIZE_PATH)
     if (
         old.get("immutable") is True
@@ -127,13 +123,12 @@ def _is_indeterminate(old_value: object, new_value: object) -> bool:
 def _normalize_value(value: Any) -> Any:
     """Drop the differences that the API server ignores: empty fields, defaults and quantity notation."""
     if isinstance(value, dict):
-        fields = {
-            key: _parse_quantity(inner) or inner
-            if key in ("cpu", "memory", "storage")
-            else _normalize_value(inner)
-            for key, inner in value.items()
-            if (key, str(inner)) not in _IMPLICIT_FIELDS
-        }
+        fields: dict[str, Any] = {}
+        for key, inner in value.items():
+            if key in ("cpu", "memory", "storage"):
+                fields[key] = _parse_quantity(inner) or inner
+            elif (key, str(inner)) not in _IMPLICIT_FIELDS:
+                fields[key] = _normalize_value(inner)
         return {key: inner for key, inner in fields.items() if inner is not None} or None
     if isinstance(value, list):
         return list(map(_normalize_value, value)) or None

@@ -80,7 +80,7 @@ def _prunes(owner: RenderedObject, owned: OwnedObject) -> bool:
     if argo.is_application(owner):
         automated = owner.get("spec", "syncPolicy", "automated", default={})
         is_automatic = automated.get("prune") is True and automated.get("enabled") is not False
-        return is_automatic and _argo_option(owner, owned.object, "Prune") not in ("false", "confirm")
+        return is_automatic and argo_options(owner, owned.object).get("Prune") not in ("false", "confirm")
     return not _helm_keeps(owned.object)
 
 
@@ -89,17 +89,11 @@ def _is_deleted_with_owner(owner: OwnedObject, owned: OwnedObject, before: Owner
     if obj.kind == "ApplicationSet":
         return True
     if argo.is_application(obj):
-        parent = before.first(owner.owner)
-        cascades_from_application_set = (
-            parent is not None
-            and parent.object.kind == "ApplicationSet"
-            and (parent.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True)
+        option = argo_options(obj, owned.object).get("Delete")
+        is_kept = option in ("false", "confirm") or _helm_keeps(owned.object)
+        return (
+            _has_finalizer(owner, before) and not is_kept and owned.object.kind != "CustomResourceDefinition"
         )
-        cascades = cascades_from_application_set or _FINALIZER in str(obj.get("metadata", "finalizers"))
-        is_kept = _argo_option(obj, owned.object, "Delete") in ("false", "confirm") or _helm_keeps(
-            owned.object
-        )
-        return cascades and not is_kept and owned.object.kind != "CustomResourceDefinition"
     if obj.get("spec", "suspend") is True:
         return False
     if flux.is_kustomization(obj):
@@ -109,13 +103,22 @@ def _is_deleted_with_owner(owner: OwnedObject, owned: OwnedObject, before: Owner
     return not _helm_keeps(owned.object)
 
 
+def _has_finalizer(application: OwnedObject, before: Ownership) -> bool:
+    """Whether deleting an Application cascades. By default, an ApplicationSet adds the finalizer."""
+    if _FINALIZER in str(application.object.get("metadata", "finalizers")):
+        return True
+    parent = before.first(application.owner)
+    if parent is None or parent.object.kind != "ApplicationSet":
+        return False
+    return parent.object.get("spec", "syncPolicy", "preserveResourcesOnDeletion") is not True
+
+
 def _helm_keeps(obj: RenderedObject) -> bool:
     """Whether Helm keeps an object on uninstall: by resource policy, as a hook, or as part of ``crds/``."""
     annotations = obj.get("metadata", "annotations", default={})
     is_kept = annotations.get("helm.sh/resource-policy") == "keep" or "helm.sh/hook" in annotations
-    return is_kept or bool(
-        obj.template and "/crds/" in f"/{obj.file}" and "/templates/" not in f"/{obj.file}"
-    )
+    is_in_crds_folder = "/crds/" in f"/{obj.file}" and "/templates/" not in f"/{obj.file}"
+    return is_kept or (bool(obj.template) and is_in_crds_folder)
 
 
 def argo_options(application: RenderedObject, obj: RenderedObject) -> dict[str, str]:
@@ -125,7 +128,3 @@ def argo_options(application: RenderedObject, obj: RenderedObject) -> dict[str, 
     ).split(",")
     options = (*get(application.body, "spec", "syncPolicy", "syncOptions", default=[]), *object_options)
     return {name: value for name, _, value in (str(option).strip().partition("=") for option in options)}
-
-
-def _argo_option(application: RenderedObject, obj: RenderedObject, name: str) -> str:
-    return argo_options(application, obj).get(name, "")

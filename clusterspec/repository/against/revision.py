@@ -6,6 +6,7 @@ import os
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 from clusterspec.repository.reading import history, limits
 from clusterspec.repository.reading.paths import is_outside_root
@@ -34,6 +35,14 @@ class Revision:
         if self.is_fork:
             return f"{short}, the merge base with {self.given}"
         return short if self.commit.startswith(self.given) else f"{self.given} ({short})"
+
+
+class _TreeEntry(NamedTuple):
+    mode: str
+    kind: str
+    object_id: str
+    size: str  # in bytes; not a number if a partial clone lacks the blob
+    name: str
 
 
 def find(root: Path, given: str) -> Revision:
@@ -65,34 +74,31 @@ def write(root: Path, revision: Revision, folder: Path) -> list[str]:
     listing = _run_git(root, "ls-tree", "-r", "-l", "-z", revision.commit)
     if listing is None:
         raise NoRevision(f"Git cannot list the files of {revision}")
-    entries = [
-        (*metadata.split(), name)
-        for metadata, _, name in (line.partition("\t") for line in os.fsdecode(listing).split("\0") if line)
-        if not is_outside_root(name) and {"..", ".git"}.isdisjoint(name.split("/"))
-    ]
-    if any(kind == "blob" and not size.isdecimal() for _, kind, _, size, _ in entries):
+    entries: list[_TreeEntry] = []
+    for line in filter(None, os.fsdecode(listing).split("\0")):
+        metadata, _, name = line.partition("\t")
+        if not is_outside_root(name) and {"..", ".git"}.isdisjoint(name.split("/")):
+            entries.append(_TreeEntry._make([*metadata.split(), name]))
+    blobs = [entry for entry in entries if entry.kind == "blob"]
+    if not all(blob.size.isdecimal() for blob in blobs):
         raise NoRevision(f"this clone lacks files of {revision}; fetch that commit without --filter")
-    blob_ids = [
-        blob
-        for _, kind, blob, size, _ in entries
-        if kind == "blob" and int(size) <= limits.MAX_MANIFEST_BYTES
-    ]
+    blob_ids = [blob.object_id for blob in blobs if int(blob.size) <= limits.MAX_MANIFEST_BYTES]
     contents = _read_blobs(root, revision, blob_ids)
     folder.mkdir()
     # Links come last, so that nothing is written through one.
-    for mode, kind, blob, size, name in sorted(entries, key=lambda entry: entry[0] == _SYMLINK_MODE):
-        path = folder / name
+    for entry in sorted(entries, key=lambda entry: entry.mode == _SYMLINK_MODE):
+        path = folder / entry.name
         if not path.parent.resolve().is_relative_to(folder.resolve()):
             continue
         path.parent.mkdir(parents=True, exist_ok=True)
-        if kind != "blob":
+        if entry.kind != "blob":
             path.mkdir()
-        elif mode == _SYMLINK_MODE:
-            path.symlink_to(os.fsdecode(contents[blob]))
+        elif entry.mode == _SYMLINK_MODE:
+            path.symlink_to(os.fsdecode(contents[entry.object_id]))
         else:
-            path.write_bytes(contents.get(blob, b""))
-            os.truncate(path, int(size))  # An oversized file is rejected by its size alone.
-    return [entry[-1] for entry in entries]
+            path.write_bytes(contents.get(entry.object_id, b""))
+            os.truncate(path, int(entry.size))  # An oversized file is rejected by its size alone.
+    return [entry.name for entry in entries]
 
 
 def _read_blobs(root: Path, revision: Revision, blobs: list[str]) -> dict[str, bytes]:

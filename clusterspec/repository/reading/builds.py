@@ -61,14 +61,11 @@ class KustomizationBuilder:
         path = get_source_path(kustomization.object)
         if delivery is not None and delivery.copies is not None and path in delivery.folders:
             return self._start_in_artifact(kustomization, delivery, path)
-        checkout_delivery = (
-            delivery if delivery and delivery.copies is None else ArtifactContent(self._rendering.files)
-        )
-        # A root without a sourceRef may have been inferred, so the content of its artifact is not certain.
-        checkout_delivery = (
-            checkout_delivery if kustomization.source else replace(checkout_delivery, sure=False)
-        )
-        return self._start_in_checkout(kustomization, checkout_delivery, is_root=True)
+        if delivery is None or delivery.copies is not None:
+            delivery = ArtifactContent(self._rendering.files)
+        if not kustomization.source:  # the root may have been inferred, so its artifact is not certain
+            delivery = replace(delivery, sure=False)
+        return self._start_in_checkout(kustomization, delivery, is_root=True)
 
     def start_build(self, obj: RenderedObject) -> tuple[FluxKustomization, Build | None]:
         """Resolve a Kustomization's folder in the repository and start rendering it."""
@@ -77,32 +74,25 @@ class KustomizationBuilder:
         delivery = self._deliveries.resolve_source(reference, obj)
         unresolved = flux.parse_kustomization(obj, None, rooted=True)
         if "${" in path:
-            self._record_unread(
-                unresolved,
-                "path",
-                f"its path {obj.get('spec', 'path')} contains a variable that is only set in the cluster",
-            )
+            reason = f"its path {obj.get('spec', 'path')} contains a variable that is only set in the cluster"
+            self._record_unread(unresolved, "path", reason)
         elif delivery is None:
             self._record_external(
                 unresolved, f"no ArtifactGenerator in the repository produces its source {source}"
             )
         elif delivery.copies is None:  # the files keep their repository paths
-            kustomization = flux.parse_kustomization(
-                obj, self._rendering.files.real(join_path(self._prefix, path)), rooted=True
+            kustomization = replace(
+                unresolved, path=self._rendering.files.real(join_path(self._prefix, path))
             )
             return kustomization, self._start_in_checkout(kustomization, delivery)
         elif path in delivery.folders:  # the artifact has a layout of its own
-            kustomization = flux.parse_kustomization(
-                obj, _find_original_folder(delivery.copies, path), rooted=True
-            )
+            kustomization = replace(unresolved, path=_find_original_folder(delivery.copies, path))
             return kustomization, self._start_in_artifact(kustomization, delivery, path)
         elif delivery.is_open(path):  # the path may come from outside the repository
             self._record_external(unresolved, f"its source {source} is another repository")
         else:
-            unread = self._record_unread(
-                unresolved, "path", f"its source {source} does not deliver the path {path or '.'}"
-            )
-            self._record_undelivered(unresolved, delivery, unread)
+            reason = f"its source {source} does not deliver the path {path or '.'}"
+            self._record_undelivered(unresolved, delivery, self._record_unread(unresolved, "path", reason))
         return unresolved, None
 
     def wait_for_build(self, kustomization: FluxKustomization, build: Build) -> str | None:
@@ -122,30 +112,20 @@ class KustomizationBuilder:
     ) -> Build | None:
         path, index, ignored = kustomization.path or "", self._rendering.known, delivery.ignored
         if path not in index.files.folders:
-            problem = (
-                "lies outside of the repository"
-                if is_outside_root(path)
-                else "is not a folder in the repository"
-            )
+            problem = "is not a folder in the repository"
+            if is_outside_root(path):
+                problem = "lies outside of the repository"
+            reason = f"the path {path} of {kustomization} {problem}"
             # The missing folder might define objects that others need, unless it is a separate cluster.
-            self._record_unread(
-                kustomization,
-                "path",
-                f"the path {path} of {kustomization} {problem}",
-                "" if is_root else None,
-            )
+            self._record_unread(kustomization, "path", reason, "" if is_root else None)
             return None
         if path and ignored and ignored(f"{path}/") and delivery.lacks(path):
             reason = f"the path {path} of {kustomization} has no manifests in the source artifact"
             message = (
                 f"its source does not deliver the path {path}: see sparseCheckout, ignore and .sourceignore"
             )
-            self._record_undelivered(
-                kustomization,
-                delivery,
-                self._record_unread(kustomization, "path", reason, index.text(index.reach(path))),
-                message,
-            )
+            unread = self._record_unread(kustomization, "path", reason, index.text(index.reach(path)))
+            self._record_undelivered(kustomization, delivery, unread, message)
             return None
         return self._start_render(kustomization, delivery, self._rendering.renderer, path, path)
 
@@ -167,11 +147,8 @@ class KustomizationBuilder:
         build = self._start_render(kustomization, delivery, renderer, join_path(staging_folder, path), path)
         for name in sorted(delivery.merged):
             if build is not None and join_path(staging_folder, name) in build.reach.files:
-                self._record_unread(
-                    kustomization,
-                    "sourceRef",
-                    f"{name} is checked without the content that its artifact merges into it",
-                )
+                reason = f"{name} is checked without the content that its artifact merges into it"
+                self._record_unread(kustomization, "sourceRef", reason)
         return build
 
     def _start_render(
@@ -185,29 +162,15 @@ class KustomizationBuilder:
         """Start a render. ``folder`` is the location of the source's ``path`` in the staged copy."""
         index, ignored, spec = renderer.known, delivery.ignored, kustomization.object.get("spec", default={})
         if folder not in index.names and next(index.made_up(folder, ignored), None) is None:
-            self._record_unread(
-                kustomization,
-                "path",
-                f"the path {path or '.'} of {kustomization} has no manifests in the source artifact",
-                "",
-            )
+            reason = f"the path {path or '.'} of {kustomization} has no manifests in the source artifact"
+            self._record_unread(kustomization, "path", reason, "")
             return None
         if spec.get("ignoreMissingComponents") is True:
             components = get(spec, "components", default=[])
-            spec = {
-                **spec,
-                "components": [
-                    component
-                    for component in components
-                    if not delivery.lacks(join_path(path, str(component)))
-                ],
-            }
-        return Build(
-            delivery,
-            index,
-            renderer.reach(folder, spec, ignored),
-            renderer.start_render(folder, spec, ignored),
-        )
+            present = [entry for entry in components if not delivery.lacks(join_path(path, str(entry)))]
+            spec = {**spec, "components": present}
+        inputs = renderer.reach(folder, spec, ignored)
+        return Build(delivery, index, inputs, renderer.start_render(folder, spec, ignored))
 
     def _record_unread(
         self, kustomization: FluxKustomization, field: str, reason: str, text: str | None = None
@@ -251,16 +214,9 @@ class KustomizationBuilder:
 def _find_original_folder(copies: Mapping[str, str], path: str) -> str:
     """Return the repository folder from which an artifact path gets its kustomization, or else its first file."""
     files_in_path = (name for name in copies if is_within(name, path))
-    name = min(
-        files_in_path,
-        key=lambda name: (
-            name not in [join_path(path, filename) for filename in KUSTOMIZATION_FILE_NAMES],
-            name,
-        ),
-    )
-    rest = name[len(path) :].lstrip("/")
-    return (
-        join_path("", copies[name].removesuffix(rest))
-        if f"/{copies[name]}".endswith(f"/{rest}")
-        else folder_of(copies[name])
-    )
+    kustomization_files = [join_path(path, filename) for filename in KUSTOMIZATION_FILE_NAMES]
+    name = min(files_in_path, key=lambda name: (name not in kustomization_files, name))
+    original, relative_name = copies[name], name[len(path) :].lstrip("/")
+    if f"/{original}".endswith(f"/{relative_name}"):
+        return join_path("", original.removesuffix(relative_name))
+    return folder_of(original)

@@ -10,7 +10,7 @@ from __future__ import annotations
 import base64
 import binascii
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -67,31 +67,23 @@ class ClusterBuilder:
         pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
         unstarted: list[RenderedObject] = []  # Kustomizations whose source may appear in a later render
         while pending_builds:
-            # Flux retries a Kustomization until its variables and source exist, so prefer one whose variables exist.
-            index = next(
-                (
-                    index
-                    for index, (kustomization, _) in enumerate(pending_builds)
-                    if _has_variables(kustomization, variable_sources)
-                ),
-                0,
-            )
-            current, build = pending_builds.pop(index)
+            current, build = pending_builds.pop(_choose_next_build(pending_builds, variable_sources))
             rendered = self._collect_objects(current, build, builds, variable_sources) if build else ()
             objects += rendered
             variable_sources |= _index_settings(rendered)
             deliveries.learn(rendered)
             for kustomization in filter(flux.is_kustomization, rendered):
-                key = (
-                    kustomization.namespace or current.target_namespace or current.key[0],
-                    kustomization.name,
-                )
-                if key not in discovered:
-                    unstarted.append(replace(kustomization, namespace=key[0]))
-                    discovered[key] = flux.parse_kustomization(unstarted[-1], None, rooted=True)
+                namespace = kustomization.namespace or current.target_namespace or current.object.namespace
+                if (namespace, kustomization.name) not in discovered:
+                    manifest = replace(kustomization, namespace=namespace)
+                    unstarted.append(manifest)
+                    discovered[namespace, manifest.name] = flux.parse_kustomization(
+                        manifest, None, rooted=True
+                    )
             ready = [kustomization for kustomization in unstarted if not deliveries.is_awaited(kustomization)]
-            # When no render is left that could produce their sources, start the waiting Kustomizations anyway.
-            for kustomization in ready if ready or pending_builds else list(unstarted):
+            if not ready and not pending_builds:  # no render is left that could produce their sources
+                ready = list(unstarted)
+            for kustomization in ready:
                 unstarted.remove(kustomization)
                 child, build = builds.start_build(kustomization)
                 discovered[child.key] = child
@@ -156,13 +148,9 @@ class ClusterBuilder:
             return text
         if variables.unset:
             place = kustomization.object.at("spec", "postBuild")
-            keys = (
-                _get_variable_source_key(kustomization, source)
-                for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
-            )
             unread = tuple(
                 Reference(*key, place)
-                for key in keys
+                for key, _ in _list_variable_sources(kustomization)
                 if not (key in variable_sources or self._find_unique_manifest(*key))
             )
             defined = frozenset({*variables.known, *variables.hidden})
@@ -173,12 +161,10 @@ class ClusterBuilder:
     def _resolve_variables(self, kustomization: FluxKustomization, variable_sources: Settings) -> Variables:
         values: dict[str, str | None] = {}
         complete = True
-        for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom")):
-            source_object = variable_sources.get(
-                _get_variable_source_key(kustomization, source)
-            ) or self._find_unique_manifest(*_get_variable_source_key(kustomization, source))
-            if source_object is None:  # it may exist only in the cluster, unless it is an optional ConfigMap
-                complete &= source.get("optional") is True and source.get("kind") == "ConfigMap"
+        for key, is_optional_config_map in _list_variable_sources(kustomization):
+            source_object = variable_sources.get(key) or self._find_unique_manifest(*key)
+            if source_object is None:  # it may exist only in the cluster
+                complete &= is_optional_config_map
             else:
                 values |= decode_data(source_object)
         inline_values = kustomization.object.get("spec", "postBuild", "substitute", default={})
@@ -199,15 +185,19 @@ class ClusterBuilder:
         return matches[0] if len(matches) == 1 else None
 
 
-def _get_variable_source_key(
-    kustomization: FluxKustomization, source: Mapping[str, Any]
-) -> tuple[str, str, str]:
-    return str(source.get("kind")), kustomization.object.namespace, str(source.get("name"))
+def _list_variable_sources(kustomization: FluxKustomization) -> Iterator[tuple[tuple[str, str, str], bool]]:
+    """Yield the `Settings` key of each ``substituteFrom`` entry, and whether it is an optional ConfigMap."""
+    for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom")):
+        key = str(source.get("kind")), kustomization.object.namespace, str(source.get("name"))
+        yield key, source.get("optional") is True and source.get("kind") == "ConfigMap"
 
 
-def _has_variables(kustomization: FluxKustomization, variable_sources: Settings) -> bool:
-    sources = iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
-    return all(_get_variable_source_key(kustomization, source) in variable_sources for source in sources)
+def _choose_next_build(pending: list[tuple[FluxKustomization, Build | None]], available: Settings) -> int:
+    """Prefer a Kustomization whose variables exist: Flux retries the others until theirs do."""
+    for index, (kustomization, _) in enumerate(pending):
+        if all(key in available for key, _ in _list_variable_sources(kustomization)):
+            return index
+    return 0
 
 
 def _index_settings(objects: Iterable[RenderedObject]) -> Settings:
@@ -222,8 +212,10 @@ def decode_data(obj: RenderedObject) -> dict[str, str | None]:
     for part in ("data", "stringData"):
         for key, value in obj.get(part, default={}).items():
             text = _to_text(value)
-            encoded = obj.kind == "Secret" and part == "data"
-            values[key] = None if text.startswith(SOPS_PREFIX) else _decode_base64(text) if encoded else text
+            if text.startswith(SOPS_PREFIX):
+                values[key] = None
+            else:
+                values[key] = _decode_base64(text) if (obj.kind, part) == ("Secret", "data") else text
     return values
 
 
@@ -235,4 +227,6 @@ def _decode_base64(text: str) -> str | None:
 
 
 def _to_text(value: Any) -> str:
-    return str(value).lower() if isinstance(value, bool) else "" if value is None else str(value)
+    if isinstance(value, bool):
+        return str(value).lower()
+    return "" if value is None else str(value)

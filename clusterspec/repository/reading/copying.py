@@ -33,42 +33,45 @@ def plan_copy(
     ``excluded`` are the operation's ``from`` (without the source alias), ``to`` and ``exclude``.
     """
     base_path, target = literal_prefix(pattern), join_path("", to)
-    if not _GLOB.search(pattern):
-        if base_path in names:
-            is_folder = (
-                not target or to.endswith("/") or any(name.startswith(f"{target}/") for name in present)
-            )
-            path = join_path(target, file_name_of(base_path)) if is_folder else target
-            return {} if _is_excluded(base_path, "", excluded) else {path: base_path}
-        files_in_folder = [name for name in names if is_within(name, base_path)]
-        depth = len(base_path.split("/")) + 1 if base_path else 1
-        included_files = (
-            name
-            for name in files_in_folder
-            if not _is_excluded_with_parents(name, depth, base_path, excluded)
-        )
-        return (
-            {
-                join_path(join_path(target, file_name_of(base_path)), _relative(name, base_path)): name
-                for name in included_files
-            }
-            if files_in_folder
-            else None
-        )
-    # As in Go's fs.Glob, ** is one path segment. A folder that matches is copied whole.
-    segments = pattern.split("/")
-    stripped_prefix = pattern.removesuffix("/**") if pattern == f"{base_path}/**" else ""
+    if _GLOB.search(pattern):
+        return _plan_glob_copy(names, pattern, target, excluded) or None
+    if base_path not in names:
+        return _plan_folder_copy(names, base_path, target, excluded)
+    is_into_folder = not target or to.endswith("/") or any(name.startswith(f"{target}/") for name in present)
+    path = join_path(target, file_name_of(base_path)) if is_into_folder else target
+    return {} if _is_excluded(base_path, "", excluded) else {path: base_path}
+
+
+def _plan_folder_copy(
+    names: Collection[str], folder: str, target: str, excluded: Sequence[str]
+) -> dict[str, str] | None:
+    files = [name for name in names if is_within(name, folder)]
+    if not files:
+        return None
+    depth = len(folder.split("/")) + 1 if folder else 1
+    included = (name for name in files if not _is_excluded_with_parents(name, depth, folder, excluded))
+    destination = join_path(target, file_name_of(folder))
+    return {join_path(destination, _relative(name, folder)): name for name in included}
+
+
+def _plan_glob_copy(
+    names: Collection[str], pattern: str, target: str, excluded: Sequence[str]
+) -> dict[str, str]:
+    """As in Go's fs.Glob, ** is one path segment. A folder that matches is copied whole."""
+    base_path, segments = literal_prefix(pattern), pattern.split("/")
+    stripped_prefix = base_path if pattern == f"{base_path}/**" else ""
     return {
         join_path(target, _relative(name, stripped_prefix)): name
         for name in names
         if is_within(name, base_path) and _begins_with(name.split("/"), segments)
         if not _is_excluded_with_parents(name, len(segments), base_path, excluded)
-    } or None
+    }
 
 
 def match_path_pattern(pattern: str, folders: Iterable[str]) -> Iterator[dict[str, str]]:
     """The values of the placeholders of a ``pathPattern``, for each folder that it matches."""
-    texts, names = (parts := _CAPTURE.split(pattern.strip("/")))[::2], parts[1::2]
+    parts = _CAPTURE.split(pattern.strip("/"))
+    texts, names = parts[::2], parts[1::2]
     regex = re.compile("([^/]+)".join(re.escape(text).replace(r"\*", "[^/]*") for text in texts))
     for folder in sorted(folders):
         if match := regex.fullmatch(folder):
@@ -123,14 +126,9 @@ def _matches(pattern: str, path: str) -> bool:
     """Whether a path matches an exclude pattern, in which ``**`` matches any number of segments."""
     segments, matched_lengths = path.split("/"), {0}
     for part in pattern.split("/"):
-        if part == "**":
-            matched_lengths = (
-                set(range(min(matched_lengths), len(segments) + 1)) if matched_lengths else matched_lengths
-            )
-        else:
-            matched_lengths = {
-                end + 1
-                for end in matched_lengths
-                if end < len(segments) and _matches_segment(segments[end], part)
-            }
+        if part != "**":
+            remaining = (end for end in matched_lengths if end < len(segments))
+            matched_lengths = {end + 1 for end in remaining if _matches_segment(segments[end], part)}
+        elif matched_lengths:
+            matched_lengths = set(range(min(matched_lengths), len(segments) + 1))
     return len(segments) in matched_lengths

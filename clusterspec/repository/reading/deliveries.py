@@ -141,16 +141,10 @@ class ArtifactResolver:
 
     def resolve_source(self, reference: Any, by: RenderedObject) -> ArtifactContent | None:
         """Resolve a ``sourceRef`` to its content. Return None for an artifact that no generator creates."""
-        kind, name = (
-            str(get(reference, "kind", default=GIT_KIND)),
-            str(get(reference, "name", default=FLUX_SYSTEM)),
-        )
+        kind = str(get(reference, "kind", default=GIT_KIND))
+        name = str(get(reference, "name", default=FLUX_SYSTEM))
         if kind == ARTIFACT_KIND:
-            for generators in (self._rendered, self._written):
-                producers = [obj for obj in generators if name in self._artifacts_of(obj)]
-                if producer := find_nearest_source(producers, reference, by):
-                    return self._get_artifact(self._artifacts_of(producer)[name])
-            return None
+            return self._resolve_artifact(name, reference, by)
         rendered = [obj for obj in self._rendered if (obj.kind, obj.name) == (kind, name)]
         namespace = get(reference, "namespace") or by.namespace
         source = self._sources.find_source({"kind": kind, "name": name, "namespace": namespace}, by)
@@ -167,23 +161,26 @@ class ArtifactResolver:
                 if kind == GIT_KIND
                 else self._build_pushed_source(source, kind)
             )
-        # A source that this cluster has not rendered may belong to another one, so cache an uncertain copy of it.
-        is_of_cluster = source is None or source in rendered or source.file == by.file
-        if not is_of_cluster and (key, "written") not in self._cache:
-            self._cache[key, "written"] = replace(self._cache[key], sure=False, defects=())
-        return self._cache[key if is_of_cluster else (key, "written")]
+        if source is None or source in rendered or source.file == by.file:
+            return self._cache[key]
+        # A source that this cluster has not rendered may belong to another one, so its content is uncertain.
+        return self._cache.setdefault((key, "written"), replace(self._cache[key], sure=False, defects=()))
+
+    def _resolve_artifact(self, name: str, reference: Any, by: RenderedObject) -> ArtifactContent | None:
+        for generators in (self._rendered, self._written):
+            producers = [obj for obj in generators if name in self._artifacts_of(obj)]
+            if producer := find_nearest_source(producers, reference, by):
+                return self._get_artifact(self._artifacts_of(producer)[name])
+        return None
 
     def defects(self) -> Iterator[MissingSourcePath]:
         """Yield the errors that prevent rendered sources from being built, including unused sources."""
         for obj in self._rendered:
-            deliveries = (
-                [self.resolve_source({"kind": GIT_KIND, "name": obj.name}, obj)]
-                if obj.kind == GIT_KIND
-                else map(self._get_artifact, self._artifacts_of(obj).values())
-            )
-            yield from (
-                defect for delivery in deliveries if delivery is not None for defect in delivery.defects
-            )
+            if obj.kind != GIT_KIND:
+                for artifact in self._artifacts_of(obj).values():
+                    yield from self._get_artifact(artifact).defects
+            elif content := self.resolve_source({"kind": GIT_KIND, "name": obj.name}, obj):
+                yield from content.defects
 
     def _load_ignore_rules(self, source: RenderedObject | None) -> IgnorePredicate:
         ignore_text = str(source.get("spec", "ignore", default="")) if source else ""
@@ -211,28 +208,29 @@ class ArtifactResolver:
         if any("${" in path for path in sparse):  # a postBuild variable
             delivery = replace(delivery, sure=False)
         elif sparse:
-            unfiltered = replace(delivery, ignored=None)
-            defects = tuple(
-                MissingSourcePath(
-                    source.at("spec", "sparseCheckout", index),
-                    str(source),
-                    f"its sparseCheckout lists {folder}, which is not in the repository, so it produces "
-                    "no artifact",
-                )
-                for index, folder in enumerate(sparse)
-                if unfiltered.lacks(join_path("", folder))
-            )
-            # A .sourceignore that is not checked out has no effect.
-            checked_out = CheckoutFiles(
-                self._files.root, tuple(name for name in self._files.names if name.startswith(sparse))
-            )
-            rules = sourceignore.build_ignore_filter(
-                checked_out, str(source.get("spec", "ignore", default=""))
-            )
-            delivery = replace(
-                delivery, ignored=lambda name: not name.startswith(sparse) or rules(name), defects=defects
-            )
+            delivery = self._with_sparse_checkout(delivery, source, sparse)
         return self._with_includes(delivery, source) if source.get("spec", "include") else delivery
+
+    def _with_sparse_checkout(
+        self, delivery: ArtifactContent, source: RenderedObject, folders: tuple[str, ...]
+    ) -> ArtifactContent:
+        unfiltered = replace(delivery, ignored=None)
+        defects = tuple(
+            MissingSourcePath(
+                source.at("spec", "sparseCheckout", index),
+                str(source),
+                f"its sparseCheckout lists {folder}, which is not in the repository, so it produces no artifact",
+            )
+            for index, folder in enumerate(folders)
+            if unfiltered.lacks(join_path("", folder))
+        )
+        # A .sourceignore that is not checked out has no effect.
+        names = tuple(name for name in self._files.names if name.startswith(folders))
+        ignore_text = str(source.get("spec", "ignore", default=""))
+        is_ignored = sourceignore.build_ignore_filter(CheckoutFiles(self._files.root, names), ignore_text)
+        return replace(
+            delivery, ignored=lambda name: not name.startswith(folders) or is_ignored(name), defects=defects
+        )
 
     def _tracks_root_branch(self, source: RenderedObject) -> bool:
         """Whether a source tracks the root's branch. A tag or another branch may have different files."""
@@ -241,12 +239,10 @@ class ArtifactResolver:
         return branch is not None and (source.name == FLUX_SYSTEM or branch in root_branches)
 
     def _with_includes(self, base_delivery: ArtifactContent, source: RenderedObject) -> ArtifactContent:
-        copies, external_folders, defects, is_certain = (
-            dict(base_delivery.files),
-            list(base_delivery.open),
-            list(base_delivery.defects),
-            base_delivery.sure,
-        )
+        copies = dict(base_delivery.files)
+        external_folders = list(base_delivery.open)
+        defects = list(base_delivery.defects)
+        is_certain = base_delivery.sure
         for index, include in enumerate(iter_mappings(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
             included = self.resolve_source({"kind": GIT_KIND, "name": name}, source) or self._external
@@ -285,19 +281,14 @@ class ArtifactResolver:
     def _resolve_alias(self, generator: RenderedObject, alias: str) -> ArtifactContent:
         """Return the content of the source that "@alias" refers to."""
         for reference in iter_mappings(generator.get("spec", "sources")):
-            if f"@{reference.get('alias')}" == alias:
-                delivery = self.resolve_source(reference, generator) or self._external
-                if self._prefix and delivery.copies is None:
-                    files_in_prefix = {
-                        path: file for path, file in delivery.files.items() if is_within(path, self._prefix)
-                    }
-                    return replace(
-                        delivery,
-                        copies={
-                            path[len(self._prefix) + 1 :]: files_in_prefix[path] for path in files_in_prefix
-                        },
-                    )
+            if f"@{reference.get('alias')}" != alias:
+                continue
+            delivery = self.resolve_source(reference, generator) or self._external
+            if not self._prefix or delivery.copies is not None:
                 return delivery
+            paths = (path for path in delivery.files if is_within(path, self._prefix))
+            copies = {path[len(self._prefix) + 1 :]: delivery.files[path] for path in paths}
+            return replace(delivery, copies=copies)
         return ArtifactContent(self._files, copies={})
 
     def _get_artifact(self, artifact: _Artifact) -> ArtifactContent:

@@ -34,6 +34,7 @@ _VALUES_DEPENDENT_ERROR = re.compile(r"YAML parse error|execution error|executin
 _NEEDS_CLUSTER = re.compile(r"\blookup\s|\.Capabilities\b")
 _UNRESOLVED_VALUE = re.compile(r"\$\{|\{\{|ENC\[")
 _UNSUPPORTED_ARGO_INPUTS = re.compile(r"'(?:fileParameters|plugin|templatePatch)':")
+_MANIFEST_FOLDER = re.compile(r"(^|/)(templates|crds|charts)/")
 _SKIP_SCHEMA_FLAG = "--skip-schema-validation"
 _MAX_NAME_LENGTH = 53
 _MAX_NESTING = 5
@@ -82,10 +83,8 @@ class ChartRenderer:
         def render() -> RenderOutput:
             if release.object.get("spec", "postRenderers"):
                 return RenderOutput(error="its postRenderers are not applied here")
-            if not any(
-                re.search(r"(^|/)(templates|crds|charts)/", file[len(chart.folder) :])
-                for file in self._list_files(chart)
-            ) and not self._find_subcharts(chart):
+            names = (file[len(chart.folder) :] for file in self._list_files(chart))
+            if not any(map(_MANIFEST_FOLDER.search, names)) and not self._find_subcharts(chart):
                 return RenderOutput()
             try:
                 self._stage(chart, work_dir / "chart", 0)
@@ -125,17 +124,10 @@ class ChartRenderer:
         destination.mkdir(parents=True)
         for name in self._list_files(chart):
             relative_path = name[len(chart.folder) :].lstrip("/")
-            if (
-                relative_path.startswith("charts/")
-                and relative_path.count("/") == 1
-                and relative_path.endswith(".tgz")
-            ):
+            is_subchart = relative_path.startswith("charts/")
+            if is_subchart and relative_path.count("/") == 1 and relative_path.endswith(".tgz"):
                 available.add(re.sub(r"-v?\d+\.\d+.*", "", file_name_of(relative_path)))
-            elif (
-                relative_path in _UNSTAGED_FILES
-                or relative_path.startswith("charts/")
-                or self._files.real(name) not in self._files
-            ):
+            elif is_subchart or relative_path in _UNSTAGED_FILES or self._files.real(name) not in self._files:
                 continue
             if self._files.size(name) > limits.MAX_MANIFEST_BYTES:
                 raise limits.LimitExceeded(
@@ -175,29 +167,23 @@ class ChartRenderer:
                     obj, namespace=namespace, generated_in=file, renderer=str(release), template=text
                 )
                 objects.append(self._rendering.scopes.normalize_namespace(obj))
-        names = self._list_files(chart)
-        self._rendering.used |= dict.fromkeys(names, "chart")
+        self._rendering.used |= dict.fromkeys(self._list_files(chart), "chart")
         if not error:
             return tuple(objects)
-        text = "\n".join(
-            self._files.read_lossy(name) or "" for name in names if not name.endswith((".md", ".tgz"))
-        )
-        reason = f"the chart {chart.folder or '.'} is not rendered: {strip_quoted_content(' '.join(error.split()))}"
-        self._rendering.record_unread(
-            UnreadFile(
-                FileLocation(chart.document.file),
-                "rendered",
-                reason,
-                text,
-                cause=error,
-                renderer=release.object.renderer,
-                broken=bool(_SYNTAX_ERROR.search(error))
-                or (
-                    bool(_VALUES_DEPENDENT_ERROR.search(error)) and self._has_all_inputs(release, chart, text)
-                ),
-            )
-        )
+        self._record_failure(release, chart, error)
         return None
+
+    def _record_failure(self, release: HelmRelease, chart: Chart, error: str) -> None:
+        names = (name for name in self._list_files(chart) if not name.endswith((".md", ".tgz")))
+        text = "\n".join(self._files.read_lossy(name) or "" for name in names)
+        reason = f"the chart {chart.folder or '.'} is not rendered: {strip_quoted_content(' '.join(error.split()))}"
+        is_broken = bool(_SYNTAX_ERROR.search(error))
+        if not is_broken and _VALUES_DEPENDENT_ERROR.search(error):
+            is_broken = self._has_all_inputs(release, chart, text)
+        place, renderer = FileLocation(chart.document.file), release.object.renderer
+        self._rendering.record_unread(
+            UnreadFile(place, "rendered", reason, text, cause=error, renderer=renderer, broken=is_broken)
+        )
 
     def _has_all_inputs(self, release: HelmRelease, chart: Chart, text: str) -> bool:
         """Whether this render matches a controller's: it has all values and dependencies, and needs no cluster."""

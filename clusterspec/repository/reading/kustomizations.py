@@ -173,11 +173,10 @@ class KustomizationIndex:
         """Yield the resources of the kustomization that Flux generates for a folder that has none."""
         seen: set[str] = set()
         for name in (*self.files.entries, *self.files.refused):
-            if not is_within(name, folder) or not (
-                name.endswith((".yaml", ".yml")) or file_name_of(name) in KUSTOMIZATION_FILE_NAMES
-            ):
+            if not is_within(name, folder):
                 continue
-            if ignored is not None and ignored(name):
+            is_manifest = name.endswith((".yaml", ".yml")) or file_name_of(name) in KUSTOMIZATION_FILE_NAMES
+            if not is_manifest or (ignored is not None and ignored(name)):
                 continue
             enclosing = [
                 parent for parent in walk_parents(name) if len(parent) > len(folder) and parent in self.names
@@ -200,21 +199,19 @@ class KustomizationIndex:
     def _collect_inputs(
         self, folder: str, extra_folders: tuple[str, ...], ignored: IgnorePredicate | None
     ) -> RenderInputs:
-        first = [folder] if folder in self.names else self.made_up(folder, ignored)
-        pending_entries = [
-            Entry(resource, RESOURCE_ENTRY, FileLocation(folder or "."))
-            for resource in (*first, *extra_folders)
-        ][::-1]
+        roots = [folder] if folder in self.names else self.made_up(folder, ignored)
+        place = FileLocation(folder or ".")
+        stack = [Entry(path, RESOURCE_ENTRY, place) for path in reversed((*roots, *extra_folders))]
         inputs = RenderInputs()
-        while pending_entries:
-            entry = pending_entries.pop()
+        while stack:
+            entry = stack.pop()
             path = self.files.real(entry.path)
             if entry.role == RESOURCE_ENTRY and path in self.names:
                 if path in inputs.folders:
                     continue
                 inputs.folders.add(path)
                 parsed = self.own.get(path, ParsedKustomization())
-                pending_entries += reversed(parsed.entries)
+                stack += reversed(parsed.entries)
                 inputs.unread += parsed.unread
                 entry = Entry(self.names[path], PATCH_ENTRY, entry.place)
                 path = self.files.real(entry.path)
@@ -324,13 +321,13 @@ class KustomizationIndex:
         dropped = self.own[folder].dropped
         body = self.documents[folder].body
         has_patches = "patches" in body or "patchesStrategicMerge" in body
-        partial = has_patches and bool(self.reach(folder).unread)
-        if not dropped and not partial:
+        may_lack_patch_targets = has_patches and bool(self.reach(folder).unread)
+        if not dropped and not may_lack_patch_targets:
             return None
         sanitized: dict[str, Any] = to_builtin_types(body)
         for *parent_path, last in reversed(dropped):
             del get(sanitized, *parent_path)[last]
-        if partial:
+        if may_lack_patch_targets:
             self._add_patch_targets(folder, sanitized)
         # Kustomize rejects an empty kustomization.
         return {"buildMetadata": ["originAnnotations"], **sanitized}
@@ -348,11 +345,8 @@ class KustomizationIndex:
                 targeted.append(patch)
                 continue
             patch_documents = self.by_file.get(self.files.real(join_path(folder, text_or_path)))
-            for body in (
-                [document.body for document in patch_documents]
-                if patch_documents
-                else _parse_bodies(text_or_path)
-            ):
+            bodies = [document.body for document in patch_documents or ()] or _parse_bodies(text_or_path)
+            for body in bodies:
                 target = {
                     "kind": str(get(body, "kind")),
                     "name": re.escape(str(get(body, "metadata", "name"))),

@@ -265,15 +265,11 @@ class Renderer:
     def _extract_cause(self, message: str, wrapper_dir: Path) -> str:
         """Extract the root cause from a Kustomize error, with paths relative to the repository."""
         lines = [line for line in message.splitlines() if line.strip() and not line.startswith("#")]
-        message = re.sub(
-            r"^[Ee]rror: ",
-            "",
-            ARTIFACT_STAGING_FOLDER.sub("", _TWIN_SUFFIX.sub("", lines[0] if lines else "")),
-        )
+        message = ARTIFACT_STAGING_FOLDER.sub("", _TWIN_SUFFIX.sub("", lines[0] if lines else ""))
+        message = re.sub(r"^[Ee]rror: ", "", message)
         message = message.replace(f"{self._root}/", "").replace(str(self._root), ".")
-        message = message.replace(str(wrapper_dir), "the render").replace(
-            f"{self._files.root.resolve()}/", ""
-        )
+        message = message.replace(str(wrapper_dir), "the render")
+        message = message.replace(f"{self._files.root.resolve()}/", "")
         message = message.replace(f"../{STAGED_FOLDER}/", "").replace(f"../{STAGED_FOLDER}", ".")
         # "accumulating resources: accumulation err='… must build at directory …'" and so on: the last one is the cause.
         causes = re.split(
@@ -298,11 +294,8 @@ def _apply_overrides(
 ) -> dict[str, Any]:
     """Return a kustomization with the overrides from a Flux Kustomization's spec applied."""
     changed = dict(original)
-    for kustomize_key, flux_key in (
-        ("namespace", "targetNamespace"),
-        ("namePrefix",) * 2,
-        ("nameSuffix",) * 2,
-    ):
+    flux_keys = {"namespace": "targetNamespace", "namePrefix": "namePrefix", "nameSuffix": "nameSuffix"}
+    for kustomize_key, flux_key in flux_keys.items():
         if isinstance(spec.get(flux_key), str) and spec[flux_key]:
             changed[kustomize_key] = spec[flux_key]
     # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
@@ -340,10 +333,8 @@ def read_rendered_objects(
         if not isinstance(body, Map) or not isinstance(body.get("kind"), str):
             continue
         origin = _pop_origin(body)
-        file, generated_in = (
-            _to_repository_path(origin.get("path", "")),
-            _to_repository_path(origin.get("configuredIn", "")),
-        )
+        file = _to_repository_path(origin.get("path", ""))
+        generated_in = _to_repository_path(origin.get("configuredIn", ""))
         if files:
             file, generated_in = files.real(file), files.copies.get(generated_in, generated_in)
         source = _find_source_document(body, file, sources) if file else None

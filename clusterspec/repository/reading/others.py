@@ -5,7 +5,7 @@ An input that cannot be rendered is recorded as an ``UnreadFile``, so that the r
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from clusterspec.repository.reading import argo, charts
@@ -82,19 +82,22 @@ class NonFluxReader:
         self._follow_applications(
             [*flux_objects, *(obj for obj in self.unused if not NOT_APPLIED_PATH.search(obj.file))]
         )
-        for folder in sorted(self._rendering.folders):
-            if (document := self._index.documents.get(folder)) is not None:
-                chart_releases = list(
-                    charts.kustomization_releases(document, self._helm.own, self._index.by_file)
-                )
-                applied = folder in flux_folders or any(
-                    folder in self._index.reach(top).folders
-                    for top in self._applied_folders
-                    if chart_releases
-                )
-                (self.releases if applied else self.unused_releases).extend(
-                    self._helm.render_releases(chart_releases)
-                )
+        self._render_kustomize_charts(flux_folders)
+        self._render_unused_charts()
+
+    def _render_kustomize_charts(self, flux_folders: set[str]) -> None:
+        for folder in sorted(self._rendering.folders & self._index.documents.keys()):
+            document = self._index.documents[folder]
+            releases = list(charts.kustomization_releases(document, self._helm.own, self._index.by_file))
+            if not releases:
+                continue
+            argo_inputs = (self._index.reach(top) for top in self._applied_folders)
+            if folder in flux_folders or any(folder in inputs.folders for inputs in argo_inputs):
+                self.releases += self._helm.render_releases(releases)
+            else:
+                self.unused_releases += self._helm.render_releases(releases)
+
+    def _render_unused_charts(self) -> None:
         for folder, chart in sorted(self._helm.own.items()):
             is_library = get(chart.document.body, "type") == "library"
             if folder not in self._helm.used and not is_library and not NOT_APPLIED_PATH.search(f"{folder}/"):
@@ -122,44 +125,40 @@ class NonFluxReader:
                 source for source in sources if not source.text("chart") and source.path in folders - {""}
             )
             self._own_urls.update(normalize_repo_url(source.text("repoURL")) for source in local_sources)
-            synced: list[SourceOutput] = []
-            for source in sources:
-                if (
-                    key := (source.at(), f"{source.name} {source.namespace} {source.body}")
-                ) not in self._seen:
-                    self._seen.add(key)
-                    synced.append(self._collect_output(source))
+            outputs = [self._collect_output(source) for source in self._skip_seen(sources)]
             releases = list(
-                self._helm.render_releases([output.release for output in synced if output.release])
+                self._helm.render_releases([output.release for output in outputs if output.release])
             )
             rendered = iter(releases)
-            self.synced += (
-                replace(output, release=next(rendered)) if output.release else output for output in synced
-            )
+            for output in outputs:
+                self.synced.append(replace(output, release=next(rendered)) if output.release else output)
             self.releases += releases
             pending_objects = [
-                *(obj for output in synced for obj in output.objects),
+                *(obj for output in outputs for obj in output.objects),
                 *(obj for release in releases for obj in release.rendered or ()),
             ]
 
+    def _skip_seen(self, sources: list[Source]) -> Iterator[Source]:
+        for source in sources:
+            key = source.at(), f"{source.name} {source.namespace} {source.body}"
+            if key not in self._seen:
+                self._seen.add(key)
+                yield source
+
     def _collect_output(self, source: Source) -> SourceOutput:
         objects_before, unread_before = len(self.applied), len(self._rendering.unread)
-        release = next(iter(self._read_source(source)), None)
+        release = self._read_source(source)
         is_complete = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])
         return SourceOutput(source, tuple(self.applied[objects_before:]), release, is_complete)
 
-    def _read_source(self, source: Source) -> list[HelmRelease]:
+    def _read_source(self, source: Source) -> HelmRelease | None:
         """Read a source; return its release if it is a chart."""
         url, files = source.text("repoURL"), self._index.files
         path = files.real(source.path)
         if argo.TEMPLATE_OPEN in url + source.text("chart") + path:
-            self._record_unread(
-                source,
-                "path",
-                "the output of its generator cannot be determined",
-                f"kind: {source.object.kind} {source.text('path')}",
-                elsewhere=True,
-            )
+            reason = "the output of its generator cannot be determined"
+            text = f"kind: {source.object.kind} {source.text('path')}"
+            self._record_unread(source, "path", reason, text, elsewhere=True)
         elif source.text("chart") or (url.startswith("oci://") and not path):
             return self._read_chart_source(source, None)
         elif normalize_repo_url(url) not in self._own_urls and (path or self._own_urls):
@@ -178,31 +177,24 @@ class NonFluxReader:
         elif path in self._helm.own and path not in self._index.names:
             return self._read_chart_source(source, path)
         else:
-            objects = (
-                self._render_kustomization(source, path)
-                if path in self._index.names
-                else self._read_directory(source, path)
-            )
-            namespaced_objects = (
-                replace(obj, namespace=obj.namespace or source.namespace) for obj in objects
-            )
-            self.applied += map(self._rendering.scopes.normalize_namespace, namespaced_objects)
-        return []
+            read_objects = self._render_kustomization if path in self._index.names else self._read_directory
+            for obj in read_objects(source, path):
+                namespaced = replace(obj, namespace=obj.namespace or source.namespace)
+                self.applied.append(self._rendering.scopes.normalize_namespace(namespaced))
+        return None
 
-    def _read_chart_source(self, source: Source, path: str | None) -> list[HelmRelease]:
+    def _read_chart_source(self, source: Source, path: str | None) -> HelmRelease | None:
         if path is not None and argo.has_open_values(source):
             # Rendering a local chart with only its default values would produce the wrong objects.
             self._record_unread(source, "helm", "its values are a template that is not expanded", None)
             self._helm.used.add(path)
-            return []
+            return None
         lenient = get(source.body, "helm", "ignoreMissingValueFiles") is True
         for name, place in argo.value_files(source):
             if name not in self._index.files and not lenient:
                 reason = f"its values {name} are not in the repository"
                 self._rendering.record_unread(UnreadFile(place, "rendered", reason, name, elsewhere=True))
-        return [
-            argo.build_release(source, None if path is None else self._helm.own[path], self._index.by_file)
-        ]
+        return argo.build_release(source, None if path is None else self._helm.own[path], self._index.by_file)
 
     def _render_kustomization(self, source: Source, path: str) -> tuple[RenderedObject, ...]:
         self._applied_folders.add(path)

@@ -197,16 +197,14 @@ def _infer_roots(
     }
     applied = {*paths.values(), *configured_paths} & known.files.folders
     files_by_path = {path: known.reach(path).files for path in applied}
-    self_applying = {
-        paths[id(obj)]: obj
-        for obj in kustomizations
-        if obj.file in files_by_path.get(paths.get(id(obj), "/"), ())
-    }
+    self_applying: dict[str, RenderedObject] = {}
+    for obj in kustomizations:
+        path = paths.get(id(obj))
+        if path is not None and obj.file in files_by_path.get(path, ()):
+            self_applying[path] = obj
     if self_applying and not configured_paths:
-        yield from (
-            RootKustomization(flux.parse_kustomization(obj, path, rooted=True))
-            for path, obj in self_applying.items()
-        )
+        for path, obj in self_applying.items():
+            yield RootKustomization(flux.parse_kustomization(obj, path, rooted=True))
         return
     included = {name for names in files_by_path.values() for name in names}
     # A file in an applied folder that its kustomization does not list is unreachable, not a root.
@@ -215,18 +213,27 @@ def _infer_roots(
         for obj in kustomizations
         if obj.file not in included and not any(is_within(obj.file, path) for path in applied if path)
     ]
-    files_by_top_folder = {top: known.reach(top).files for top in known.tops()} if unreferenced else {}
+    if unreferenced:
+        yield from _build_folder_roots(unreferenced, known, prefix)
+
+
+def _build_folder_roots(
+    unreferenced: list[RenderedObject], index: KustomizationIndex, prefix: str
+) -> Iterator[RootKustomization]:
+    """Yield a root for each outermost folder that has these Kustomizations, preferring folders in clusters/."""
+    files_by_top_folder = {top: index.reach(top).files for top in index.tops()}
     candidates: dict[str, RenderedObject] = {}
     for obj in unreferenced:
-        for folder in [top for top, names in files_by_top_folder.items() if obj.file in names] or [
-            folder_of(obj.file)
-        ]:
+        including_folders = [top for top, names in files_by_top_folder.items() if obj.file in names]
+        for folder in including_folders or [folder_of(obj.file)]:
             candidates.setdefault(folder, obj)
     cluster_folders = [folder for folder in candidates if _CLUSTER_FOLDER.search(folder)]
-    chosen: list[str] = []  # the outermost of nested folders
+    outermost: list[str] = []
     for folder in sorted(cluster_folders or candidates):
-        if not any(is_within(folder, chosen_folder) for chosen_folder in chosen):
-            chosen.append(folder)
-    for folder in chosen:
+        if not any(is_within(folder, parent) for parent in outermost):
+            outermost.append(folder)
+    for folder in outermost:
         root = _build_root(None, folder, candidates[folder].source)
-        yield RootKustomization(root.kustomization, prefix, guessed=not cluster_folders and len(chosen) > 1)
+        yield RootKustomization(
+            root.kustomization, prefix, guessed=not cluster_folders and len(outermost) > 1
+        )

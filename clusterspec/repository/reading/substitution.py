@@ -71,15 +71,15 @@ class Variables:
         head = _NAME_AND_OPERATOR.match(text, offset)
         if head is None or depth > limits.MAX_DEPTH or (head[1] and head[3]):
             raise BadSubstitution("a ${ does not start a valid Flux variable; write $${ to escape it")
-        length, name, operator = head.groups()  # `length` is the "#" of ${#NAME}
+        length_sign, name, operator = head.groups()  # the "#" of ${#NAME}
         arguments: list[str | None] = []
         offset = head.end()
         if operator[:1] == "/" or operator == ":":  # two arguments: ${NAME/OLD/NEW}, ${NAME:START:LENGTH}
-            first, offset = self._parse_argument(
-                text, offset, depth, "/" if operator != ":" else ":}", operator
-            )
+            terminators = ":}" if operator == ":" else "/"
+            first, offset = self._parse_argument(text, offset, depth, terminators, operator)
             arguments.append(first)
-            offset += text[offset] != "}"  # skip the separator
+            if text[offset] != "}":
+                offset += 1  # skip the separator
         last, offset = self._parse_argument(text, offset, depth, "}", operator)
         arguments.append(last)
         if operator not in _DEFAULT_VALUE_OPERATORS and name not in self.known and name not in self.hidden:
@@ -89,8 +89,9 @@ class Variables:
             return value or last, offset + 1
         if value is None or None in arguments:
             return None, offset + 1
-        operands = [argument or "" for argument in arguments]
-        return str(len(value.encode())) if length else _apply_operator(operator, value, operands), offset + 1
+        if length_sign:
+            return str(len(value.encode())), offset + 1
+        return _apply_operator(operator, value, [argument or "" for argument in arguments]), offset + 1
 
     def _parse_argument(
         self, text: str, offset: int, depth: int, terminators: str, operator: str
@@ -102,7 +103,8 @@ class Variables:
                 inner, offset = self._expand_variable(text, offset, depth + 1)
                 parts.append(inner)
                 continue
-            offset += operator[:1] == "/" and text.startswith(("\\/", "\\\\", "$$"), offset)
+            if operator[:1] == "/" and text.startswith(("\\/", "\\\\", "$$"), offset):
+                offset += 1
             parts.append(text[offset])
             offset += 1
         if offset == len(text):

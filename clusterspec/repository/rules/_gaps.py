@@ -91,7 +91,8 @@ def _score_path(path: tuple[str | int, ...], target: Ref, words: list[str]) -> i
     """
     steps = [str(step).lower() for step in path]
     names_target = any(target.kind.lower() in step or step in words for step in steps[-3:])
-    return 2 * names_target - ("metadata" in steps or "labels" in str(steps) or "selector" in steps)
+    is_own_identity = "metadata" in steps or "labels" in str(steps) or "selector" in steps
+    return (2 if names_target else 0) - (1 if is_own_identity else 0)
 
 
 def ref_of(obj: RenderedObject) -> Ref:
@@ -111,8 +112,22 @@ class RenderedCluster:
     def __init__(self, applied: AppliedObjects) -> None:
         self.users: dict[Ref, RenderedObject | HelmRelease] = {}
         self.malformed: list[RenderedObject] = []
+        manifests = self._convert_objects(applied.objects) | _collect_secrets(applied)
+        for number, release in enumerate(applied.releases):
+            ref = Ref(_HELM_VALUES_KIND, release.namespace, str(number))
+            manifest = _build_stub(ref) | {"spec": _effective_values(release.values)}
+            if release.rendered is None and release.local is None and _is_wellformed(manifest):
+                manifests[ref], self.users[ref] = manifest, release
+        # A target only counts as missing if the snapshot claims to list all objects of its kind.
+        targets = _build_snapshot(list(manifests.values())).derived(ReferenceIndex).to
+        self.snapshot = _build_snapshot(
+            list(manifests.values()), {ref.kind for ref in (*targets, *manifests)}
+        )
+        self.references = self.snapshot.derived(ReferenceIndex)
+
+    def _convert_objects(self, objects: tuple[RenderedObject, ...]) -> dict[Ref, dict[str, Any]]:
         manifests: dict[Ref, dict[str, Any]] = {}
-        for obj in applied.objects:
+        for obj in objects:
             manifest = _to_manifest(obj)
             if not _is_wellformed(manifest):
                 self.malformed.append(obj)
@@ -125,18 +140,7 @@ class RenderedCluster:
                 manifest.pop("data", None)
                 get(manifest, "spec", default={}).pop("ports", None)
             manifests[ref], self.users[ref] = manifest, obj
-        manifests |= _collect_secrets(applied)
-        for number, release in enumerate(applied.releases):
-            manifest = _build_stub(ref := Ref(_HELM_VALUES_KIND, release.namespace, str(number))) | {
-                "spec": _effective_values(release.values)
-            }
-            if release.rendered is None and release.local is None and _is_wellformed(manifest):
-                manifests[ref], self.users[ref] = manifest, release
-        kinds = {
-            target.kind for target in _build_snapshot(list(manifests.values())).derived(ReferenceIndex).to
-        }
-        self.snapshot = _build_snapshot(list(manifests.values()), kinds | {ref.kind for ref in manifests})
-        self.references = self.snapshot.derived(ReferenceIndex)
+        return manifests
 
     def gaps(self) -> Iterator[UnresolvedReference]:
         """The required references that do not resolve."""

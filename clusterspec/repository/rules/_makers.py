@@ -110,16 +110,16 @@ class CreatorFinder:
         """Yield the unrendered Helm releases that suggest the target's name, or could create it in its namespace."""
         for release in self._unrendered_releases:
             is_in_scope = target.namespace in (release.namespace, "") or not release.namespace
+            is_referrer, strings = id(release) in referrer_ids, self._strings_by_id[id(release)]
             # Another release may mention the name only to use the object, but the values do not show which.
-            has_name = id(release) not in referrer_ids and target.name in self._strings_by_id[id(release)]
+            has_name = not is_referrer and target.name in strings
             if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
-                yield Creator(CHART, str(release), named=id(release) not in referrer_ids)
-            elif _charts.name_of(release) in _VALUES_ONLY_CHARTS:
-                continue
-            elif (is_in_scope and (target.kind in _COMMON_KINDS or id(release) in referrer_ids)) or (
-                has_name and target.namespace in self._strings_by_id[id(release)] and target.kind != "Gateway"
-            ):
-                yield Creator(CHART, str(release), named=False)
+                yield Creator(CHART, str(release), named=not is_referrer)
+            elif _charts.name_of(release) not in _VALUES_ONLY_CHARTS:
+                may_create_here = is_in_scope and (target.kind in _COMMON_KINDS or is_referrer)
+                may_create_elsewhere = has_name and target.namespace in strings and target.kind != "Gateway"
+                if may_create_here or may_create_elsewhere:
+                    yield Creator(CHART, str(release), named=False)
 
     def _find_requested_controllers(self, target: Ref) -> Iterator[Creator]:
         """Yield the controllers that create the object because of an annotation or a template."""
@@ -133,17 +133,9 @@ class CreatorFinder:
             if reference.role == "certificate" and any(key in str(body) for key in _CERTIFICATE_ANNOTATIONS):
                 yield Creator(OPERATOR, "cert-manager", certain=True)
         for obj in self._applied.objects:
-            if obj.name == target.name or (get_created_secret(obj) or ("",))[0] == target.name:
-                annotation_maps = [
-                    get(inner, "annotations", default={}) for _, inner in walk_values(obj.body)
-                ]
-                if _REPLICATION_ANNOTATION.search(
-                    " ".join(key for annotations in annotation_maps for key in annotations)
-                ):
-                    yield Creator(OPERATOR, f"a copy of {obj}")
-            if (target.kind, target.namespace) == ("PersistentVolumeClaim", obj.namespace) and _creates_pvc(
-                obj, target
-            ):
+            if target.name in (obj.name, _get_created_secret_name(obj)) and _is_replicated(obj):
+                yield Creator(OPERATOR, f"a copy of {obj}")
+            if _creates_pvc(obj, target):
                 yield Creator(OPERATOR, str(obj), certain=True)
             annotations = obj.get("metadata", "annotations", default={})
             # Reloader annotations only name objects that a workload reads.
@@ -154,25 +146,17 @@ class CreatorFinder:
     def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
         for obj in self._custom_resources:
             is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
-            is_passive = _is_passive(obj)
-            has_name = id(obj) not in referrer_ids and (
-                target.name in self._strings_by_id[id(obj)] or obj.name == target.name
-            )
-            if (has_name and not is_passive) or (is_in_scope and not is_passive and obj.name in target.name):
+            is_active, strings = not _is_passive(obj), self._strings_by_id[id(obj)]
+            has_name = id(obj) not in referrer_ids and (target.name in strings or obj.name == target.name)
+            is_name_derived = is_in_scope and obj.name in target.name
+            if is_active and (has_name or is_name_derived):
                 yield Creator(OPERATOR, str(obj))
-            elif (
-                target.namespace in self._strings_by_id[id(obj)]
-                and not is_passive
-                and target.kind in _COMMON_KINDS
-            ):
+            elif is_active and target.namespace in strings and target.kind in _COMMON_KINDS:
                 yield Creator(OPERATOR, str(obj), named=False)
-            elif (
-                obj.kind == "Gateway" and is_in_scope and target.kind == "Service" and obj.name in target.name
-            ):
+            elif is_name_derived and (obj.kind, target.kind) == ("Gateway", "Service"):
                 yield Creator(OPERATOR, str(obj))
-        for service_account in self._service_accounts_that_may_create.get(
-            (target.namespace, f"{target.kind.lower()}s"), ()
-        ):
+        resource = f"{target.kind.lower()}s"
+        for service_account in self._service_accounts_that_may_create.get((target.namespace, resource), ()):
             yield Creator(OPERATOR, service_account, named=False)
 
     @cached_property
@@ -198,7 +182,7 @@ class CreatorFinder:
         accounts: dict[tuple[str, str], list[str]] = defaultdict(list)
         for binding in (obj for obj in self._applied.objects if obj.kind.endswith("RoleBinding")):
             kind, name = (str(binding.get("roleRef", key)) for key in ("kind", "name"))
-            role = roles.get(Ref(kind, binding.namespace * (kind == "Role"), name))
+            role = roles.get(Ref(kind, binding.namespace if kind == "Role" else "", name))
             resources = {
                 str(resource)
                 for rule in iter_mappings(role and role.get("rules"))
@@ -219,17 +203,16 @@ class CreatorFinder:
             yield Creator(BY_HAND, "the distribution", named=False)
         if target.name.startswith("argocd") and self._repo.synced:
             yield Creator(BY_HAND, "the installation of Argo CD", named=False)
-        for obj in self._applied.objects if kind in ("ConfigMap", "Secret") else ():
-            if SOPS_PREFIX in obj.kind + obj.name:
-                yield Creator(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
-        for file in (
-            _mentions.find_installs_into(self._repo, target.namespace) if kind in _COMMON_KINDS else ()
-        ):
-            yield Creator(CHART, f"what {file} installs", named=False)
+        if kind in ("ConfigMap", "Secret"):
+            for obj in self._applied.objects:
+                if SOPS_PREFIX in obj.kind + obj.name:
+                    yield Creator(UNREAD, f"{obj.file}, whose names are encrypted too", named=False)
+        if kind in _COMMON_KINDS:
+            for file in _mentions.find_installs_into(self._repo, target.namespace):
+                yield Creator(CHART, f"what {file} installs", named=False)
         for obj in self._unapplied_objects:
-            is_target = (obj.kind, obj.name) == (kind, target.name) or (
-                kind == "Secret" and (get_created_secret(obj) or ("",))[0] == target.name
-            )
+            creates_target = kind == "Secret" and _get_created_secret_name(obj) == target.name
+            is_target = creates_target or (obj.kind, obj.name) == (kind, target.name)
             if is_target and obj.namespace in (target.namespace, "") and not is_left_out(self._repo, obj):
                 yield Creator(BY_HAND, f"somebody who applies {obj.file}", named=False)
         yield from (
@@ -244,22 +227,31 @@ class CreatorFinder:
         return [obj for obj in (*self._repo.manifests, *self._repo.written) if obj.file not in applied]
 
 
-def _creates_pvc(obj: RenderedObject, pvc: Ref) -> bool:
-    """Whether a StatefulSet creates this PVC for one of its pods."""
+def _get_created_secret_name(obj: RenderedObject) -> str:
+    secret = get_created_secret(obj)
+    return secret[0] if secret else ""
+
+
+def _is_replicated(obj: RenderedObject) -> bool:
+    keys = (key for _, inner in walk_values(obj.body) for key in get(inner, "annotations", default={}))
+    return bool(_REPLICATION_ANNOTATION.search(" ".join(keys)))
+
+
+def _creates_pvc(obj: RenderedObject, target: Ref) -> bool:
+    """Whether the target is a PVC that a StatefulSet creates for one of its pods."""
+    if (target.kind, target.namespace) != ("PersistentVolumeClaim", obj.namespace):
+        return False
     templates = iter_mappings(obj.get("spec", "volumeClaimTemplates"))
-    return pvc.name.rpartition("-")[0] in (
-        f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates
-    )
+    prefixes = (f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates)
+    return target.name.rpartition("-")[0] in prefixes
 
 
 def _is_passive(obj: RenderedObject) -> bool:
     """Whether an object's controller creates nothing except the objects that the manifest names."""
-    may_create_anything = obj.kind.startswith(
-        ("Cluster", "Bundle", "ArgoCD", "Rollout")
-    ) and not obj.kind.endswith(("Role", "Binding", "Issuer", "Store"))
-    return not may_create_anything and bool(
-        _PASSIVE_GROUPS.fullmatch(obj.group) or _PASSIVE_KINDS.fullmatch(obj.kind)
-    )
+    is_broad_kind = obj.kind.startswith(("Cluster", "Bundle", "ArgoCD", "Rollout"))
+    if is_broad_kind and not obj.kind.endswith(("Role", "Binding", "Issuer", "Store")):
+        return False
+    return bool(_PASSIVE_GROUPS.fullmatch(obj.group) or _PASSIVE_KINDS.fullmatch(obj.kind))
 
 
 def _name_prefixes(release: HelmRelease) -> set[str]:

@@ -90,16 +90,12 @@ def _build_application(repo: Repository, outputs: list[SourceOutput]) -> _Applic
                 objects[wave].append(obj)
     target = get(source.application, "spec", "destination", default={})
     destination = str(target.get("name") or target.get("server") or "")
+    if _OWN_CLUSTER.fullmatch(destination):
+        destination = ""
     for phase, number in sorted(objects, key=lambda wave: (_PHASES.index(wave[0]), wave[1])):
-        label = (
-            f"{name} ({'' if phase == 'Sync' else f'{phase} '}wave {number})" if len(objects) > 1 else name
-        )
-        stage = Stage(
-            label,
-            source.object,
-            waits=True,
-            destination="" if _OWN_CLUSTER.fullmatch(destination) else destination,
-        )
+        wave = f"wave {number}" if phase == "Sync" else f"{phase} wave {number}"
+        label = f"{name} ({wave})" if len(objects) > 1 else name
+        stage = Stage(label, source.object, waits=True, destination=destination)
         stage.application, stage.wave = application.sync, (phase, number)
         application.waves.append(stage)
         for obj in objects[phase, number]:
@@ -167,11 +163,10 @@ def _connect_children(applications: list[_Application], *, waits: bool) -> None:
         for member in stage.members:
             if argo.is_application(member.object) and not member.releases:
                 manifests[member.object.file, member.object.kind, member.object.name].append(member)
-    parents = {
-        application.sync: manifests.get((obj.file, obj.kind, obj.name), [])
-        for application in applications
-        for obj in (application.source.object,)
-    }
+    parents: dict[Step, list[Member]] = {}
+    for application in applications:
+        obj = application.source.object
+        parents[application.sync] = manifests.get((obj.file, obj.kind, obj.name), [])
     for application in applications:
         members = parents[application.sync]
         # An Application that applies its own manifest, directly or not, was created by hand.
@@ -235,15 +230,18 @@ def _connect_objects(application: _Application, providers: Providers, settings: 
                     entry for entry in list_backend_references(obj) if providers.list_steps(entry.target)
                 )
                 providers.add_needs(member.ready, backends if obj.kind not in settings else (), member)
-            if not member.releases and obj.group != argo.GROUP:
-                member.exists.needs += providers.list_admission_needs(member, member.name)
-                options = str(obj.get("metadata", "annotations", "argocd.argoproj.io/sync-options"))
-                if SKIP_DRY_RUN not in options and SKIP_DRY_RUN not in application.options:
-                    user = f"the dry run of {application.sync.subject} includes {obj}, which"
-                    needs = providers.list_admission_needs(member, user)
-                    application.sync.needs += (
-                        need for need in needs if need.target and need.target.kind == CRD
-                    )
+                if obj.group != argo.GROUP:
+                    _connect_admission(application, member, providers)
             awaited = member.exists if _may_stay_pending(obj, settings) else member.ready
             text = f"{stage.name} waits for {member.name}"
             stage.ready.needs.append(Need(Link.WAITS_FOR, (awaited,), text, obj.at("kind"), member))
+
+
+def _connect_admission(application: _Application, member: Member, providers: Providers) -> None:
+    """Make an object wait for its CRD and Namespace, and the dry run of the whole sync for the CRD."""
+    member.exists.needs += providers.list_admission_needs(member, member.name)
+    options = str(member.object.get("metadata", "annotations", "argocd.argoproj.io/sync-options"))
+    if SKIP_DRY_RUN not in options and SKIP_DRY_RUN not in application.options:
+        user = f"the dry run of {application.sync.subject} includes {member.object}, which"
+        needs = providers.list_admission_needs(member, user)
+        application.sync.needs += (need for need in needs if need.target and need.target.kind == CRD)

@@ -1,4 +1,7 @@
-"""Find the independent cycles that block a bootstrap."""
+"""Find the independent cycles that block a bootstrap, each with the smallest edit that breaks it.
+
+A cut is a step and the needs that were removed from it to break one cycle.
+"""
 
 from __future__ import annotations
 
@@ -41,36 +44,47 @@ def find_deadlocks(graph: Needs) -> Iterator[Deadlock]:
     """
     uncertain = {need for needs in graph.values() for need in needs if not need.certain}
     cuts = list(_cut_cycles(omit_needs(graph, uncertain)))
-    omitted = {need for _, needs in cuts for need in needs}
-    cuts += _cut_cycles(omit_needs(graph, omitted))
+    cut_needs = {need for _, needs in cuts for need in needs}
+    cuts += _cut_cycles(omit_needs(graph, cut_needs))  # the cycles that have an uncertain need
     if not cuts:
         return
-    omitted = {need for _, needs in cuts for need in needs}
+    cut_needs = {need for _, needs in cuts for need in needs}
+    acyclic = omit_needs(graph, cut_needs | uncertain)
+    edited: Needs = acyclic
+    graphs_after_edits: list[tuple[str, Needs]] = []
     reported: set[Need] = set()
-    acyclic = omit_needs(graph, omitted | uncertain)
-    edited, history = dict(acyclic), list[tuple[str, Needs]]()  # history: (advice, graph after that edit)
     for step, needs in cuts:
-        single_cycle_graph = {**acyclic, step: (*acyclic[step], *needs)}
-        if not needs[0].certain:
-            single_cycle_graph = omit_needs(graph, omitted - set(needs))
-        # An object's need can block both its sync wave and the health of its Application.
-        if needs[0] in reported or not (chain := _find_shortest_cycle(single_cycle_graph, step, needs[0])):
-            continue
-        reported.add(needs[0])
-        trial = {**edited, step: (*edited[step], *needs)} if needs[0].certain else single_cycle_graph
-        if not find_blocked(trial):
-            # An earlier edit breaks this cycle too.
-            edited = trial
-            states = ((text, {**state, step: (*state[step], *needs)}) for text, state in history)
-            advice = next((text for text, state in states if not find_blocked(state)), _NO_SINGLE_EDIT)
-        elif edit := find_smallest_edit(trial, _find_shortest_cycle(trial, step, needs[0])):
-            advice = edit.text
-            if needs[0].certain:
-                edited = {**trial, **edit.changes}
-                history.append((advice, edited))
+        need = needs[0]
+        if need.certain:
+            isolated, trial = _restore_needs(acyclic, step, needs), _restore_needs(edited, step, needs)
         else:
-            advice = _NO_SINGLE_EDIT
-        yield Deadlock(chain, advice)
+            isolated = trial = omit_needs(graph, cut_needs - set(needs))
+        # An object's need can block both its sync wave and the health of its Application.
+        if need in reported or not (chain := _find_shortest_cycle(isolated, step, need)):
+            continue
+        reported.add(need)
+        if not find_blocked(trial):  # an earlier edit breaks this cycle too
+            edited = trial
+            yield Deadlock(chain, _find_earlier_advice(graphs_after_edits, step, needs))
+            continue
+        edit = find_smallest_edit(trial, _find_shortest_cycle(trial, step, need))
+        if edit and need.certain:
+            edited = {**trial, **edit.changes}
+            graphs_after_edits.append((edit.text, edited))
+        yield Deadlock(chain, edit.text if edit else _NO_SINGLE_EDIT)
+
+
+def _restore_needs(graph: Needs, step: Step, needs: tuple[Need, ...]) -> Needs:
+    return {**graph, step: (*graph[step], *needs)}
+
+
+def _find_earlier_advice(
+    graphs_after_edits: list[tuple[str, Needs]], step: Step, needs: tuple[Need, ...]
+) -> str:
+    for advice, graph in graphs_after_edits:
+        if not find_blocked(_restore_needs(graph, step, needs)):
+            return advice
+    return _NO_SINGLE_EDIT
 
 
 def _cut_cycles(graph: Needs) -> Iterator[tuple[Step, tuple[Need, ...]]]:

@@ -61,16 +61,13 @@ def _list_removals(graph: Needs, chain: Chain) -> Iterator[Edit]:
         elif need.target and need.target.kind == "Namespace" and need.options[0].subject != str(need.target):
             # Only a chart creates the Namespace, so there is no manifest to move.
             remaining = tuple(other for other in graph[step] if other.target != need.target)
-            yield Edit(
-                f"a manifest for {need.target} in {step.stage.name if step.stage else step.subject}",
-                1,
-                {step: remaining},
-            )
+            where = step.stage.name if step.stage else step.subject
+            yield Edit(f"a manifest for {need.target} in {where}", 1, {step: remaining})
         elif need.link is Link.HEALTH_CHECK:
             yield Edit(f"no such health check in {step.subject} ({need.place})", _LAST_RESORT, others)
         elif need.link is Link.WAITS_FOR and need.place and step.stage and step.stage.is_flux:
             # Without `wait`, healthChecks would take effect, and these are not in the graph.
-            checks = " and no healthChecks" * bool(step.stage.object.get("spec", "healthChecks"))
+            checks = " and no healthChecks" if step.stage.object.get("spec", "healthChecks") else ""
             unwaited = tuple(other for other in graph[step] if other.link is not Link.WAITS_FOR)
             yield Edit(
                 f"no `wait: true`{checks} in {step.subject} ({need.place})", _LAST_RESORT, {step: unwaited}
@@ -83,15 +80,10 @@ def _list_moves(graph: Needs, chain: Chain) -> Iterator[Edit]:
     for step, need in chain:
         if not (user := need.member) or need.link is Link.APPLIED_BY:
             continue
-        is_shared = need.link is Link.ADMISSION  # all of a step's users of one CRD or Namespace move together
-        users = list(
-            dict.fromkeys(
-                other.member
-                for other in graph[step]
-                if other is need or (is_shared and other.target == need.target)
-                if other.member
-            )
-        )
+        related_needs = [need]
+        if need.link is Link.ADMISSION:  # all of a step's users of one CRD or Namespace move together
+            related_needs = [other for other in graph[step] if other.target == need.target]
+        users = list(dict.fromkeys(other.member for other in related_needs if other.member))
         if step is user.stage.application:  # Argo CD's dry run is blocked
             yield from _propose_skip_dry_run(graph, step, users, providers)
             continue
@@ -145,22 +137,25 @@ def _propose_move(graph: Needs, members: list[Member], stage: Stage, description
             else need
             for need in graph[member.exists]
         )
-        changes[stage.ready] += (Need(Link.WAITS_FOR, (member.ready,), member=member),) * stage.waits
-    if not stage.is_flux:
-        hook = " with `argocd.argoproj.io/hook: Sync`" * (source.wave[0] != stage.wave[0] == "Sync")
-        hook = hook or f" with `argocd.argoproj.io/hook: {stage.wave[0]}`" * (source.wave[0] != stage.wave[0])
-        text = f"{_format_members(members)} in sync wave {stage.wave[1]}{hook}"
-    else:
-        settings = [
-            key
-            for key in _INHERITED_SETTINGS
-            if (value := source.object.get("spec", key))
-            and (description or value != stage.object.get("spec", key))
-        ]
-        text = f"{_format_members(members)} in {description or stage.name}"
-        text += f", with the same {join_with_and(settings)} as now" if settings else ""
+        if stage.waits:
+            changes[stage.ready] += (Need(Link.WAITS_FOR, (member.ready,), member=member),)
+    text = f"{_format_members(members)} in {_describe_destination(source, stage, description)}"
     is_stateful = source.is_flux and any(member.object.kind in _STATEFUL_KINDS for member in members)
-    yield Edit(text, len(members) + _STATEFUL_SIZE * is_stateful, changes)
+    yield Edit(text, len(members) + (_STATEFUL_SIZE if is_stateful else 0), changes)
+
+
+def _describe_destination(source: Stage, stage: Stage, new_description: str) -> str:
+    if not stage.is_flux:
+        phase, wave = stage.wave
+        hook = "" if phase == source.wave[0] else f" with `argocd.argoproj.io/hook: {phase}`"
+        return f"sync wave {wave}{hook}"
+    settings = [key for key in _INHERITED_SETTINGS if source.object.get("spec", key)]
+    if not new_description:
+        settings = [
+            key for key in settings if source.object.get("spec", key) != stage.object.get("spec", key)
+        ]
+    inherited = f", with the same {join_with_and(settings)} as now" if settings else ""
+    return f"{new_description or stage.name}{inherited}"
 
 
 def _propose_split(graph: Needs, members: list[Member], dependency: Stage | None) -> Iterator[Edit]:
@@ -168,12 +163,12 @@ def _propose_split(graph: Needs, members: list[Member], dependency: Stage | None
     source = members[0].stage
     stage = Stage("a new Kustomization", source.object, waits=False)
     stage.started.needs += (need for need in graph[source.started] if need.link is not Link.DEPENDS_ON)
-    stage.started.needs += [after(dependency.ready)] if dependency else []
+    description = f"{stage.name} without dependsOn"
+    if dependency:
+        stage.started.needs.append(after(dependency.ready))
+        description = f"{stage.name} that depends on {dependency.name}"
     added = {step: tuple(step.needs) for step in (stage.started, stage.applied, stage.ready)}
     parent = source.parent or source
-    description = (
-        f"{stage.name} {f'that depends on {dependency.name}' if dependency else 'without dependsOn'}"
-    )
     for edit in _propose_move({**graph, **added}, members, stage, description):
         changes = {**added, **edit.changes}
         changes[stage.started] += (after(parent.applied),)
@@ -191,15 +186,13 @@ def _propose_skip_dry_run(
     )
     option = f"`argocd.argoproj.io/sync-options: {SKIP_DRY_RUN}`"
     yield Edit(f"the annotation {option} on {_format_members(users)}", len(users), {sync: remaining})
-    if len({user.stage for user in users}) == 1:
-        for provider in providers:
-            if provider.stage.application is sync and provider.stage is not users[0].stage:
-                for edit in _propose_move(graph, users, provider.stage):
-                    yield Edit(
-                        f"{edit.text}, annotated with {option}",
-                        edit.size + 1,
-                        {**edit.changes, sync: remaining},
-                    )
+    if len({user.stage for user in users}) != 1:
+        return
+    for provider in providers:
+        if provider.stage.application is sync and provider.stage is not users[0].stage:
+            for edit in _propose_move(graph, users, provider.stage):
+                text = f"{edit.text}, annotated with {option}"
+                yield Edit(text, edit.size + 1, {**edit.changes, sync: remaining})
 
 
 def _format_members(members: list[Member]) -> str:

@@ -35,9 +35,9 @@ class Providers:
         self._members = [member for stage in stages for member in stage.members]
         self._existing = ExistingObjects(repo, [member.object for member in self._members])
         self._unread = list(unread)
-        self._known: dict[Target, list[tuple[Step, Member]]] = defaultdict(list)  # the known providers
+        self._providers: dict[Target, list[tuple[Step, Member]]] = defaultdict(list)
         self._copied: dict[str, list[Step]] = defaultdict(list)  # by name; copied to other namespaces
-        self._possible: dict[Target, list[Step]] = {}  # the steps that may also provide a target
+        self._possible_steps: dict[Target, list[Step]] = {}
         self._consumers: dict[Target, list[Step]] = defaultdict(list)  # the workloads that use each PVC
         self.charts = [(release, member) for member in self._members for release in member.releases]
         # Charts that no stage is known to install, such as the helmCharts of a kustomization.
@@ -62,18 +62,18 @@ class Providers:
         obj = member.object
         for release in member.releases:
             for target in _list_chart_targets(release):
-                self._known[target].append((member.installed, member))
+                self._providers[target].append((member.installed, member))
         usable = member.ready if _USABLE_WHEN_READY.fullmatch(obj.kind) else member.exists
-        self._known[_to_target(obj)].append((member.installed if obj.kind == PVC else usable, member))
+        self._providers[_to_target(obj)].append((member.installed if obj.kind == PVC else usable, member))
         written = list(references.list_written_targets(obj))
         for target in written:
             # An operator writes its Secrets before the database or other workload is ready.
-            self._known[target].append((member.exists if obj.kind == "Cluster" else member.ready, member))
+            self._providers[target].append((member.exists if obj.kind == "Cluster" else member.ready, member))
         if _is_main_operator_resource(obj):
-            self._known[Target("Service", obj.namespace, f"{obj.name}*")].append((member.exists, member))
+            self._providers[Target("Service", obj.namespace, f"{obj.name}*")].append((member.exists, member))
         if obj.kind in _EMBEDDING_KINDS:
             for target in references.list_embedded_targets(obj.get("spec"), obj.namespace):
-                self._known[target].append((member.exists, member))
+                self._providers[target].append((member.exists, member))
         if obj.kind in _SECRET_DISTRIBUTORS:
             names = {
                 obj.name,
@@ -88,13 +88,13 @@ class Providers:
     def add_namespace(self, name: str, step: Step) -> None:
         """Record that a step creates a Namespace that has no manifest there."""
         target = Target("Namespace", "", name)
-        self._possible.setdefault(target, list(self._find_possible(target))).append(step)
+        self._possible_steps.setdefault(target, list(self._find_possible(target))).append(step)
 
     def list_steps(self, target: Target) -> list[Step]:
         """Return the steps at which an object is ready, or at least exists if a chart or operator creates it."""
         return [
             member.ready if _to_target(member.object) == target else step
-            for step, member in self._known.get(target, ())
+            for step, member in self._providers.get(target, ())
         ]
 
     def build_need(
@@ -112,31 +112,27 @@ class Providers:
         is_admission = target.kind in (CRD, "Namespace")
         for _, provider in known:
             # Helm and Argo CD create their own CRDs and Namespaces first, whatever the sync wave is.
-            application = provider.stage.application
-            is_own = provider is member or (
-                application and member and application is member.stage.application
-            )
-            if (is_admission and is_own) or (
-                not provider.releases and self._existing.is_applied_by_hand(provider.object)
-            ):
+            if is_admission and member and _is_installed_together(provider, member):
+                return None
+            if not provider.releases and self._existing.is_applied_by_hand(provider.object):
                 return None
         if target.kind == CRD and any(
             crds.is_named_after(chart, target.name) or target.name in _charts.API_GROUPS.get(chart, ())
             for chart in self._other_charts
         ):
             return None
-        if target not in self._possible:
-            self._possible[target] = list(self._find_possible(target))
-        options = tuple(dict.fromkeys((*(step for step, _ in known), *self._possible[target])))
+        if target not in self._possible_steps:
+            self._possible_steps[target] = list(self._find_possible(target))
+        options = tuple(dict.fromkeys((*(step for step, _ in known), *self._possible_steps[target])))
         origin = "" if options[0].subject == str(target) else f" from {options[0].subject}"
         text = f"{user} {'needs' if reference.certain else 'may need'} {target}{origin}"
         link = Link.ADMISSION if is_admission else Link.REFERENCE
         return Need(link, options, text, reference.place, member, target, reference.certain)
 
     def _find_known(self, target: Target, kind: str) -> list[tuple[Step, Member]]:
-        known = list(self._known.get(target, ()))
+        known = list(self._providers.get(target, ()))
         if target.kind == CRD:
-            known += self._known.get(Target(CRD, kind or "ServiceMonitor", target.name), ())
+            known += self._providers.get(Target(CRD, kind or "ServiceMonitor", target.name), ())
             known += (
                 (member.installed, member)
                 for release, member in self.charts
@@ -146,7 +142,7 @@ class Providers:
             # Charts and operators prefix a Service with the name of the release or custom resource.
             words = target.name.split("-")
             for count in range(len(words), 0, -1):
-                known += self._known.get(target._replace(name="-".join(words[:count]) + "*"), ())
+                known += self._providers.get(target._replace(name="-".join(words[:count]) + "*"), ())
         return known
 
     def _find_possible(self, target: Target) -> Iterator[Step]:
@@ -164,10 +160,11 @@ class Providers:
         yield from self._list_admission_needs(member, member.object, user)
 
     def _list_admission_needs(self, member: Member, obj: RenderedObject, user: str) -> Iterator[Need]:
-        wanted = [Reference(Target(CRD, "", obj.group), obj.at("kind"))] * crds.needs_crd(obj.group)
-        wanted += [Reference(Target("Namespace", "", obj.namespace), obj.at("metadata", "namespace"))] * bool(
-            obj.namespace
-        )
+        wanted: list[Reference] = []
+        if crds.needs_crd(obj.group):
+            wanted.append(Reference(Target(CRD, "", obj.group), obj.at("kind")))
+        if obj.namespace:
+            wanted.append(Reference(Target("Namespace", "", obj.namespace), obj.at("metadata", "namespace")))
         yield from filter(None, (self.build_need(user, reference, member, obj.kind) for reference in wanted))
 
     def add_needs(self, step: Step, wanted: Iterable[Reference], member: Member | None = None) -> None:
@@ -206,14 +203,10 @@ class Providers:
         """Make each PVC that binds late wait for its first pod. Call this after all workloads are connected."""
         for member in self._members:
             obj = member.object
-            is_late = (
-                obj.kind == PVC and str(obj.get("spec", "storageClassName")) in self._late_binding_classes
-            )
-            if (
-                is_late
-                and not obj.get("spec", "volumeName")
-                and (pods := self._consumers.get(_to_target(obj)))
-            ):
+            if obj.kind != PVC or obj.get("spec", "volumeName"):
+                continue
+            binds_late = str(obj.get("spec", "storageClassName")) in self._late_binding_classes
+            if binds_late and (pods := self._consumers.get(_to_target(obj))):
                 text = f"{obj} stays Pending (WaitForFirstConsumer) until {pods[0].subject} uses it"
                 options = tuple(dict.fromkeys((*pods, *self._find_possible_users(obj))))
                 place = obj.at("spec", "storageClassName")
@@ -230,6 +223,11 @@ class Providers:
             keys = (str(path[-1]) for path, value in walk_values(bodies) if value == pvc.name)
             if any(re.search("claim|pvc", key, re.IGNORECASE) for key in keys):
                 yield member.installed
+
+
+def _is_installed_together(first: Member, second: Member) -> bool:
+    application = first.stage.application
+    return first is second or (application is not None and application is second.stage.application)
 
 
 def _to_target(obj: RenderedObject) -> Target:

@@ -236,10 +236,8 @@ def list_embedded_targets(value: Any, namespace: str) -> Iterator[Target]:
     for _, section in walk_values(value):
         for manifest in iter_mappings(section):
             if "apiVersion" in manifest and (name := get(manifest, "metadata", "name")):
-                kind, manifest_namespace = (
-                    str(manifest.get("kind")),
-                    str(get(manifest, "metadata", "namespace") or namespace),
-                )
+                kind = str(manifest.get("kind"))
+                manifest_namespace = str(get(manifest, "metadata", "namespace") or namespace)
                 yield build_target(kind, manifest_namespace, str(name))
                 if kind.endswith("Secret"):
                     yield Target(

@@ -95,7 +95,8 @@ class Simulation:
                     continue
                 seen.add((stage, provider))
                 can_depend = stage.is_flux and stage.started not in find_reachable(graph, provider.ready)
-                graph[stage.started] += (after(provider.ready),) * can_depend
+                if can_depend:
+                    graph[stage.started] += (after(provider.ready),)
                 yield Retry(stage, need, provider, can_depend)
 
     def _is_ordered(self, step: Step, stage: Stage, need: Need) -> bool:
