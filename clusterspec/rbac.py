@@ -48,11 +48,9 @@ RecordedPermissions = Mapping[str, Mapping[str, tuple[str, ...]]]
 
 def collect_run_permissions(run: Run) -> RecordedPermissions:
     """Collect the permissions used by passing scenarios, and by read-only ones with nothing to check."""
-    by_profile = (
-        {STARTUP_SECTION: {"run": _minimize_permissions(run.rights)}}
-        if run.rights
-        else dict[str, dict[str, set[str]]]()
-    )
+    by_profile: dict[str, dict[str, set[str]]] = {}
+    if run.rights:
+        by_profile[STARTUP_SECTION] = {"run": _minimize_permissions(run.rights)}
     for scenario in run.scenarios:
         profile = next((tag for tag in scenario.tags if tag in {"conformance", "disruptive"}), "")
         has_queried = (
@@ -78,11 +76,10 @@ def _minimize_permissions(recorded: Iterable[str]) -> set[str]:
     permissions = {
         permission for permission in recorded if not permission.partition(" ")[2].startswith(_PUBLIC_PATHS)
     }
-    return (
-        {permission for permission in permissions if permission[:5] != "list "} | {LIST_ALL_PERMISSION}
-        if "get /apis" in recorded
-        else permissions
-    )
+    if "get /apis" not in recorded:
+        return permissions
+    others = {permission for permission in permissions if not permission.startswith("list ")}
+    return others | {LIST_ALL_PERMISSION}
 
 
 def load_recorded_permissions() -> RecordedPermissions:
@@ -183,11 +180,10 @@ def render_manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]])
     ]
     for role, description in ROLES.items():
         if role in by_role:
-            text.append(
-                "# "
-                f"{description}\n{_render_object(_RBAC, 'ClusterRole', role, rules=list(_build_rules(by_role[role])))}"
-            )
-            text += [_render_binding(role)] if role in {READ_ROLE, CHANGE_ROLE} else []
+            rules = list(_build_rules(by_role[role]))
+            text.append(f"# {description}\n{_render_object(_RBAC, 'ClusterRole', role, rules=rules)}")
+            if role in {READ_ROLE, CHANGE_ROLE}:
+                text.append(_render_binding(role))
     secrets_by_namespace: dict[str, set[str]] = {}
     for permission in by_role.get(SECRETS_ROLE, ()):
         if permission.credential in known:
@@ -211,9 +207,8 @@ def _build_rules(permissions: Iterable[Permission]) -> Iterator[dict[str, list[s
             verbs[permission.group, permission.resource].add("get")
     grouped: dict[tuple[str, bool, tuple[str, ...]], list[str]] = {}
     for (group, resource), resource_verbs in sorted(verbs.items()):
-        grouped.setdefault((group, resource.startswith("/"), tuple(sorted(resource_verbs))), []).append(
-            resource
-        )
+        key = group, resource.startswith("/"), tuple(sorted(resource_verbs))
+        grouped.setdefault(key, []).append(resource)
     for (group, is_path, allowed), resources in grouped.items():
         target = {"nonResourceURLs": resources} if is_path else {"apiGroups": [group], "resources": resources}
         yield {**target, "verbs": list(allowed)}

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import lru_cache
+from typing import Literal, NamedTuple
 
 from clusterspec.redaction._forms import is_structured
 from clusterspec.redaction._index import Occurrence
@@ -26,15 +27,19 @@ _BESIDE_ELLIPSIS = re.compile(r"(?s)(?! ?[A-Z]?[a-z]+ ?\Z).{6,}")
 """Ordinary words stand beside an ellipsis too, so one word is not enough."""
 _MAX_CACHED_BYTES = 256 * 1024
 
-_End = tuple[bool, str]
-"""Whether a piece of text is a prefix rather than a suffix, and the piece."""
+_End = tuple[Literal["prefix", "suffix"], str]
+
+
+class _Entry(NamedTuple):
+    number: int  # in insertion order
+    secret_name: str
 
 
 class RemainderIndex:
     """The prefixes and suffixes of secrets. Searching is safe while one thread adds secrets."""
 
     def __init__(self) -> None:
-        self._ends: dict[_End, tuple[int, str]] = {}  # (insertion number, the secret's name)
+        self._ends: dict[_End, _Entry] = {}
 
     def __len__(self) -> int:
         return len(self._ends)
@@ -46,21 +51,21 @@ class RemainderIndex:
             return
         for spelling, shortest in ((value, 2), (make_key(value), _MIN_KEY_LENGTH)):
             for length in range(shortest, min(len(spelling), _MAX_LENGTH + 1)):
-                for end in ((True, spelling[:length]), (False, spelling[-length:])):
-                    self._ends.setdefault(end, (len(self._ends), name))
+                self._ends.setdefault(("prefix", spelling[:length]), _Entry(len(self._ends), name))
+                self._ends.setdefault(("suffix", spelling[-length:]), _Entry(len(self._ends), name))
 
     def find(self, reading: Reading) -> Iterator[Occurrence]:
         """Yield each remainder in the last reading of a text, together with the marker beside it."""
         for end, start, stop in _list_neighbours(reading.text):
             if end in self._ends:
-                yield Occurrence(*reading.locate(start, stop), self._ends[end][1])
+                yield Occurrence(*reading.locate(start, stop), self._ends[end].secret_name)
 
     def occurs_in(self, content: bytes, first: int) -> bool:
         """Return whether the content has a remainder, skipping the `first` oldest ends."""
         if len(self) <= first:
             return False
         read = _read_neighbours_cached if len(content) < _MAX_CACHED_BYTES else _read_neighbours
-        return any(self._ends[end][0] >= first for end in read(content) if end in self._ends)
+        return any(self._ends[end].number >= first for end in read(content) if end in self._ends)
 
 
 def _list_neighbours(text: str) -> Iterator[tuple[_End, int, int]]:
@@ -71,14 +76,14 @@ def _list_neighbours(text: str) -> Iterator[tuple[_End, int, int]]:
         if not is_marker and text.endswith(" ", 0, start):
             start -= 1
         is_distinctive = (_BESIDE_MARKER if is_marker else _BESIDE_ELLIPSIS).fullmatch
-        for left in range(max(start - _MAX_LENGTH, 0), start):  # a prefix precedes the cut
+        for left in range(max(start - _MAX_LENGTH, 0), start):
             if _is_boundary(text, left) and is_distinctive(piece := text[left:start]):
                 for spelling in _list_spellings(piece, piece[0], _CUT_ESCAPE.sub("", piece)):
-                    yield (True, spelling), left, stop if is_marker else start
-        for right in range(stop + 1, min(stop + _MAX_LENGTH, len(text)) + 1):  # a suffix follows it
+                    yield ("prefix", spelling), left, stop if is_marker else start
+        for right in range(stop + 1, min(stop + _MAX_LENGTH, len(text)) + 1):
             if _is_boundary(text, right) and is_distinctive(piece := text[stop:right]):
                 for spelling in _list_spellings(piece, piece[-1], piece):
-                    yield (False, spelling), start if is_marker else stop, right
+                    yield ("suffix", spelling), start if is_marker else stop, right
 
 
 def _list_spellings(piece: str, outermost: str, readable: str) -> list[str]:
