@@ -1,7 +1,10 @@
-"""Tracks changed objects across verifications, until each is exercised by a test, reverted or accepted.
+"""Remembers changed objects across verifications, until each is exercised by a test, reverted or accepted.
 
-Until then, the object's record is "open" and holds its state before each edit. `Series.rewind` puts those states back
-into the baseline, so that scenario selection, coverage and attribution treat the edits as part of the current change.
+Until then, the object has an "open" `ObjectRecord`, with its state before each `Edit`. A verification loads the records
+into a `Series`. `Series.rewind` puts the old states back into the baseline, so that scenario selection, coverage and
+attribution treat the edits as part of the current change. `Series.update` returns the records that stay open.
+
+The functions that take `OriginalValues` recognize a revert, by comparing fields with the values that a change replaced.
 """
 
 from __future__ import annotations
@@ -115,22 +118,22 @@ def _find_generation(fingerprint: Fingerprint, identity: Ref) -> Ref | None:
     return max(refs, key=lambda ref: fingerprint.objects[ref].written, default=None)
 
 
+def _find_same_object(fingerprint: Fingerprint, ref: Ref) -> Ref | None:
+    return ref if ref in fingerprint.objects else _find_generation(fingerprint, identify(ref))
+
+
 def read_original_values(before: Fingerprint, differences: Sequence[Difference]) -> OriginalValues:
     """Return the values that some changes have replaced."""
     values: dict[str, Mapping[str, str]] = {}
     for difference in differences:
-        ref = difference.object
-        old_ref = ref if ref in before.objects else _find_generation(before, identify(ref))
+        old_ref = _find_same_object(before, difference.object)
         old = before.objects[old_ref].fields if old_ref else {}
         paths = [field.path for field in difference.fields] if difference.action == "changed" else [*old]
-        values[identify(ref)] = {
-            _EXISTENCE: _ABSENT if difference.action == "added" else "",
-            **{
-                path: old.get(path, _ABSENT)
-                for path in paths
-                if not suspect_fields.is_inert(difference, FieldChange(path, "changed"))
-            },
-        }
+        original = {_EXISTENCE: _ABSENT if difference.action == "added" else ""}
+        for path in paths:
+            if not suspect_fields.is_inert(difference, FieldChange(path, "changed")):
+                original[path] = old.get(path, _ABSENT)
+        values[identify(difference.object)] = original
     return values
 
 
@@ -141,44 +144,40 @@ def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> boo
         ref = _find_generation(fingerprint, identity)
         if original[_EXISTENCE] == _ABSENT:
             return ref is None and fingerprint.lacks(identity)
-        fields = {path: value for path, value in original.items() if path != _EXISTENCE}
         return (
-            ref is not None
-            and identity.kind != "Secret"
-            and bool(fields)
-            and all(
-                fingerprint.objects[ref].fields.get(path, _ABSENT) == value for path, value in fields.items()
-            )
+            ref is not None and identity.kind != "Secret" and _has_values(fingerprint.objects[ref], original)
         )
 
     return bool(values) and all(is_restored(Ref.read(name), original) for name, original in values.items())
 
 
+def _has_values(state: DesiredState, original: Mapping[str, str]) -> bool:
+    """Whether an object has all of these field values. False if there are none."""
+    paths = original.keys() - {_EXISTENCE}
+    return bool(paths) and all(state.fields.get(path, _ABSENT) == original[path] for path in paths)
+
+
 def find_edit(record: ObjectRecord, values: Mapping[str, str]) -> Edit:
     """Return the last edit that replaced these original values, or else the first edit."""
-    fields = {path: value for path, value in values.items() if path != _EXISTENCE}
-    matching = (
-        edit
-        for edit in reversed(record.edits)
-        if fields
-        and edit.state
-        and all(edit.state.fields.get(path, _ABSENT) == value for path, value in fields.items())
-    )
-    return next(matching, record.edits[0])
+    for edit in reversed(record.edits):
+        if edit.state and _has_values(edit.state, values):
+            return edit
+    return record.edits[0]
 
 
 def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalValues) -> bool:
     """Whether any of these fields already differed from its original value `before`, and is unchanged `now`."""
+    for name, original in values.items():
+        old, new = _read_fields(before, name), _read_fields(now, name)
+        changed_paths = [path for path in original if path in old and old[path] != original[path]]
+        if any(new.get(path) == old[path] for path in changed_paths):
+            return True
+    return False
 
-    def read_fields(fingerprint: Fingerprint, name: str) -> Mapping[str, str]:
-        ref = _find_generation(fingerprint, Ref.read(name))
-        return fingerprint.objects[ref].fields if ref else {}
 
-    return any(
-        path in (old := read_fields(before, name)) and value != old[path] == read_fields(now, name).get(path)
-        for name, original in values.items()
-        for path, value in original.items()
-    )
+def _read_fields(fingerprint: Fingerprint, name: str) -> Mapping[str, str]:
+    ref = _find_generation(fingerprint, Ref.read(name))
+    return fingerprint.objects[ref].fields if ref else {}
 
 
 class Series:
@@ -232,25 +231,25 @@ class Series:
 
         Each object is restored to its state before the oldest edit that `is_open` selects.
         """
-        edits = {
-            identity: edit
-            for identity, record in self.records.items()
-            if (edit := next((edit for edit in record.edits if is_open(record, edit)), None))
-        }
+        edits: dict[Ref, Edit] = {}
+        for identity, record in self.records.items():
+            if oldest := next((edit for edit in record.edits if is_open(record, edit)), None):
+                edits[identity] = oldest
         if self._before is None or not edits:
             return self._before
         objects = {ref: state for ref, state in self._before.objects.items() if identify(ref) not in edits}
         objects |= {edit.name: edit.state for edit in edits.values() if edit.state}
         # Also restore each applier's revisions, one per source. Its oldest edit comes last, and so wins in the dict.
         newest_first = sorted(edits.values(), key=lambda edit: edit.baseline, reverse=True)
-        oldest_revisions = {edit.applier: iter(edit.revisions) for edit in newest_first if edit.revisions}
-        revisions = tuple(
-            replace(revision, applied=old, attempted=old)
-            if (old := next(oldest_revisions.get(revision.applier, iter(())), ""))
-            else revision
-            for revision in self._before.revisions
+        old_revisions = {edit.applier: list(edit.revisions) for edit in newest_first if edit.revisions}
+        revisions = list(self._before.revisions)
+        for index, revision in enumerate(revisions):
+            remaining = old_revisions.get(revision.applier)
+            if remaining and (old := remaining.pop(0)):
+                revisions[index] = replace(revision, applied=old, attempted=old)
+        return replace(
+            self._before, taken=newest_first[-1].taken, objects=objects, revisions=tuple(revisions)
         )
-        return replace(self._before, taken=newest_first[-1].taken, objects=objects, revisions=revisions)
 
     @cached_property
     def differences(self) -> Mapping[Ref, Difference]:
@@ -258,17 +257,13 @@ class Series:
         original = self.rewind()
         if original is None:
             return {}
-        differences = (
-            diff.diff_object(
-                original, self._now, _find_generation(self._now, identity) or record.edits[0].name
-            )
-            for identity, record in self.records.items()
-        )
-        return {
-            identify(difference.object): difference
-            for difference in differences
-            if difference and self._is_effective(difference)
-        }
+        differences: dict[Ref, Difference] = {}
+        for identity, record in self.records.items():
+            ref = _find_generation(self._now, identity) or record.edits[0].name
+            difference = diff.diff_object(original, self._now, ref)
+            if difference and self._is_effective(difference):
+                differences[identify(difference.object)] = difference
+        return differences
 
     @cached_property
     def activated(self) -> set[Ref]:
@@ -286,14 +281,15 @@ class Series:
         user may have added a journey. A ``blamed`` object is omitted: its problem persists, so its scenarios would
         time out.
         """
-        unblamed = [identity for identity in self.differences if identity not in blamed]
-        needing_all = [
-            identity
-            for identity in unblamed
-            if identity in self.activated or self.records[identity].profile not in {profile, "conformance"}
-        ]
-        for_all_scenarios = [self.differences[identity].object for identity in needing_all]
-        return for_all_scenarios, [self.differences[ref].object for ref in unblamed if ref not in needing_all]
+        for_all_scenarios, for_journeys = list[Ref](), list[Ref]()
+        for identity, difference in self.differences.items():
+            if identity in blamed:
+                continue
+            if identity in self.activated or self.records[identity].profile not in {profile, "conformance"}:
+                for_all_scenarios.append(difference.object)
+            else:
+                for_journeys.append(difference.object)
+        return for_all_scenarios, for_journeys
 
     def update(self, differences: Sequence[Difference], outcome: Outcome) -> tuple[ObjectRecord, ...]:
         """Return the records that remain open after the current change."""
@@ -312,28 +308,30 @@ class Series:
         changed = {identify(change.object): change for change in differences if changes_behaviour(change)}
         coverage_by_object = {identify(coverage.object): coverage for coverage in outcome.coverage}
         for identity in dict.fromkeys((*self._stored, *changed)):
-            record, change, coverage = (
-                self.records.get(identity),
-                changed.get(identity),
-                coverage_by_object.get(identity),
-            )
-            if not (_find_generation(self._now, identity) or self._now.lacks(identity) or change):
-                yield self._stored[identity]  # This run did not read the object.
-            elif coverage and (identity in self.differences if record else change and not is_derived(change)):
-                edits = record.edits if record else ()
-                if change:
-                    edits = (*edits, self._make_edit(before, change, outcome))
-                if identity in {*outcome.blamed, *outcome.warned} or not _is_exercised(coverage, outcome):
-                    completed_profile = "" if identity in outcome.blamed else outcome.profile
-                    profile = _choose_profile(record if change is None else None, completed_profile)
-                    # Keep the first edit, which holds the original state, and the latest ones.
-                    yield ObjectRecord(
-                        identity, (*edits[:1], *edits[1:][-_MAX_EDITS:]), coverage.is_dormant, profile
-                    )
+            change, coverage = changed.get(identity), coverage_by_object.get(identity)
+            was_read = _find_generation(self._now, identity) or self._now.lacks(identity) or change
+            if not was_read:
+                yield self._stored[identity]
+                continue
+            if coverage is None or not self._is_still_changed(identity, change):
+                continue
+            has_finding = identity in {*outcome.blamed, *outcome.warned}
+            if _is_exercised(coverage, outcome) and not has_finding:
+                continue
+            record = self.records.get(identity, ObjectRecord(identity, ()))
+            if change:
+                record = ObjectRecord(identity, (*record.edits, self._make_edit(before, change, outcome)))
+            # Keep the first edit, which holds the original state, and the latest ones.
+            edits = (*record.edits[:1], *record.edits[1:][-_MAX_EDITS:])
+            yield ObjectRecord(identity, edits, coverage.is_dormant, _choose_profile(record, outcome))
+
+    def _is_still_changed(self, identity: Ref, change: Difference | None) -> bool:
+        if identity in self.records:
+            return identity in self.differences
+        return change is not None and not is_derived(change)
 
     def _make_edit(self, before: Fingerprint, change: Difference, outcome: Outcome) -> Edit:
-        ref = change.object
-        name = ref if ref in before.objects else _find_generation(before, identify(ref)) or ref
+        name = _find_same_object(before, change.object) or change.object
         revisions = tuple(old.applied for old in before.revisions if old.applier == change.applier)
         return Edit(
             self._baseline,
@@ -359,7 +357,8 @@ def _is_exercised(entry: ObjectCoverage, outcome: Outcome) -> bool:
     return entry.level == "exercised" and has_passed and bool(outcome.profile or not outcome.is_red)
 
 
-def _choose_profile(unchanged_record: ObjectRecord | None, completed_profile: str) -> str:
+def _choose_profile(record: ObjectRecord, outcome: Outcome) -> str:
     """Return the latest completed profile. "conformance" includes the others, so it stays until the next edit."""
-    earlier_profile = unchanged_record.profile if unchanged_record else ""
-    return earlier_profile if earlier_profile == "conformance" or not completed_profile else completed_profile
+    if record.profile == "conformance" or record.object in outcome.blamed:
+        return record.profile
+    return outcome.profile or record.profile

@@ -20,15 +20,13 @@ _MAX_FIXES = 100
 
 def is_reverted(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checkout) -> bool:
     """Whether the change behind a problem has been undone, according to the objects or to Git."""
+    if has_original_values(fingerprint, problem.original_values):
+        return True
     specs = problem.original_specs
-    return (
-        has_original_values(fingerprint, problem.original_values)
-        or bool(specs and all(_digest_spec(fingerprint, Ref.read(name)) == specs[name] for name in specs))
-        or bool(
-            problem.cause.commit
-            and _reverts.is_reverted(checkout, problem.cause.commit, _list_revisions(fingerprint))
-        )
-    )
+    if specs and all(_digest_spec(fingerprint, Ref.read(name)) == specs[name] for name in specs):
+        return True
+    commit = problem.cause.commit
+    return bool(commit) and _reverts.is_reverted(checkout, commit, _list_revisions(fingerprint))
 
 
 def has_reverted_candidate(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checkout) -> bool:
@@ -135,9 +133,8 @@ def _iter_repairs(
     ]
     for problem in (*earlier_problems, *map(OpenProblem, untracked)):
         # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
-        if problem.cause.commit and _reverts.is_reverted(
-            checkout, problem.cause.commit, _list_revisions(now)
-        ):
+        commit = problem.cause.commit
+        if commit and _reverts.is_reverted(checkout, commit, _list_revisions(now)):
             continue
         blamed = list_blamed_objects(problem)
         blamed_edits = [change for change in comparison.differences if identify(change.object) in blamed]
@@ -146,20 +143,15 @@ def _iter_repairs(
             for entry in problems
             for scenario in entry.scenarios or ("",)
         )
-        # If the problem is gone although no blamed object was edited, credit its dependencies or else every change.
-        yield from (
-            blamed_edits
-            if is_observed or blamed_edits
-            else origin.find_changes(before, now, problem.cause) or comparison.differences
-        )
+        if is_observed or blamed_edits:
+            yield from blamed_edits
+        else:  # The problem is gone although no blamed object was edited: credit its dependencies or else every change.
+            yield from origin.find_changes(before, now, problem.cause) or comparison.differences
     # If an edit's verification failed, the failure may have hidden another problem, which this change may fix.
     explained_objects = {name for entry in problems for name in entry.objects}
     for change in comparison.differences:
         record = comparison.series.records.get(identify(change.object))
-        if (
-            record
-            and record.edits[-1].was_red
-            and not record.profile
-            and record.object not in explained_objects
-        ):
+        if record is None or record.profile:
+            continue
+        if record.edits[-1].was_red and record.object not in explained_objects:
             yield change

@@ -35,16 +35,14 @@ def _estimate_write(inputs: ChangedInputs, config: EditedConfig) -> tuple[dateti
     previous_time = history[1].last if history[1:] else None
     baseline_time = text.parse_utc_time(inputs.change.before.taken) if inputs.change.before else None
     if end_time and end_time == history[0].last:
-        return (end_time - extract_timedelta(entry.get("lastReconciledDuration"))).replace(
-            microsecond=0
-        ), end_time
+        start_time = end_time - extract_timedelta(entry.get("lastReconciledDuration"))
+        return start_time.replace(microsecond=0), end_time
     if end_time and previous_time and previous_time > end_time:
         # A revert reuses the entry of the earlier, identical content.
         end_time = history[0].last
     elif end_time and baseline_time and end_time < baseline_time:
         return None, None
     # A later reconciliation has overwritten the duration.
-    return (
-        fetched if fetched and end_time and fetched <= end_time else previous_time or baseline_time,
-        end_time,
-    )
+    if fetched and end_time and fetched <= end_time:
+        return fetched, end_time
+    return previous_time or baseline_time, end_time

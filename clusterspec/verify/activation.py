@@ -99,10 +99,8 @@ def _get_start_time(pod: JsonObject) -> str:
 
 
 def _is_since(timestamp: str, change: Difference) -> bool:
-    event_time, changed_at = (
-        text.parse_utc_time(timestamp),
-        text.parse_utc_time(change.at or change.between[0]),
-    )
+    event_time = text.parse_utc_time(timestamp)
+    changed_at = text.parse_utc_time(change.at or change.between[0])
     return (
         event_time is not None and changed_at is not None and event_time >= changed_at.replace(microsecond=0)
     )

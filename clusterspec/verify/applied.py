@@ -34,46 +34,39 @@ class Outcome:
 
 def classify_deliveries(observation: ClusterObservation) -> Outcome:
     """Classify the consumers by their state in the last observation."""
-    stalled = [
-        delivery
-        for delivery in observation.deliveries
-        if delivery.stage in {"failed", "held"}
-        or (is_running(delivery) and delivery.object not in observation.pending)
-    ]
-    applied = [
-        delivery
-        for delivery in observation.deliveries
-        if delivery.stage in {"applied", "checking"} and not is_running(delivery)
-    ]
+    stalled, applied = list[Delivery](), list[Delivery]()
+    for delivery in observation.deliveries:
+        if is_running(delivery):
+            if delivery.object not in observation.pending:
+                stalled.append(delivery)
+        elif delivery.stage in {"failed", "held"}:
+            stalled.append(delivery)
+        elif delivery.stage in {"applied", "checking"}:
+            applied.append(delivery)
     affected = [
         delivery for delivery in stalled if delivery.may_be_concerned or _is_redeclared(observation, delivery)
     ]
-    unaffected = [
-        delivery
+    gaps = [
+        NotJudged(1, str(delivery.object), delivery.why)
         for delivery in (*stalled, *applied)
         if delivery.why and delivery.stage != "checking" and delivery not in affected
     ]
-    missing_history = _explain_unknown_files(observation.change)
+    if missing_history := _explain_unknown_files(observation.change):
+        gaps.append(
+            NotJudged(1, "which files have changed, and whether anything reads them", missing_history)
+        )
     return Outcome(
-        tuple(delivery.object for delivery in applied if delivery.may_be_concerned),
-        tuple(
-            f"{delivery.object} has not applied the change: {delivery.why}"
-            + (
-                f"; whether the commit affects it is not known {missing_history}"
-                if missing_history and delivery.files is None
-                else ""
-            )
-            for delivery in affected
-        ),
-        (
-            *(NotJudged(1, str(delivery.object), delivery.why) for delivery in unaffected),
-            *(
-                [NotJudged(1, "which files have changed, and whether anything reads them", missing_history)]
-                if missing_history
-                else ()
-            ),
-        ),
+        applied=tuple(delivery.object for delivery in applied if delivery.may_be_concerned),
+        unapplied=tuple(_describe_unapplied(delivery, missing_history) for delivery in affected),
+        gaps=tuple(gaps),
     )
+
+
+def _describe_unapplied(delivery: Delivery, missing_history: str) -> str:
+    message = f"{delivery.object} has not applied the change: {delivery.why}"
+    if missing_history and delivery.files is None:
+        message += f"; whether the commit affects it is not known {missing_history}"
+    return message
 
 
 def _is_redeclared(observation: ClusterObservation, delivery: Delivery) -> bool:

@@ -220,10 +220,8 @@ def _has_compared(application: argocd.Application, source: argocd.Source, branch
         return True
     if not (error := application.comparison_error):
         return False
-    error_since, compared_at = (
-        parse_timestamp(error.get("lastTransitionTime")),
-        parse_timestamp(application.compared_at),
-    )
+    error_since = parse_timestamp(error.get("lastTransitionTime"))
+    compared_at = parse_timestamp(application.compared_at)
     earliest = argo_times.get_earliest_arrival(branches.change, source.target)
     if error_since and earliest and error_since >= earliest.replace(microsecond=0):
         return True

@@ -45,14 +45,7 @@ def determine_stage(
     ``generators`` are the Git generators that read the changed branch.
     """
     if change.history is None or change.files is None:
-        unknown_reason = (
-            "without a checkout, it is not known whether the change affects the ApplicationSet's generator"
-        )
-        return (
-            ("applied", "", None)
-            if _has_controller_written(applications, change.earlier)
-            else ("held", unknown_reason, None)
-        )
+        return _guess_stage_without_checkout(applications, change)
     paths_before, paths_after = (
         {*_match_generator_paths(generators, change.history.tree(commit))}
         for commit in (change.since, change.commit)
@@ -72,43 +65,40 @@ def determine_stage(
     if not files:
         return "applied", "", files
     since = max(filter(None, (argo_times.get_commit_time(change, files), change.earlier)), default=None)
-    # Any write to an Application since then means that the controller has read the whole revision.
-    has_reconciled = _has_controller_written(applications, since)
-    stale = [
-        generator_path
-        for generator_path in paths_before - paths_after
-        if _has_application(generator_path, applications, paths_after)
-    ]
-    not_created = [
-        generator_path
-        for generator_path in paths_after - paths_before
-        if not _has_application(generator_path, applications, paths_before)
-    ]
-    policy = str(mapping_or_empty(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
     failure = get_condition(item, "ErrorOccurred")
     if failure.get("status") == "True" and _is_after(failure.get("lastTransitionTime"), since):
         return "failed", f"it fails with {failure.get('reason')}", files
-    if (stale and policy in {"create-only", "create-update"}) or (
-        edited_files and policy in {"create-only", "create-delete"}
-    ):
-        return (
-            "held",
-            f"the ApplicationSet's policy is {policy}, so {join_with_and(sorted(stale or edited_files))} has no effect",
-            files,
-        )
-    # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
-    unverifiable = (
-        paths_before - paths_after
-        if not all(_has_application(generator_path, applications, ()) for generator_path in paths_after)
-        else set[str]()
-    )
-    if awaited := sorted({*stale, *(() if has_reconciled else (*not_created, *edited_files, *unverifiable))}):
-        return (
-            "behind",
-            f"no Application shows that the ApplicationSet has read {join_with_and(awaited)}",
-            files,
-        )
-    return "applied", "", files
+
+    added, removed = paths_after - paths_before, paths_before - paths_after
+    stale = {path for path in removed if _has_application(path, applications, paths_after)}
+    policy = str(mapping_or_empty(item, "spec", "syncPolicy").get("applicationsSync") or "sync")
+    is_deletion_ignored = stale and policy in {"create-only", "create-update"}
+    is_update_ignored = edited_files and policy in {"create-only", "create-delete"}
+    if is_deletion_ignored or is_update_ignored:
+        ignored = join_with_and(sorted(stale or edited_files))
+        return "held", f"the ApplicationSet's policy is {policy}, so {ignored} has no effect", files
+
+    awaited = set(stale)
+    # Any write to an Application since then means that the controller has read the whole revision.
+    if not _has_controller_written(applications, since):
+        awaited |= edited_files
+        awaited |= {path for path in added if not _has_application(path, applications, paths_before)}
+        # A deletion leaves no timestamp, so it is visible only if Application paths match the generator's paths.
+        if not all(_has_application(path, applications, ()) for path in paths_after):
+            awaited |= removed
+    if not awaited:
+        return "applied", "", files
+    reason = f"no Application shows that the ApplicationSet has read {join_with_and(sorted(awaited))}"
+    return "behind", reason, files
+
+
+def _guess_stage_without_checkout(
+    applications: Sequence[JsonObject], change: Change
+) -> tuple[SyncStage, str, FileSet]:
+    if _has_controller_written(applications, change.earlier):
+        return "applied", "", None
+    reason = "without a checkout, it is not known whether the change affects the ApplicationSet's generator"
+    return "held", reason, None
 
 
 def _match_generator_paths(generators: Iterable[argocd.GitGenerator], tree: Collection[str]) -> Iterator[str]:
@@ -153,11 +143,9 @@ def _has_application(
 
 
 def _get_folder(generator_path: str) -> str:
-    return (
-        posixpath.dirname(generator_path) or "."
-        if generator_path.endswith((".json", ".yaml", ".yml"))
-        else generator_path
-    )
+    if generator_path.endswith((".json", ".yaml", ".yml")):
+        return posixpath.dirname(generator_path) or "."
+    return generator_path
 
 
 def _has_controller_written(applications: Iterable[JsonObject], since: datetime | None) -> bool:
@@ -172,10 +160,9 @@ def _has_controller_written(applications: Iterable[JsonObject], since: datetime 
 
 def _is_controller_write(managed_fields_entry: JsonObject) -> bool:
     """Whether the ApplicationSet controller made a write. Its manager name varies, but it sets the owner."""
-    is_in_field_summary = "metadata.ownerReferences" in (managed_fields_entry.get("fields") or ())
-    return is_in_field_summary or "f:ownerReferences" in mapping_or_empty(
-        managed_fields_entry, "fieldsV1", "f:metadata"
-    )
+    if "metadata.ownerReferences" in (managed_fields_entry.get("fields") or ()):
+        return True
+    return "f:ownerReferences" in mapping_or_empty(managed_fields_entry, "fieldsV1", "f:metadata")
 
 
 def _is_after(stamp: object, since: datetime | None) -> bool:

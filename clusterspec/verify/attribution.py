@@ -48,44 +48,50 @@ class Attribution:
 
     def attribute(self, entry: DigestEntry) -> DigestEntry:
         """Return a problem with its change, its commit, and the command that reverts it."""
-        baseline, now, cause = self.comparison.before, self.comparison.now, entry.cause
+        baseline, now = self.comparison.before, self.comparison.now
         if baseline is None:
             return entry
         before = self._rewind(entry) or baseline
-        finding_origin = self._trace(before, entry)
+        on_path = self._trace(before, entry)
         all_changes = (
             self.comparison.differences if before is baseline else diff.list_differences(before, now)
         )
         changed_now = {identify(change.object) for change in self.comparison.differences}
-        earlier_changes = [change for change in all_changes if identify(change.object) not in changed_now]
-        if finding_origin and not (earlier_changes and self._is_repair(finding_origin.changes, changed_now)):
-            is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
-            cause = _with_change(
-                cause, finding_origin.changes, finding_origin.blame, "" if is_known else _MAY_BE_OLDER
-            )
-            attributed = _build_attributed_entry(
-                entry, _add_review_advice(cause, entry, finding_origin.changes), before, finding_origin
-            )
-            return replace(attributed, is_on_path=True)
-        # The path has no change, or only the revert or repair of an earlier change, which has probably just uncovered
-        # the problem. All changed objects are therefore candidates.
-        repair_origin = finding_origin or (
-            origin.FindingOrigin() if before is baseline else self._trace(baseline, entry)
-        )
-        if not (repair_origin or self._was_checked_before(entry)):
+        has_earlier_changes = any(identify(change.object) not in changed_now for change in all_changes)
+        # A revert or repair of an earlier change has probably only uncovered the problem.
+        if not on_path or (has_earlier_changes and self._is_repair(on_path.changes, changed_now)):
+            return self._attribute_to_any_change(entry, on_path, all_changes, before, baseline)
+        is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
+        cause = _with_change(entry.cause, on_path.changes, on_path.blame, "" if is_known else _MAY_BE_OLDER)
+        cause = _add_review_advice(cause, entry, on_path.changes)
+        return replace(_build_attributed_entry(entry, cause, before, on_path), is_on_path=True)
+
+    def _attribute_to_any_change(
+        self,
+        entry: DigestEntry,
+        on_path: origin.FindingOrigin,
+        all_changes: Sequence[Difference],
+        before: Fingerprint,
+        baseline: Fingerprint,
+    ) -> DigestEntry:
+        """Treat all changed objects as candidates, because the problem's path has no change, or only a repair."""
+        repair = on_path or (origin.FindingOrigin() if before is baseline else self._trace(baseline, entry))
+        if not (repair or self._was_checked_before(entry)):
             return entry
         candidates = _prefer_significant(_filter_deliberate(all_changes) or all_changes)
-        changes = [*{change.object: change for change in (*candidates, *finding_origin.changes)}.values()]
-        blame = self._find_commit(changes) if changes else repair_origin.blame
-        if not (changes or repair_origin):
-            blame = self._find_commit_by_revision(baseline)
-        if not (changes or repair_origin or blame.range):
-            return entry
-        finding_origin = origin.FindingOrigin(tuple(changes or repair_origin.changes), blame)
-        cause = _with_change(cause, finding_origin.changes, blame, "" if repair_origin else _OFF_PATH)
-        # The revert that is on the path remains a candidate, so another commit is not certain enough to undo.
-        cause = replace(cause, revert="") if repair_origin else cause
-        return _build_attributed_entry(entry, cause, before if changes else baseline, finding_origin)
+        changes = [*{change.object: change for change in (*candidates, *on_path.changes)}.values()]
+        if changes:
+            found = origin.FindingOrigin(tuple(changes), self._find_commit(changes))
+        elif repair:
+            found = repair
+        else:
+            found = origin.FindingOrigin(repair.changes, self._find_commit_by_revision(baseline))
+            if not found.blame.range:
+                return entry
+        cause = _with_change(entry.cause, found.changes, found.blame, "" if repair else _OFF_PATH)
+        if repair:  # The repair remains a candidate, so another commit is not certain enough to undo.
+            cause = replace(cause, revert="")
+        return _build_attributed_entry(entry, cause, before if changes else baseline, found)
 
     def attribute_warning(self, entry: DigestEntry) -> DigestEntry:
         """Return a warning with its commit, if it names or depends on a changed object.
@@ -135,36 +141,17 @@ class Attribution:
     def _find_last_clear_run(self, entry: DigestEntry) -> str:
         """Return the id of the last run that would have shown a finding but did not, or ""."""
         earlier, cause = self.comparison.earlier, entry.cause
-        hosts, subjects = {*cause.affects, *cause.hosts}, {cause.object, *cause.effects}
-        runs = (
-            []
-            if earlier is None
-            else (run for _, run in earlier.iter_runs())
-            if earlier.folders
-            else [earlier.run]
-        )
+        if earlier is None:
+            return ""
+        runs = (run for _, run in earlier.iter_runs()) if earlier.folders else [earlier.run]
         for run in runs:
-            failures = [failure for result in run.scenarios for failure in unresolved.list_failures(result)]
-            # Another failure of the same host or object may have masked this one.
-            is_masked = any(
-                not (
-                    hosts.isdisjoint((*failure.affects, *failure.hosts))
-                    and subjects.isdisjoint((failure.object, *failure.effects))
-                )
-                for failure in failures
-            )
-            for result in () if is_masked or not unresolved.is_in_run_scope(run, cause) else run.scenarios:
-                # A check covers many objects, whereas a journey ends at its first failure.
-                is_check = (
-                    self.comparison.has_snapshot_check([result.id]) or result.id in promises.HOST_SCENARIOS
-                )
-                verdicts = {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED} if is_check else {Verdict.PASS}
-                if (
-                    result.id in entry.scenarios
-                    and result.verdict in verdicts
-                    and has_checked_host(result, (*hosts,))
-                ):
-                    return run.id
+            failures = (failure for result in run.scenarios for failure in unresolved.list_failures(result))
+            if any(_may_mask(failure, cause) for failure in failures):
+                continue
+            if unresolved.is_in_run_scope(run, cause) and any(
+                _rules_out(result, entry) for result in run.scenarios
+            ):
+                return run.id
         return ""
 
     def _list_blamed_objects(self) -> set[str]:
@@ -200,10 +187,8 @@ class Attribution:
 
     def _find_nearby_changes(self, before: Fingerprint, entry: DigestEntry) -> Sequence[Difference]:
         for starts in self._iter_start_points(entry):
-            on_path = [
-                difference
-                for difference, _ in paths.list_changes_with_distances(before, self.comparison.now, starts)
-            ]
+            with_distances = paths.list_changes_with_distances(before, self.comparison.now, starts)
+            on_path = [difference for difference, _ in with_distances]
             if on_path and self._is_plausible(on_path):
                 return _prefer_significant(on_path)
         return ()
@@ -224,12 +209,11 @@ class Attribution:
             yield [*routes, *map(PathStart, self._list_dns_writers())]
         path_refs = [origin.parse_finding_object(hop.name) for hop in cause.path]
         other_hosts = [hop.name for hop in path_refs if hop.kind == "Host" and hop.name not in websites]
-        host_groups = (
-            [websites, other_hosts]
-            if not other_hosts or self._may_login_request_differ(websites)
-            else [other_hosts, websites]
-        )
-        yield from ([PathStart(Ref("Host", "", name)) for name in host_group] for host_group in host_groups)
+        host_groups = [websites, other_hosts]
+        if other_hosts and not self._may_login_request_differ(websites):
+            host_groups.reverse()
+        for hosts in host_groups:
+            yield [PathStart(Ref("Host", "", name)) for name in hosts]
         yield [PathStart(hop) for hop in path_refs]
         yield [
             start
@@ -249,19 +233,10 @@ class Attribution:
     def _may_login_request_differ(self, websites: Sequence[str]) -> bool:
         """Whether a website's login request may have changed. If it has not, the identity provider changed."""
         earlier = self.comparison.earlier
-        records = (
-            earlier and earlier.last_result(promises.STILL_SERVED),
-            next((result for result in self.scenarios if result.id == promises.STILL_SERVED), None),
-        )
-        old_requests, new_requests = (
-            {
-                response.seen
-                for response in served.load_served_entries(record)
-                if response.part == "login" and response.host in websites
-            }
-            for record in records
-        )
-        return not old_requests or old_requests != new_requests
+        old_result = earlier.last_result(promises.STILL_SERVED) if earlier else None
+        new_result = next((result for result in self.scenarios if result.id == promises.STILL_SERVED), None)
+        old_requests = _read_login_requests(old_result, websites)
+        return not old_requests or old_requests != _read_login_requests(new_result, websites)
 
     def _find_commit(self, changes: Sequence[Difference]) -> Blame:
         """Find the commit behind changes. Objects that an operator generates have no commit of their own."""
@@ -278,26 +253,39 @@ class Attribution:
     def _find_commit_by_revision(self, before: Fingerprint) -> Blame:
         """Find the commit from the applied revisions, for invisible changes such as a Secret's value."""
         now = self.comparison.now
-        revision_changes = (
-            (revision.applier, diff.find_revision_change(before, now, revision.applier))
-            for revision in now.revisions
-        )
-        blames = (
-            commits.blame_folder(Difference(applier, "changed", revisions=revisions), self.checkout)
-            for applier, revisions in revision_changes
-            if revisions
-        )
-        unique_blames = {
-            blame.candidates: blame
-            for blame in blames
-            if blame.range and (blame.candidates or not self.checkout.has(blame.range))
-        }
+        unique_blames: dict[object, Blame] = {}
+        for applier in (revision.applier for revision in now.revisions):
+            if revisions := diff.find_revision_change(before, now, applier):
+                blame = commits.blame_folder(
+                    Difference(applier, "changed", revisions=revisions), self.checkout
+                )
+                if blame.range and (blame.candidates or not self.checkout.has(blame.range)):
+                    unique_blames[blame.candidates] = blame
         return next(iter(unique_blames.values())) if len(unique_blames) == 1 else Blame()
 
     def _was_checked_before(self, entry: DigestEntry) -> bool:
         """Whether an earlier run checked for this problem. If not, it may be much older than the change."""
         earlier = self.comparison.earlier
         return earlier is not None and any(earlier.last_result(scenario) for scenario in entry.scenarios)
+
+
+def _read_login_requests(result: Scenario | None, hosts: Sequence[str]) -> set[str]:
+    entries = served.load_served_entries(result)
+    return {entry.seen for entry in entries if entry.part == "login" and entry.host in hosts}
+
+
+def _may_mask(failure: Cause, cause: Cause) -> bool:
+    has_same_host = {*cause.affects, *cause.hosts} & {*failure.affects, *failure.hosts}
+    has_same_object = {cause.object, *cause.effects} & {failure.object, *failure.effects}
+    return bool(has_same_host or has_same_object)
+
+
+def _rules_out(result: Scenario, entry: DigestEntry) -> bool:
+    # A check covers many objects, whereas a journey ends at its first failure.
+    is_check = Comparison.has_snapshot_check([result.id]) or result.id in promises.HOST_SCENARIOS
+    verdicts = {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED} if is_check else {Verdict.PASS}
+    hosts = (*entry.cause.affects, *entry.cause.hosts)
+    return result.id in entry.scenarios and result.verdict in verdicts and has_checked_host(result, hosts)
 
 
 def _filter_deliberate(changes: Sequence[Difference]) -> list[Difference]:
@@ -343,13 +331,10 @@ def _prefer_significant(changes: Iterable[Difference]) -> list[Difference]:
 def _with_change(cause: Cause, changes: Sequence[Difference], blame: Blame, caveat: str = "") -> Cause:
     descriptions = [f"{difference.object}: {difference.what}" for difference in changes]
     when = changes[0].when if len(changes) == 1 and not blame.range else ""
-    omitted = (
-        [text.pluralize(len(descriptions) - _CHANGES_SHOWN, "more object")]
-        if descriptions[_CHANGES_SHOWN:]
-        else []
-    )
+    if (omitted := len(descriptions) - _CHANGES_SHOWN) > 0:
+        descriptions[_CHANGES_SHOWN:] = [text.pluralize(omitted, "more object")]
     revert_caveat = _KEPT_SERVICE_ACCOUNT if blame.range and any(map(_adds_service_account, changes)) else ""
-    parts = (caveat, *descriptions[:_CHANGES_SHOWN], *omitted, when, str(blame), revert_caveat)
+    parts = (caveat, *descriptions, when, str(blame), revert_caveat)
     return replace(
         cause,
         change="; ".join(filter(None, parts)),

@@ -1,13 +1,14 @@
 """Chooses the baseline of ``clusterspec verify``: the saved run that shows the cluster before a change.
 
-The choice ensures that repeating a verification gives the same result.
+Saved runs are searched newest first. With a target commit, the baseline is the last run before the cluster attempted
+that commit. Otherwise it is the last run in which the objects differed, so a check after the change does not hide the
+change. A repeated verification reuses the baseline of the first one, and so gives the same result.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
-from itertools import takewhile
 from pathlib import Path
 
 from clusterspec import changes
@@ -34,10 +35,7 @@ _MAX_RUNS = 60
 
 
 class Baseline:
-    """Selects the last run from before the cluster attempted the target commit.
-
-    Without a target, the baseline is the newest run in which the objects differed, so a check after the change does
-    not hide it. If a verification has already seen the current objects, its baseline is reused.
+    """Chooses a baseline run once, and compares each snapshot with that run.
 
     `out` is the directory of the saved runs, and `target` is the commit to verify. `before` is the run made just
     before executing a user's command; if given, it is the baseline.
@@ -57,8 +55,8 @@ class Baseline:
             state_file.locate_state(self._runs_folder, get_cluster_uid(snapshot) or self._cluster)
         )
         if not self._is_chosen:
-            chosen = self._choose_baseline(snapshot, now)
-            self._baseline, self._is_chosen = chosen and self._add_later_runs(chosen), True
+            self._baseline = self._choose_baseline(snapshot, now)
+            self._is_chosen = True
         target = self._target
         committed = target.history.get_commit_time(target.commit) if target else ""
         comparison = Comparison(self._baseline, now, is_of_a_commit=target is not None, committed=committed)
@@ -72,23 +70,30 @@ class Baseline:
     def _choose_baseline(self, snapshot: Snapshot, now: Fingerprint) -> BaselineRun | None:
         candidates = self._iter_candidates(snapshot)
         if target := self._target:
-            return next(
-                (candidate for candidate in candidates if not _includes_commit(candidate, target)), None
-            )
-        # Walk back through the runs that saw the current objects: verifications (`COMPARED_WITH`) and plain checks.
+            chosen = next((run for run in candidates if not _includes_commit(run, target)), None)
+        else:
+            chosen = self._find_run_before_change(candidates, now)
+        return self._add_later_runs(chosen) if chosen else None
+
+    def _find_run_before_change(self, runs: Iterator[BaselineRun], now: Fingerprint) -> BaselineRun | None:
+        """Skip the runs that saw the current objects. Fall back to the newest plain check among those runs."""
         newest_check: BaselineRun | None = None
-        for candidate in candidates:
-            if not _is_same(candidate.fingerprint, now):
-                return candidate if candidate.fingerprint else newest_check or candidate
-            if COMPARED_WITH in candidate.run.facts:
-                baseline_id = str(candidate.run.facts[COMPARED_WITH])
-                # If the user ran a check after that verification had settled, the next change is outside the
-                # cluster's objects, such as in Vault or DNS, and the check shows the state before it.
-                if baseline_id == NO_RUN or (newest_check and candidate.run.id <= self._state.last_settled):
-                    return newest_check
-                # Reuse that verification's baseline; the iterator continues with the older runs.
-                return next((older for older in candidates if older.run.id <= baseline_id), newest_check)
-            newest_check = newest_check or candidate
+        for candidate in runs:
+            if not candidate.fingerprint:
+                return newest_check or candidate
+            if not _is_same_state(candidate.fingerprint, now):
+                return candidate
+            is_verification = COMPARED_WITH in candidate.run.facts
+            if not is_verification:
+                newest_check = newest_check or candidate
+                continue
+            # After a settled verification and then a check, the change is outside the cluster's objects, such as in
+            # Vault or DNS, and the check shows the state before the change.
+            is_checked_since_settling = newest_check and candidate.run.id <= self._state.last_settled
+            its_baseline_id = str(candidate.run.facts[COMPARED_WITH])
+            if is_checked_since_settling or its_baseline_id == NO_RUN:
+                return newest_check
+            return next((older for older in runs if older.run.id <= its_baseline_id), newest_check)
         return newest_check
 
     def _iter_candidates(self, snapshot: Snapshot) -> Iterator[BaselineRun]:
@@ -102,12 +107,15 @@ class Baseline:
                 yield BaselineRun(run, fingerprint, tuple(folders[index:]))
 
     def _add_later_runs(self, baseline: BaselineRun) -> BaselineRun:
-        later = [
-            folder for folder in store.list_run_folders(self._runs_folder) if folder.name > baseline.run.id
-        ]
-        return replace(
-            baseline, folders=(*_find_runs_with_same_state(later, baseline.fingerprint), *baseline.folders)
-        )
+        """Add the directly following runs that saw the same objects, such as a verification's scenario run."""
+        folders = list(baseline.folders)
+        for folder in reversed(store.list_run_folders(self._runs_folder)):
+            if folder.name <= baseline.run.id:
+                continue
+            if not _is_same_state(changes.load_run_fingerprint(folder), baseline.fingerprint):
+                break
+            folders.insert(0, folder)
+        return replace(baseline, folders=tuple(folders))
 
 
 def _has_checked_objects(run: Run) -> bool:
@@ -119,22 +127,10 @@ def _has_checked_objects(run: Run) -> bool:
     )
 
 
-def _find_runs_with_same_state(later: Sequence[Path], fingerprint: Fingerprint | None) -> list[Path]:
-    """Return the subsequent runs that saw the same objects, such as a verification's scenario run."""
-    return [
-        *takewhile(
-            lambda folder: _is_same(changes.load_run_fingerprint(folder), fingerprint), reversed(later)
-        )
-    ][::-1]
-
-
-def _is_same(first: Fingerprint | None, second: Fingerprint | None) -> bool:
-    return bool(
-        first
-        and second
-        and first.revisions == second.revisions
-        and not changes.list_differences(first, second)
-    )
+def _is_same_state(first: Fingerprint | None, second: Fingerprint | None) -> bool:
+    if not (first and second):
+        return False
+    return first.revisions == second.revisions and not changes.list_differences(first, second)
 
 
 def _includes_commit(earlier: BaselineRun, target: TargetCommit) -> bool:

@@ -75,14 +75,13 @@ class CarryOver:
         snapshot, comparison = self.observation.snapshot, self.observation.comparison
         newest_run = next((folder.name for folder in store.list_run_folders(self.out)), "")
         data = data_changes.review_data(self.observation, self.checkout, self.accepted, self.allowed_losses)
-        regressions = (entry for entry in verification.warnings if self._is_open_regression(entry))
+        regressions = [
+            replace(entry, cause=replace(entry.cause, warning=False))
+            for entry in verification.warnings
+            if self._is_open_regression(entry)
+        ]
         observed = [
-            AttributedEntry.of(entry)
-            for entry in (
-                *data.problems,
-                *verification.problems,
-                *(replace(entry, cause=replace(entry.cause, warning=False)) for entry in regressions),
-            )
+            AttributedEntry.of(entry) for entry in (*data.problems, *verification.problems, *regressions)
         ]
         problems, open_problems = _split_tracked(self._iter_problems(observed, newest_run))
         reported = {get_finding_key(entry.cause) for entry in problems}
@@ -124,10 +123,8 @@ class CarryOver:
         warnings = [
             entry for entry in warnings if not (entry.is_carried and recorded.isdisjoint(entry.objects))
         ]
-        problems, warnings = (
-            [repairs.guard(entry, comparison.now, self.checkout) for entry in entries]
-            for entries in (problems, warnings)
-        )
+        problems = [repairs.guard(entry, comparison.now, self.checkout) for entry in problems]
+        warnings = [repairs.guard(entry, comparison.now, self.checkout) for entry in warnings]
         return self._build_final_verdict(replace(verification, notes=tuple(notes)), problems, warnings)
 
     def _build_final_verdict(
@@ -207,13 +204,10 @@ class CarryOver:
         for problem in stored:
             if not any(_is_reported(problem, entry) for entry in observed):
                 is_open, cause = self._recheck(problem)
-                is_shown = cause and not self._is_suppressed(cause)
-                entry = (
-                    self._carry_over(AttributedEntry(cause, problem.scenarios), problem)
-                    if cause and is_shown
-                    else None
-                )
-                yield entry, problem if is_open else None
+                shown = None
+                if cause and not self._is_suppressed(cause):
+                    shown = self._carry_over(AttributedEntry(cause, problem.scenarios), problem)
+                yield shown, problem if is_open else None
 
     def _has_new_cause(self, entry: AttributedEntry, open_problem: OpenProblem) -> bool:
         """Whether the change behind an open problem was undone, and the current change caused the problem again."""
@@ -245,64 +239,54 @@ class CarryOver:
     def _track_new_problem(self, entry: AttributedEntry, newest_run: str) -> _TrackedEntry:
         """Attribute a problem that the state file lacks: to an unverified earlier change, or else to this change."""
         comparison, cause = self.observation.comparison, entry.cause
-        earlier, before = comparison.earlier, comparison.before
-        if earlier is None:
+        if comparison.earlier is None:
             return entry, None
-        if not self._is_introduced(entry):
-            spans = (comparison.find_unverified_change(scenario, cause) for scenario in entry.scenarios)
-            if span := next(filter(None, spans), None):
-                finding_origin = origin.trace_finding(*span, cause, self.checkout)
-                record = _make_record(
-                    replace(
-                        entry,
-                        cause=data_changes.describe_change(
-                            cause, finding_origin.changes, finding_origin.blame
-                        ),
-                        original_values=_records.read_original_values(span[0], finding_origin.changes),
-                        commits=tuple(commit.id for commit in finding_origin.blame.candidates),
-                        is_carried=True,
-                    ),
-                    self._baseline_id,
-                    newest_run,
-                )
-                return self._carry_over(entry, record), record
-            if before and unresolved.is_edited(before, comparison.now, cause):
-                cause = replace(cause, change=f"{_EDITED}; {cause.change}", revert="")
-                entry = replace(entry, cause=cause, is_carried=True)
-        elif not (
-            comparison.has_snapshot_check(entry.scenarios)
-            or any(map(earlier.last_result, entry.scenarios))
-            or not entry.objects.isdisjoint(comparison.series.records)
-            or any(map(unresolved.affects_behaviour, comparison.differences))
-        ):
-            return entry, None  # It was never checked before and nothing relevant changed, so it may be old.
+        if self._is_introduced(entry):
+            is_known_to_be_new = (
+                comparison.has_snapshot_check(entry.scenarios)
+                or any(map(comparison.earlier.last_result, entry.scenarios))
+                or not entry.objects.isdisjoint(comparison.series.records)
+                or any(map(unresolved.affects_behaviour, comparison.differences))
+            )
+            return entry, _make_record(entry, self._baseline_id, newest_run) if is_known_to_be_new else None
+        if traced := self._trace_to_unverified_change(entry):
+            record = _make_record(traced, self._baseline_id, newest_run)
+            return self._carry_over(entry, record), record
+        if comparison.before and unresolved.is_edited(comparison.before, comparison.now, cause):
+            cause = replace(cause, change=f"{_EDITED}; {cause.change}", revert="")
+            entry = replace(entry, cause=cause, is_carried=True)
         return entry, _make_record(entry, self._baseline_id, newest_run)
+
+    def _trace_to_unverified_change(self, entry: AttributedEntry) -> AttributedEntry | None:
+        for scenario in entry.scenarios:
+            if states := self.observation.comparison.find_unverified_change(scenario, entry.cause):
+                before, after = states
+                found = origin.trace_finding(before, after, entry.cause, self.checkout)
+                return replace(
+                    entry,
+                    cause=data_changes.describe_change(entry.cause, found.changes, found.blame),
+                    original_values=_records.read_original_values(before, found.changes),
+                    commits=tuple(commit.id for commit in found.blame.candidates),
+                    is_carried=True,
+                )
+        return None
 
     def _carry_over(self, entry: AttributedEntry, open_problem: OpenProblem) -> AttributedEntry:
         """Return an observed problem with the change, commit and revert command stored for its open problem."""
         comparison, original_cause = self.observation.comparison, open_problem.cause
-        is_same_change, change, revert = (
-            open_problem.baseline == self._baseline_id,
-            original_cause.change,
-            original_cause.revert,
-        )
+        is_same_change = open_problem.baseline == self._baseline_id
+        change, revert = original_cause.change, original_cause.revert
         if not is_same_change or (open_problem.is_older and not change.startswith(_EDITED)):
             is_reverted = self._is_reverted(open_problem)
-            edits = (
-                origin.find_changes(comparison.before, comparison.now, entry.cause)
-                if comparison.before
-                else []
-            )
-            later_edits = [] if is_reverted else [f"then {edit.object}: {edit.what}" for edit in edits[:1]]
-            change = "; ".join(
-                filter(
-                    None,
-                    (_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change, *later_edits),
-                )
-            )
+            parts = [_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change]
+            if comparison.before and not is_reverted:
+                edits = origin.find_changes(comparison.before, comparison.now, entry.cause)
+                parts += [f"then {edit.object}: {edit.what}" for edit in edits[:1]]
+            change = "; ".join(filter(None, parts))
             # A rollback to a Deployment's revision would also discard every edit since.
             is_outdated = not revert.startswith("git ") and self._has_further_edits(open_problem)
-            revert = "" if is_reverted or is_outdated else revert
+            if is_reverted or is_outdated:
+                revert = ""
         return replace(
             entry,
             cause=replace(entry.cause, change=change, commit=original_cause.commit, revert=revert),
@@ -338,9 +322,8 @@ class CarryOver:
                 yield entry, _make_record(entry, self._baseline_id, newest_run) if is_tracked else None
         for warning in stored:
             cause = warning.cause
-            is_replaced = get_finding_key(cause) in problem_keys or is_among(
-                cause, [new.cause for new in observed]
-            )
+            is_observed = is_among(cause, [new.cause for new in observed])
+            is_replaced = is_observed or get_finding_key(cause) in problem_keys
             if not (is_replaced or self._is_suppressed(cause) or self._has_warning_ended(warning)):
                 yield self._carry_over(AttributedEntry(cause, warning.scenarios), warning), warning
 
@@ -416,10 +399,8 @@ def _is_reported(problem: OpenProblem, entry: DigestEntry) -> bool:
 
 def _is_conclusive(result: Scenario, problem: OpenProblem) -> bool:
     """Whether a result shows if a problem still exists. A scenario is unsupported once its subject is removed."""
-    if result.id not in problem.scenarios or result.verdict not in {
-        *CONCLUSIVE_VERDICTS,
-        Verdict.UNSUPPORTED,
-    }:
+    has_result = result.verdict in {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED}
+    if result.id not in problem.scenarios or not has_result:
         return False
     skipped = {name for gap in result.not_judged for name in gap.names}
     return has_checked_host(result, problem.cause.affects) or skipped.isdisjoint(problem.cause.affects)
@@ -430,10 +411,8 @@ def _find_failure(result: Scenario, problem: OpenProblem) -> Cause | None:
         if problem.matches(result.id, cause):
             return replace(cause, warning=False)
     # A journey can fail in the same way with a different diagnosis, whereas a check covers many objects.
-    is_check = Comparison.has_snapshot_check([result.id]) or result.id in {
-        *promises.HOST_SCENARIOS,
-        promises.URGENT_ALERTS,
-    }
+    other_checks = {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}
+    is_check = Comparison.has_snapshot_check([result.id]) or result.id in other_checks
     is_unconfirmed = (
         all(cause.suspect for cause in result.diagnosis) or problem.cause.suspect or not problem.cause.object
     )

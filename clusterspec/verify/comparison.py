@@ -1,7 +1,10 @@
 """Separates the findings that a change caused from pre-existing and unrelated ones.
 
-The baseline is the last run before the change, and a fingerprint summarizes the cluster's objects at one time. A
-snapshot check is a scenario that only evaluates health rules on the listed objects.
+`Comparison.age` classifies a finding in two steps. It first compares the finding with the baseline, which is the last
+run before the change. It then checks whether an old finding is left over from a change, and so still counts as new.
+
+A fingerprint summarizes the cluster's objects at one time. A snapshot check is a scenario that only evaluates health
+rules on those objects.
 """
 
 from __future__ import annotations
@@ -119,7 +122,7 @@ class Comparison:
 
     def touches(self, ref: Ref) -> bool:
         """Whether anything on an object's dependency path has changed or may have changed."""
-        if self.before is None or any(difference.object.kind == "Node" for difference in self.differences):
+        if self.before is None or self._has_node_changed():
             return True
         return bool(self.differences and changes.list_changes_on_path(self.before, self.now, [ref]))
 
@@ -145,18 +148,19 @@ class Comparison:
         # An alert keeps firing for minutes after its cause is fixed.
         if not cause.object or cause.suspect or scenario == promises.URGENT_ALERTS:
             return False
-        if self.before and not cause.warning and unresolved.is_edited(self.before, self.now, cause):
-            return True
-        return (
-            not cause.warning and self._began_after_earlier_edit(cause, self.series.activated)
-        ) or self.find_unverified_change(scenario, cause) is not None
+        if not cause.warning:
+            is_edited = self.before and unresolved.is_edited(self.before, self.now, cause)
+            if is_edited or self._began_after_earlier_edit(cause, self.series.activated):
+                return True
+        return self.find_unverified_change(scenario, cause) is not None
 
     def _began_after_earlier_edit(self, cause: Cause, objects: Collection[Ref]) -> bool:
         """Whether a problem depends on one of these objects, and began after an earlier change to it."""
-        began = text.parse_utc_time(cause.since)
         original = self.series.rewind(lambda record, _: record.object in objects) if objects else None
-        changed_after = text.parse_utc_time(original.taken) if original else None
-        if not (original and began and changed_after) or began < changed_after:
+        if original is None:
+            return False
+        began, changed_after = text.parse_utc_time(cause.since), text.parse_utc_time(original.taken)
+        if began is None or changed_after is None or began < changed_after:
             return False
         changes_on_path = origin.find_changes(original, self.now, cause)
         return any(identify(change.object) in objects for change in changes_on_path)
@@ -170,30 +174,34 @@ class Comparison:
         )
 
     def _compare_with_baseline(self, scenario: str, cause: Cause) -> Age:
-        """Compare a finding with the baseline. If the baseline lacks it, it is new unless shown to be unrelated."""
         # A URL that stopped working is a problem only in the first run that notices it.
         if self.earlier is None or (scenario == promises.STILL_SERVED and not cause.warning):
             return "new"
-        if not findings.get_finding_keys(cause).isdisjoint(self._baseline_causes) or (
-            scenario not in _SNAPSHOT_SCENARIOS and self.earlier.had_finding(scenario, cause)
-        ):
+        was_found = not findings.get_finding_keys(cause).isdisjoint(self._baseline_causes)
+        if not was_found and scenario not in _SNAPSHOT_SCENARIOS:
+            was_found = self.earlier.had_finding(scenario, cause)
+        if was_found:
             has_spread = self._has_spread(cause) or self._rejects_more_pods(scenario, cause)
             return "new" if has_spread else "still there"
-        is_on_a_changed_path = self._is_on_a_changed_path(cause)
-        # An alert fires minutes after its cause.
-        if scenario == promises.URGENT_ALERTS:
-            return "new" if is_on_a_changed_path and not self._began_before_the_change(cause) else "older"
-        # A scenario may run for the first time since an earlier change, whereas the baseline had every snapshot check.
-        if is_on_a_changed_path or (
-            scenario not in _SNAPSHOT_SCENARIOS
-            and self._began_after_earlier_edit(cause, self.series.differences)
-        ):
-            return "new"
+        return "older" if self._is_unrelated(scenario, cause) else "new"
+
+    def _is_unrelated(self, scenario: str, cause: Cause) -> bool:
+        """Whether a finding that the baseline lacks is shown not to come from the change."""
+        has_changed_path = self.before is None or unresolved.has_changed_path(self.before, self.now, cause)
+        if scenario == promises.URGENT_ALERTS:  # An alert fires minutes after its cause.
+            return not has_changed_path or self._began_before_the_change(cause)
+        if has_changed_path:
+            return False
+        if scenario in _SNAPSHOT_SCENARIOS:
+            # An object that was already failing may report a different reason now, as a crashing pod does.
+            if cause.object in self._already_failing:
+                return True
+        # Unlike a snapshot check, a scenario may run for the first time since an earlier change.
+        elif self._began_after_earlier_edit(cause, self.series.differences):
+            return False
         # The dry run covers the whole cluster, so it also finds old rejections far from the change.
-        is_out_of_reach = scenario == POD_DRY_RUN and not self._may_have_caused_rejection(cause)
-        # An object that was already failing may report a different reason now, as a crashing pod does.
-        was_failing = scenario in _SNAPSHOT_SCENARIOS and cause.object in self._already_failing
-        return "older" if is_out_of_reach or was_failing or self._began_before_the_change(cause) else "new"
+        is_old_rejection = scenario == POD_DRY_RUN and not self._may_have_caused_rejection(cause)
+        return is_old_rejection or self._began_before_the_change(cause)
 
     @staticmethod
     def has_snapshot_check(scenarios: Iterable[str]) -> bool:
@@ -225,31 +233,29 @@ class Comparison:
 
     def _rejects_more_pods(self, scenario: str, cause: Cause) -> bool:
         """Whether the change made a quota or webhook reject the pods of further workloads."""
-        is_dry_run = scenario == POD_DRY_RUN
-        last_result = self.earlier.last_result(scenario) if self.earlier and is_dry_run else None
-        old_causes = (
-            old for old in (last_result.diagnosis if last_result else ()) if old.object == cause.object
-        )
-        # A run of an earlier release may not list the workloads.
+        last_result = self.earlier.last_result(scenario) if self.earlier and scenario == POD_DRY_RUN else None
+        if last_result is None:
+            return False
+        old_causes = [old for old in last_result.diagnosis if old.object == cause.object]
         rejected_before = {workload for old in old_causes for workload in old.effects}
         newly_rejected = tuple(workload for workload in cause.effects if workload not in rejected_before)
-        return bool(rejected_before and newly_rejected) and self._may_have_caused_rejection(
-            replace(cause, effects=newly_rejected)
-        )
+        # A run of an earlier release may not list the workloads.
+        if not (rejected_before and newly_rejected):
+            return False
+        return self._may_have_caused_rejection(replace(cause, effects=newly_rejected))
 
-    def _is_on_a_changed_path(self, cause: Cause) -> bool:
-        return self.before is None or unresolved.has_changed_path(self.before, self.now, cause)
+    def _has_node_changed(self) -> bool:
+        return any(difference.object.kind == "Node" for difference in self.differences)
 
     def _began_before_the_change(self, cause: Cause) -> bool:
         if cause.suspect and cause.reason == ERROR_LOGGED.reason:
             return False  # an old error in a log does not show that the failure is old
         began = text.parse_utc_time(cause.since)
-        if began is None or any(difference.object.kind == "Node" for difference in self.differences):
+        if began is None or self._has_node_changed():
             return False
         if not self.differences:
             # A commit may fail before it changes an object, or change only the value of a Secret.
-            return (
-                self._is_of_a_commit and self._committed is not None and began < self._committed - _CLOCK_SKEW
-            )
+            committed = self._committed if self._is_of_a_commit else None
+            return committed is not None and began < committed - _CLOCK_SKEW
         change_times = [text.parse_utc_time(difference.at) for difference in self.differences]
         return all(moment is not None and began < moment - _CLOCK_SKEW for moment in change_times)

@@ -22,22 +22,18 @@ from clusterspec.verify.comparison import Comparison
 def find_changed_cron_jobs(snapshot: Snapshot, comparison: Comparison) -> list[Ref]:
     """Return the active CronJobs that have not run since they or their configuration changed."""
     activation = Activation(snapshot, comparison.now)
-    return sorted(
-        {
-            workload
-            for change in comparison.differences
-            if change.action != "removed" and changes_behaviour(change)
-            for workload in activation.find_workloads(change.object)
-            if workload.kind == "CronJob"
-            and (
-                workload == change.object
-                or changes_configuration(change)
-                or change.object.kind == "ServiceAccount"
-            )
-            and not mapping_or_empty(snapshot.get(workload), "spec").get("suspend")
-            and not activation.find_completed_job(workload, change)
-        }
-    )
+    cron_jobs: set[Ref] = set()
+    for change in comparison.differences:
+        if change.action == "removed" or not changes_behaviour(change):
+            continue
+        is_job_input = changes_configuration(change) or change.object.kind == "ServiceAccount"
+        for workload in activation.find_workloads(change.object):
+            if workload.kind != "CronJob" or not (is_job_input or workload == change.object):
+                continue
+            is_suspended = mapping_or_empty(snapshot.get(workload), "spec").get("suspend")
+            if not is_suspended and not activation.find_completed_job(workload, change):
+                cron_jobs.add(workload)
+    return sorted(cron_jobs)
 
 
 def run_cron_jobs(api: Api, cron_jobs: list[Ref], seconds: float, progress: Progress) -> list[Scenario]:

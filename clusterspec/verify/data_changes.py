@@ -59,14 +59,16 @@ def review_data(
         pvc = Ref.read(name)
         finding = data_risks.check_volume(snapshot, pvc, volume)
         if finding is None:
-            volumes += [] if snapshot.get(pvc) or snapshot.lacks(pvc) else [(name, volume)]
-        elif f"{pvc.namespace}/{pvc.name}" in allowed or is_suppressed(
-            snapshot, finding_to_cause(finding), accepted
-        ):
+            if not (snapshot.get(pvc) or snapshot.lacks(pvc)):
+                volumes.append((name, volume))
+            continue
+        is_allowed = f"{pvc.namespace}/{pvc.name}" in allowed
+        if is_allowed or is_suppressed(snapshot, finding_to_cause(finding), accepted):
             allowed_losses.append((name, volume))
             notes.append(f"The removal of {pvc} is intended.")
         else:
-            volumes += [] if finding.warning else [(name, volume)]
+            if not finding.warning:
+                volumes.append((name, volume))
             risks.append((finding, [change for change in comparison.differences if change.object == pvc]))
     if comparison.before and comparison.differences:
         risks += data_risks.find_risks(snapshot, comparison.before, comparison.now, comparison.differences)
@@ -130,17 +132,11 @@ def _list_expected_volumes(comparison: Comparison) -> list[Binding]:
         fingerprints += (
             other for other in unverified if other.cluster and other.cluster == comparison.now.cluster
         )
-    observed_bindings = (
-        binding
-        for fingerprint in reversed(fingerprints)
-        if fingerprint
-        for binding in _list_bindings(fingerprint)
-    )
+    bindings = list(state.volumes)
+    for fingerprint in filter(None, reversed(fingerprints)):
+        bindings += _list_bindings(fingerprint)
     # The newest record wins, because the reclaim policy can change.
-    newest = {
-        (name, volume.name, volume.uid): (name, volume)
-        for name, volume in (*state.volumes, *observed_bindings)
-    }
+    newest = {(name, volume.name, volume.uid): (name, volume) for name, volume in bindings}
     allowed = {(name, volume.name, volume.uid) for name, volume in state.allowed_losses}
     return [binding for key, binding in newest.items() if key not in allowed]
 

@@ -78,10 +78,8 @@ class BaselineRun:
         folder = next(
             (folder for folder, run in runs if any(candidate is result for candidate in run.scenarios)), None
         )
-        old_fingerprint, baseline_fingerprint = (
-            self.load_fingerprint(folder) if folder else None,
-            self.fingerprint,
-        )
+        old_fingerprint = self.load_fingerprint(folder) if folder else None
+        baseline_fingerprint = self.fingerprint
         if not (old_fingerprint and baseline_fingerprint):
             return False
         failing_refs = [

@@ -43,20 +43,17 @@ def find_edit(
     ``files`` are the changed files of the object's Kustomization. ``generated`` maps each input file of a Kustomize
     generator to the names of the generated objects.
     """
-    values_before_and_after: tuple[dict[str, set[str]], ...] = ({}, {})
+    old_values, new_values = dict[str, set[str]](), dict[str, set[str]]()
     declaring_files: set[str] = set()
     for file in files:
         is_generated = ref.kind in _GENERATORS and strip_kustomize_hash(ref.name) in generated.get(file, ())
         read = _read_generator_file if is_generated else _read_manifests
-        for values_by_key, commit in zip(values_before_and_after, (change.since, change.commit), strict=True):
+        for values_by_key, commit in ((old_values, change.since), (new_values, change.commit)):
             for key, value in read(change, commit, file, ref):
                 values_by_key.setdefault(key, set()).add(_normalize_value(value))
                 declaring_files.add(file)
-    if keys := frozenset(
-        key
-        for key in {*values_before_and_after[0], *values_before_and_after[1]}
-        if values_before_and_after[0].get(key) != values_before_and_after[1].get(key)
-    ):
+    keys = frozenset(key for key in {*old_values, *new_values} if old_values.get(key) != new_values.get(key))
+    if keys:
         return Edit(keys, frozenset(declaring_files))
     if declaring_files and ref.kind in _GENERATORS:
         return Edit()  # Git declares the data of this ConfigMap or Secret, and shows no edit.
@@ -67,7 +64,9 @@ def find_edit(
         if difference.object == ref and (difference.range or not change.commit)
     )
     keys = frozenset(key for difference in own_differences for key in _list_changed_keys(difference))
-    return Edit(keys, None if change.files is None else frozenset(files) or None) if keys else Edit()
+    if not keys:
+        return Edit()
+    return Edit(keys, frozenset(files) if files and change.files is not None else None)
 
 
 def _list_changed_keys(difference: Difference) -> Iterator[str]:
@@ -78,13 +77,8 @@ def _list_changed_keys(difference: Difference) -> Iterator[str]:
         if top_level_field == "spec":
             yield re.split(r"[.\[]", rest)[0]
         elif top_level_field != "metadata":
-            yield (
-                rest
-                if top_level_field == "data"
-                and path != fields.DATA_WRITE_TIME_FIELD
-                and re.fullmatch(r"[\w.-]+", rest)
-                else ANY_KEY
-            )
+            is_data = top_level_field == "data" and path != fields.DATA_WRITE_TIME_FIELD
+            yield rest if is_data and re.fullmatch(r"[\w.-]+", rest) else ANY_KEY
 
 
 def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iterator[tuple[str, object]]:
@@ -92,11 +86,10 @@ def _read_generator_file(change: Change, commit: str, file: str, _: Ref) -> Iter
     content = change.history.git_output("cat-file", "blob", f"{commit}:{file}") if change.history else ""
     lines = [line.strip() for line in content.splitlines() if line.strip()[:1] not in {"", "#"}]
     assignments = [*filter(None, map(_ASSIGNMENT.fullmatch, lines))]
-    yield from (
-        ((match[1], match[2]) for match in assignments)
-        if len(assignments) == len(lines)
-        else [(ANY_KEY, content)]
-    )
+    if len(assignments) == len(lines):
+        yield from ((match[1], match[2]) for match in assignments)
+    else:
+        yield ANY_KEY, content
 
 
 def _read_manifests(change: Change, commit: str, file: str, ref: Ref) -> Iterator[tuple[str, object]]:

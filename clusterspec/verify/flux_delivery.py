@@ -32,30 +32,23 @@ def list_flux_sync_states(
     """Return the stage of each Kustomization, and of the HelmReleases that may be affected."""
     inputs = ChangedInputs(snapshot, change, SourceProgress(snapshot, wanted, change, sources))
     reported_states = {ref: _read_status(snapshot, ref) for ref in snapshot.of("Kustomization")}
-    all_deliveries = [
-        *(
-            _adjust_for_pending_inputs(inputs, _hold_if_blocked(snapshot, ref, reported_states, unhealthy))
-            for ref in reported_states
-        ),
-        *flux_releases.iter_release_states(inputs),
+    deliveries = [
+        _adjust_for_pending_inputs(inputs, _hold_if_blocked(snapshot, ref, reported_states, unhealthy))
+        for ref in reported_states
     ]
-    pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
-    tracked_files = {
-        file for delivery in all_deliveries if delivery.object not in pinned for file in delivery.files or ()
-    }
+    deliveries += flux_releases.iter_release_states(inputs)
     # An object pinned to a tag or another branch is expected to lag behind those that track this branch.
-    all_deliveries = [
-        replace(delivery, files=delivery.files - tracked_files)
-        if delivery.object in pinned and delivery.files
-        else delivery
-        for delivery in all_deliveries
-    ]
-    unused_files = (
-        (change.files or NO_FILES)
-        - {file for delivery in all_deliveries for file in delivery.files or ()}
-        - tracked_files
-    )
-    return [flux_omissions.hold_if_incomplete(inputs, delivery, unused_files) for delivery in all_deliveries]
+    pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
+    tracked_files = _collect_files([delivery for delivery in deliveries if delivery.object not in pinned])
+    for index, delivery in enumerate(deliveries):
+        if delivery.object in pinned and delivery.files:
+            deliveries[index] = replace(delivery, files=delivery.files - tracked_files)
+    unused_files = (change.files or NO_FILES) - _collect_files(deliveries) - tracked_files
+    return [flux_omissions.hold_if_incomplete(inputs, delivery, unused_files) for delivery in deliveries]
+
+
+def _collect_files(deliveries: Sequence[Delivery]) -> set[str]:
+    return {file for delivery in deliveries for file in delivery.files or ()}
 
 
 def _is_pinned(inputs: ChangedInputs, content: SourceFiles) -> bool:
@@ -100,10 +93,8 @@ def _hold_if_blocked(
 
 def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Delivery:
     """Adjust a Kustomization's stage for changes that its source or variables have not delivered yet."""
-    kustomization, content = (
-        flux.Kustomization(inputs.snapshot.get(delivery.object)),
-        inputs.contents[delivery.object],
-    )
+    kustomization = flux.Kustomization(inputs.snapshot.get(delivery.object))
+    content = inputs.contents[delivery.object]
     edited_configs = inputs.settings((ref, "") for ref in kustomization.substitutes_from)
     used_configs = [setting for setting in edited_configs if _may_use(inputs.change, content, setting)]
     source_files, source_lag = inputs.find_source_edits(kustomization.source)
@@ -119,16 +110,15 @@ def _adjust_for_pending_inputs(inputs: ChangedInputs, delivery: Delivery) -> Del
     if files == NO_FILES or delivery.stage in {"under way", "waiting"}:
         return delivery
     lag = source_lag or inputs.lag(content)
-    stale_input = (
-        _describe_stale_input(inputs, delivery.object, used_configs)
-        if delivery.stage in {"applied", "checking"}
-        else ""
-    )
+    stale_input = ""
+    if delivery.stage in {"applied", "checking"}:
+        stale_input = _describe_stale_input(inputs, delivery.object, used_configs)
     has_pending_work = lag or stale_input or inputs.find_spec_edits(delivery.object) != NO_FILES
     if kustomization.is_suspended and has_pending_work:
         return replace(delivery, stage="held", why="it is suspended")
     if lag:
-        return replace(delivery, stage=lag[0], why=lag[1])
+        stage, reason = lag
+        return replace(delivery, stage=stage, why=reason)
     if stale_input:
         command = f"flux reconcile kustomization {delivery.object.name} -n {delivery.object.namespace}"
         is_watched = any(flux.is_watched(inputs.snapshot.get(edited.object)) for edited in used_configs)
@@ -171,36 +161,35 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, config: EditedConfig, *, i
     """
     snapshot = inputs.snapshot
     kustomization = flux.Kustomization(snapshot.get(ref))
-    (earliest, latest), reconciled_at = find_write_span(inputs, config), kustomization.reconciled
-    if earliest is None or reconciled_at is None or reconciled_at < earliest:
-        return earliest is None
+    earliest, latest = find_write_span(inputs, config)
+    reconciled_at = kustomization.reconciled
+    if earliest is None:
+        return True
+    if reconciled_at is None or reconciled_at < earliest:
+        return False
 
     def is_after_write(timestamp: str, *, is_caused_by_write: bool) -> bool:
         """Whether an event followed the write. Inside the estimated span, only an event caused by it counts."""
         moment, bound = text.parse_utc_time(timestamp), earliest if is_caused_by_write else latest
         return bool(moment and bound and moment >= bound)
 
-    created = flux.get_string(kustomization.item, "metadata", "creationTimestamp")
-    return (
-        bool(latest and reconciled_at - kustomization.duration >= latest + _STATUS_PRECISION)
+    if (
+        (latest and reconciled_at - kustomization.duration >= latest + _STATUS_PRECISION)
         or flux.is_watched(snapshot.get(config.object))
         or config.applier in _find_predecessors(snapshot, kustomization)
-        or is_after_write(
-            created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == config.applier
-        )
-        or (
-            # It has changed its objects although none of its files changed.
-            inputs.contents[ref].files == NO_FILES
-            and is_after_write(flux.last_change_time(kustomization.item), is_caused_by_write=is_only_cause)
-        )
-        # If it applies the object itself, an estimated span always ends with its own last reconciliation.
-        or (
-            config.applier == ref
-            and earliest != latest
-            and not kustomization.history
-            and is_after_write(kustomization.last_request, is_caused_by_write=True)
-        )
-    )
+    ):
+        return True
+    created = flux.get_string(kustomization.item, "metadata", "creationTimestamp")
+    if is_after_write(created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == config.applier):
+        return True
+    # It has changed its objects although none of its files changed.
+    if inputs.contents[ref].files == NO_FILES and is_after_write(
+        flux.last_change_time(kustomization.item), is_caused_by_write=is_only_cause
+    ):
+        return True
+    # If it applies the object itself, an estimated span always ends with its own last reconciliation.
+    is_own_estimate = config.applier == ref and earliest != latest and not kustomization.history
+    return is_own_estimate and is_after_write(kustomization.last_request, is_caused_by_write=True)
 
 
 def _find_predecessors(snapshot: Snapshot, kustomization: flux.Kustomization) -> set[Ref]:

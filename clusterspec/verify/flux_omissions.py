@@ -69,13 +69,9 @@ def _find_unlisted_files(
         if file in old_tree or blob in old_blobs or not change.list_declared_objects(change.commit, file):
             continue
         folders = (file.rsplit("/", depth)[0] for depth in range(1, file.count("/") + 1))
-        parent_kustomizations = (
-            f"{folder}/{name}" for folder in folders for name in KUSTOMIZATION_FILE_NAMES
-        )
-        if (
-            next((candidate for candidate in parent_kustomizations if candidate in old_tree), None)
-            in used_files
-        ):
+        candidates = (f"{folder}/{name}" for folder in folders for name in KUSTOMIZATION_FILE_NAMES)
+        nearest_kustomization = next((path for path in candidates if path in old_tree), None)
+        if nearest_kustomization in used_files:
             yield file
 
 
@@ -88,15 +84,13 @@ class _ChangedObjects:
         self._snapshot, self._change, self._build_inputs = inputs.snapshot, inputs.change, reading
         self._kustomization, self._files = inputs.snapshot.get(applier), files
         self._live = appliers.list_applied_objects(inputs.snapshot, applier, self._kustomization)
-        self._old_manifests = self._manifests(self._change.since, files | reading.dropped)
-        self._new_manifests = self._manifests(self._change.commit, files - reading.dropped)
+        self._old_manifests = self._index_manifests(self._change.since, files | reading.dropped)
+        self._new_manifests = self._index_manifests(self._change.commit, files - reading.dropped)
 
     def find_unpruned(self) -> Iterator[str]:
         """Yield the objects that were removed from Git but still exist."""
-        inventory, prunes = (
-            appliers.list_status_inventory(self._kustomization),
-            mapping_or_empty(self._kustomization, "spec").get("prune") is not False,
-        )
+        inventory = appliers.list_status_inventory(self._kustomization)
+        prunes = mapping_or_empty(self._kustomization, "spec").get("prune") is not False
         orphans = [ref for ref in self._live if ref not in inventory] if inventory else []
         removed = self._old_manifests.keys() - self._new_manifests.keys()
         for ref in {ref for kind, name in removed for ref in self._match_objects(orphans, kind, name)}:
@@ -109,20 +103,22 @@ class _ChangedObjects:
         """Yield added or edited objects that Flux skips because of a label or annotation, in Git or live."""
         for (kind, name), manifests in self._new_manifests.items():
             before = [*map(_strip_flux_metadata, self._old_manifests.get((kind, name), ()))]
-            for manifest in (
-                candidate for candidate in manifests if _strip_flux_metadata(candidate) not in before
-            ):
-                live = self._match_objects(
-                    self._live, kind, name, mapping_or_empty(manifest, "metadata").get("namespace")
-                )
-                marked = (manifest, *self._common_metadata(kind, name), *map(self._snapshot.get, live))
-                exemptions = (
-                    flux.find_exemption(candidate, "update" if before else "apply") for candidate in marked
-                )
-                if exemption := next(filter(None, exemptions), ""):
-                    yield f"{kind} {name} ({exemption})"
+            action = "update" if before else "apply"
+            for manifest in manifests:
+                if _strip_flux_metadata(manifest) in before:
+                    continue
+                namespace = mapping_or_empty(manifest, "metadata").get("namespace")
+                live = self._match_objects(self._live, kind, name, namespace)
+                for item in (
+                    manifest,
+                    *self._list_common_metadata(kind, name),
+                    *map(self._snapshot.get, live),
+                ):
+                    if exemption := flux.find_exemption(item, action):
+                        yield f"{kind} {name} ({exemption})"
+                        break
 
-    def _common_metadata(self, kind: str, name: str) -> Iterator[JsonObject]:
+    def _list_common_metadata(self, kind: str, name: str) -> Iterator[JsonObject]:
         """Yield the common labels and annotations from the Kustomization and the enclosing kustomizations.
 
         Flux does not write a skip annotation to an existing object, so it may be visible only in Git.
@@ -132,22 +128,18 @@ class _ChangedObjects:
         declaring_files = [
             file for file in self._files if (kind, name) in self._change.list_declared_objects(commit, file)
         ]
-        root = posixpath.normpath(
-            str(mapping_or_empty(self._kustomization, "spec").get("path") or ".")
-        ).strip("./")
+        spec_path = mapping_or_empty(self._kustomization, "spec").get("path") or "."
+        root = posixpath.normpath(str(spec_path)).strip("./")
         for file in self._build_inputs.files - self._build_inputs.dropped:
             folder, base = posixpath.split(file)
-            if base in KUSTOMIZATION_FILE_NAMES and (
-                folder == root or any(path.startswith(f"{folder}/") for path in declaring_files)
-            ):
+            is_enclosing = folder == root or any(path.startswith(f"{folder}/") for path in declaring_files)
+            if base in KUSTOMIZATION_FILE_NAMES and is_enclosing:
                 for manifest in self._change.manifests(commit, file):
-                    labels, annotations = (
-                        mapping_or_empty(manifest, "commonLabels"),
-                        mapping_or_empty(manifest, "commonAnnotations"),
-                    )
+                    labels = mapping_or_empty(manifest, "commonLabels")
+                    annotations = mapping_or_empty(manifest, "commonAnnotations")
                     yield {"metadata": {"labels": labels, "annotations": annotations}}
 
-    def _manifests(self, commit: str, files: Iterable[str]) -> dict[tuple[str, str], list[JsonObject]]:
+    def _index_manifests(self, commit: str, files: Iterable[str]) -> dict[tuple[str, str], list[JsonObject]]:
         by_identity: dict[tuple[str, str], list[JsonObject]] = {}
         for manifest in (manifest for file in files for manifest in self._change.manifests(commit, file)):
             kind, name = manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")
@@ -160,27 +152,18 @@ class _ChangedObjects:
     ) -> list[Ref]:
         """Return the live objects that may match a manifest. Kustomize can change its name and namespace."""
         similar = [ref for ref in refs if ref.kind == kind and name in ref.name]
-        matches = [ref for ref in similar if ref.name == name] or (
-            similar if similar and self._has_name_affix() else []
-        )
+        matches = [ref for ref in similar if ref.name == name]
+        if not matches and similar and self._has_name_affix():
+            matches = similar
         return [ref for ref in matches if ref.namespace == namespace] or matches
 
     def _has_name_affix(self) -> bool:
-        files = (
-            file for file in self._build_inputs.files if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES
-        )
-        commits = (self._change.since, self._change.commit)
-        kustomize_manifests = (
-            manifest
-            for file in files
-            for commit in commits
-            for manifest in self._change.manifests(commit, file)
-        )
-        return any(
-            manifest.get(key)
-            for manifest in (mapping_or_empty(self._kustomization, "spec"), *kustomize_manifests)
-            for key in _AFFIXES
-        )
+        settings = [mapping_or_empty(self._kustomization, "spec")]
+        for file in self._build_inputs.files:
+            if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES:
+                settings += self._change.manifests(self._change.since, file)
+                settings += self._change.manifests(self._change.commit, file)
+        return any(setting.get(key) for setting in settings for key in _AFFIXES)
 
 
 def _strip_flux_metadata(manifest: JsonObject) -> JsonObject:

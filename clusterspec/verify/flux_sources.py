@@ -112,39 +112,30 @@ class SourceProgress:
             if other.address.partition(" ")[0] == url or not set(other.commits).isdisjoint(source.commits)
         ]
         # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
-        if (
-            history
-            and self._change.files is not None
-            and any(map(history.resolve_commit, source.commits[:1]))
-        ):
+        has_change_in_checkout = self._change.files is not None
+        if history and has_change_in_checkout and any(map(history.resolve_commit, source.commits[:1])):
             same_repository = self._sources_with_commit
-        elif not same_repository and (self._sources_with_commit or self._change.files is not None):
+        elif not same_repository and (self._sources_with_commit or has_change_in_checkout):
             return "foreign"
         remote_tips = history.list_remote_tips(source.branch) if history and source.branch else ()
         is_on_its_branch = any(map(self._wanted, remote_tips)) or any(
             other.address == source.address or (source.branch and other.branch in {source.branch, "HEAD"})
             for other in same_repository
         )
-        return (
-            "follows"
-            if is_on_its_branch or not same_repository or root.kind != "GitRepository"
-            else "elsewhere"
-        )
+        if is_on_its_branch or not same_repository or root.kind != "GitRepository":
+            return "follows"
+        return "elsewhere"
 
     def lag(self, chain: SourceChain) -> Lag | None:
         """Return where the commit is delayed in a source chain, if anywhere."""
         root, source = chain.links[0], flux.Source(self._snapshot.get(chain.links[0]))
-        relation, current_commit = (
-            self.classify_source(root),
-            abbreviate_sha(commit_of(source.origin)) or "no commit",
-        )
+        relation = self.classify_source(root)
+        current_commit = abbreviate_sha(commit_of(source.origin)) or "no commit"
         if relation == "elsewhere":
             return "held", f"{root} follows {source.reference}, which is at {current_commit}"
         if relation == "follows":
-            return _check_stopped(root, source) or (
-                "behind",
-                f"{root} is at {current_commit}, and has not fetched the commit yet",
-            )
+            reason = f"{root} is at {current_commit}, and has not fetched the commit yet"
+            return _check_stopped(root, source) or ("behind", reason)
         return next(filter(None, map(self._check_link, chain.links, chain.links[1:])), None)
 
     def _check_link(self, origin: Ref, ref: Ref) -> Lag | None:
@@ -156,12 +147,8 @@ class SourceProgress:
             reconciler, has_read = source, upstream.revision in source.revisions_read
         if has_read:
             return None
-        if (
-            reconciler.has_failed
-            and reconciler.reconciled
-            and upstream.fetched
-            and reconciler.reconciled >= upstream.fetched
-        ):
+        has_tried = reconciler.reconciled and upstream.fetched and reconciler.reconciled >= upstream.fetched
+        if reconciler.has_failed and has_tried:
             return "failed", f"{ref} fails with {reconciler.ready.get('reason')}"
         return _check_stopped(ref, reconciler) or ("behind", f"{ref} has not read {origin} yet")
 

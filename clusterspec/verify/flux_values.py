@@ -95,10 +95,8 @@ def _is_only_edit(inputs: ChangedInputs, ref: Ref, edited: Sequence[EditedValues
     if len(edited) > 1 or inputs.find_spec_edits(ref) != NO_FILES or not (files and change.history):
         return False
     paths = (f":(top,literal){file}" for file in files)
-    return (
-        len(change.history.git_output("rev-list", f"{change.since}..{change.commit}", "--", *paths).split())
-        == 1
-    )
+    commits = change.history.git_output("rev-list", f"{change.since}..{change.commit}", "--", *paths)
+    return len(commits.split()) == 1
 
 
 def _list_producers(snapshot: Snapshot, secret: Ref) -> list[Ref]:
@@ -131,12 +129,9 @@ def _may_change_values(inputs: ChangedInputs, producer: EditedConfig, key: str) 
     paths = [
         field.path for change in differences if change.object == producer.object for field in change.fields
     ]
-    return any(
-        path == f"{_TEMPLATE_KEY}{key}"
-        if path.startswith(_TEMPLATE_KEY)
-        else not _NOT_ABOUT_VALUES.search(path)
-        for path in paths or producer.edit.keys
-    )
+    edited = paths or producer.edit.keys
+    other_fields = [path for path in edited if not path.startswith(_TEMPLATE_KEY)]
+    return f"{_TEMPLATE_KEY}{key}" in edited or not all(map(_NOT_ABOUT_VALUES.search, other_fields))
 
 
 def _has_synced(producer: JsonObject) -> bool:

@@ -26,14 +26,9 @@ def find_unfinished(snapshot: Snapshot) -> Iterator[tuple[Ref, str]]:
     """
     for kind in (*ROLLOUT_KINDS, "Job", "HelmRelease"):
         for ref, item in snapshot.of(kind).items():
-            is_inactive = "deletionTimestamp" in item["metadata"] or mapping_or_empty(item, "spec").get(
-                "suspend"
-            )
-            if (
-                not is_inactive
-                and not is_scratch(snapshot, ref)
-                and (reason := _describe_progress(snapshot, ref, item))
-            ):
+            if "deletionTimestamp" in item["metadata"] or mapping_or_empty(item, "spec").get("suspend"):
+                continue
+            if not is_scratch(snapshot, ref) and (reason := _describe_progress(snapshot, ref, item)):
                 yield ref, reason
 
 

@@ -198,15 +198,15 @@ def decide(evidence: Evidence) -> Verification:
         *(f"{name}: {reason}" for name, reason in observation.pending.items()),
         *(() if new_problems else outcome.unapplied),
     )
-    is_unsettled = pending or not observation.is_final
+    colour = verification.colour
+    if new_problems or failed_command:
+        colour = "red"
+    elif pending or not observation.is_final:
+        colour = "unknown"
     return replace(
         verification,
         place=f"{verification.place}, at {abbreviate_sha(target.commit)}" if target else verification.place,
-        colour="red"
-        if new_problems or failed_command
-        else "unknown"
-        if is_unsettled
-        else verification.colour,
+        colour=colour,
         problems=new_problems,
         flaws=(*verification.flaws, *([failed_command] if new_problems and failed_command else ())),
         gaps=_deduplicate_gaps((*evidence.left_out, *verification.gaps, *outcome.gaps)),
@@ -325,11 +325,8 @@ def _classify_age(comparison: Comparison, entry: DigestEntry) -> Age:
     """Classify a finding by its confirmed cause, or else by its scenarios' earlier verdicts."""
     if not comparison.must_pass.keys().isdisjoint(entry.scenarios):
         return "new"
-    if (
-        entry.cause.object
-        and entry.cause.reason != CHANGED_REASON
-        and not (entry.cause.suspect or entry.cause.blamed)
-    ):
+    is_confirmed = entry.cause.object and not (entry.cause.suspect or entry.cause.blamed)
+    if is_confirmed and entry.cause.reason != CHANGED_REASON:
         ages = {comparison.age(scenario, entry.cause) for scenario in entry.scenarios or ("",)}
         return "still there" if "still there" in ages else "new" if "new" in ages else "older"
     return _classify_by_verdicts(comparison, entry)
@@ -388,22 +385,14 @@ def _find_resolved(
     warning_keys = {get_finding_key(cause) for result in scenarios for cause in result.warnings}
     resolved: dict[object, Cause] = {}
     for result in scenarios:
-        last_result = (
-            comparison.earlier.last_result(result.id)
-            if result.verdict in {Verdict.PASS, Verdict.FAIL}
-            else None
-        )
+        if result.verdict not in CONCLUSIVE_VERDICTS:
+            continue
+        last_result = comparison.earlier.last_result(result.id)
         for cause in last_result.diagnosis if last_result else ():
-            is_gone = cause.reason != CHANGED_REASON and get_finding_key(cause)[0] not in {
-                *failing,
-                *in_progress,
-            }
-            if (
-                is_gone
-                and get_finding_key(cause) not in warning_keys
-                and has_checked_host(result, cause.affects)
-            ):
-                resolved.setdefault(get_finding_key(cause), cause)
+            key = get_finding_key(cause)
+            is_gone = key[0] not in {*failing, *in_progress} and key not in warning_keys
+            if is_gone and cause.reason != CHANGED_REASON and has_checked_host(result, cause.affects):
+                resolved.setdefault(key, cause)
     yield from resolved.values()
 
 

@@ -96,17 +96,14 @@ class _PollState:
     deliveries: Sequence[Delivery] = ()
 
     def __str__(self) -> str:
-        reasons = [f"{name}: {reason}" for name, reason in self.pending.items()]
-        more = f" (and {len(reasons) - 1} more)" if len(reasons) > 1 else ""
         if self.is_final:
             return "finished waiting"
         if syncs := _progress.describe_syncs(self.deliveries, self.pending):
             return syncs
-        return (
-            f"{reasons[0]}{more}"
-            if reasons
-            else "nothing is in progress; confirming that the cluster is stable"
-        )
+        if not self.pending:
+            return "nothing is in progress; confirming that the cluster is stable"
+        first, *others = (f"{name}: {reason}" for name, reason in self.pending.items())
+        return f"{first} (and {len(others)} more)" if others else first
 
 
 class SettleWatcher:
@@ -174,7 +171,8 @@ class SettleWatcher:
             return _PollState(unfetched)
         now = self._clock.now()
         self._fetched_at = now if self._fetched_at is None else self._fetched_at
-        in_progress = self._find_in_progress(polled, observation.stuck if observation else ())
+        stuck = observation.stuck if observation else ()
+        in_progress = self._find_in_progress(polled, stuck)
         self._last_in_progress_at.update(dict.fromkeys(in_progress, now))
         if (progress := self._summarize_progress(polled)) != self._progress:
             self._progress, self._quiet_since = progress, now
@@ -183,15 +181,11 @@ class SettleWatcher:
         was_final = bool(observation and observation.is_final)
         # A full snapshot is slow, so postpone it until its result could be the verdict.
         may_be_verdict = snapshot_age >= HOLD_SECONDS and (was_final or (is_quiet and not in_progress))
-        if not may_be_verdict and snapshot_age < _SNAPSHOT_INTERVAL_SECONDS + (
-            0 if in_progress else HOLD_SECONDS
-        ):
-            deliveries = (
-                self._list_deliveries(polled, observation.stuck if observation else ()) if in_progress else ()
-            )
-            return _PollState(
-                in_progress or (observation.pending if observation else {}), deliveries=deliveries
-            )
+        interval = _SNAPSHOT_INTERVAL_SECONDS + (0 if in_progress else HOLD_SECONDS)
+        if not may_be_verdict and snapshot_age < interval:
+            if in_progress:
+                return _PollState(in_progress, deliveries=self._list_deliveries(polled, stuck))
+            return _PollState(observation.pending if observation else {})
         self._observation = observation = self._take_observation({})
         self._observed_at = self._clock.now()
         # A large cluster is never quiet; there, two consecutive snapshots must agree.
@@ -215,10 +209,8 @@ class SettleWatcher:
 
     def _update_change(self, snapshot: Snapshot, comparison: Comparison) -> None:
         """Extend the change back to the baseline run. Without a target, end it at the newly fetched commit."""
-        previous_change, revisions_before = (
-            self._change,
-            comparison.before.revisions if comparison.before else (),
-        )
+        previous_change = self._change
+        revisions_before = comparison.before.revisions if comparison.before else ()
         attempted = {commit_of(revision.attempted) for revision in revisions_before} - {""}
         if attempted and self._history and not self._target:
             self._target = TargetCommit.find_newly_fetched(
@@ -251,32 +243,24 @@ class SettleWatcher:
             snapshot, self._target.is_in if self._target else None, stuck, self._change
         )
         deadline = snapshot.taken + timedelta(seconds=self._deadline - self._clock.now())
-        return [
-            replace(
-                state,
-                stage="held",
-                why=f"{state.why}; it reconciles again at {text.format_display_time(state.due.isoformat())}",
-            )
-            if state.stage == "behind" and state.due and state.due > deadline
-            else state
-            for state in states
-        ]
+        for index, state in enumerate(states):
+            if state.stage == "behind" and state.due and state.due > deadline:
+                due = text.format_display_time(state.due.isoformat())
+                states[index] = replace(state, stage="held", why=f"{state.why}; it reconciles again at {due}")
+        return states
 
     def _find_in_progress(
         self, snapshot: Snapshot, stuck: Collection[Ref], *, is_fetched: bool = True
     ) -> dict[str, str]:
-        return {
-            **{
-                str(state.object): state.why
-                for state in self._list_deliveries(snapshot, stuck)
-                if (
-                    state.stage in _IN_PROGRESS_STAGES
-                    and (state.stage != "syncing" or state.object not in stuck)
-                )
-                or (state.stage == "behind" and state.may_be_concerned and is_fetched)
-            },
-            **{str(ref): reason for ref, reason in rollouts.find_unfinished(snapshot) if ref not in stuck},
-        }
+        reasons: dict[str, str] = {}
+        for state in self._list_deliveries(snapshot, stuck):
+            if state.stage == "syncing" and state.object in stuck:
+                continue
+            must_catch_up = state.stage == "behind" and state.may_be_concerned and is_fetched
+            if state.stage in _IN_PROGRESS_STAGES or must_catch_up:
+                reasons[str(state.object)] = state.why
+        unfinished = rollouts.find_unfinished(snapshot)
+        return reasons | {str(ref): reason for ref, reason in unfinished if ref not in stuck}
 
     def _take_observation(self, unfetched: Pending) -> ClusterObservation:
         """Evaluate a full snapshot. A permanent new problem ends the wait early; other failures get time to recover."""
@@ -341,9 +325,8 @@ class SettleWatcher:
     def _may_be_repaired(self, observation: ClusterObservation, cause: Cause) -> bool:
         """Whether an attempted fix may still take effect, because its controller is in back-off."""
         ref, now, rule = Ref.read(cause.object), self._clock.now(), findings_catalogue.find_rule(cause.reason)
-        if (rule and (rule.permanent or rule.check == "references")) or not observation.comparison.touches(
-            ref
-        ):
+        cannot_recover = rule and (rule.permanent or rule.check == "references")
+        if cannot_recover or not observation.comparison.touches(ref):
             return False
         return now - self._failed_at.setdefault(cause.object, now) < 3 * _RETRY_SECONDS
 
@@ -366,10 +349,10 @@ class SettleWatcher:
         others_finished_at = max(
             (at for name, at in self._last_in_progress_at.items() if name not in own_objects), default=None
         )
-        if others_finished_at is not None and now < 2 * others_finished_at - (
-            self._fetched_at or others_finished_at
-        ):
-            return True
+        if others_finished_at is not None:
+            waiting_since = self._fetched_at or others_finished_at
+            if now < 2 * others_finished_at - waiting_since:
+                return True
         observed_seconds = now - self._failed_at.setdefault(cause.object, now)
         failure_age = observation.snapshot.age(cause.since) if text.parse_utc_time(cause.since) else 0
         return observed_seconds < _RETRY_SECONDS and failure_age < _PERSISTENT_FAILURE_SECONDS

@@ -37,25 +37,27 @@ def check_until_stable(
     def affects_only_new_hosts(cause: Cause) -> bool:
         return bool(cause.affects) and new_hosts.issuperset(cause.affects)
 
+    def list_new_failures() -> list[Cause]:
+        return list(comparison.new(attempts[-1]))
+
+    def retry() -> str:
+        attempts.append(tuple(check_websites()))
+        return next((cause.statement for cause in list_new_failures()), "no website has a new failure")
+
     def wait(timeouts: Timeouts, is_over: Callable[[list[Cause]], bool]) -> None:
-        def retry() -> str:
-            attempts.append(tuple(check_websites()))
-            return next(
-                (cause.statement for cause in comparison.new(attempts[-1])), "no website has a new failure"
+        if is_over(list_new_failures()):
+            return
+        with suppress(NeverHappened):
+            eventually(
+                retry,
+                lambda _: is_over(list_new_failures()),
+                expected="the websites answer",
+                timeouts=timeouts,
+                progress=progress,
             )
 
-        with suppress(NeverHappened):
-            if not is_over([*comparison.new(attempts[-1])]):
-                eventually(
-                    retry,
-                    lambda _: is_over([*comparison.new(attempts[-1])]),
-                    expected="the websites answer",
-                    timeouts=timeouts,
-                    progress=progress,
-                )
-
     wait(_ROLLOUT_TIMEOUTS, lambda causes: all(map(affects_only_new_hosts, causes)))
-    if all(map(affects_only_new_hosts, comparison.new(attempts[-1]))):
+    if all(map(affects_only_new_hosts, list_new_failures())):
         wait(_NEW_HOST_TIMEOUTS, lambda causes: not causes)
     return attempts[-1]
 
