@@ -71,9 +71,10 @@ def check_responses(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[Host
                 yield _report_failing_address(host, visits[address], result, working_addresses)
             else:
                 yield replace(result, affects=(host.name,))
-    for endpoint in [
+    working_endpoints = [
         endpoint for endpoint in survey.answering(host) if endpoint.address in working_addresses
-    ][:1]:
+    ]
+    for endpoint in working_endpoints[:1]:
         for path in _select_extra_paths(host):
             yield from _check_response(survey, host, endpoint, path, survey.page(endpoint, path.sample))
 
@@ -170,10 +171,8 @@ def _check_response(
     failure = FailedRequest(host, endpoint, path, describe_response(page), symptom)
     passed = HostPassed(host.name, str(failure))
     wants_certificate = isinstance(page, TlsFailed) and "CERTIFICATE_REQUIRED" in page.reason
-    access_requirements = {guard.demands for guard in path.guards}
-    if wants_certificate or (
-        access_requirements - {"login"} and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN
-    ):
+    has_other_guard = any(guard.demands != "login" for guard in path.guards)
+    if wants_certificate or (has_other_guard and HTTPStatus.BAD_REQUEST <= status <= HTTPStatus.FORBIDDEN):
         yield HostNotChecked(host.name, "access is restricted by IP address or client certificate")
     elif is_idle(survey.snapshot, path):
         yield HostNotChecked(host.name, "the workload is intentionally idle")
@@ -210,11 +209,10 @@ def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResu
     pod_response = _request_from_pod(pod, page) if pod else None
     evidence = [f"{pod}, requested directly: {describe_response(pod_response or pod.front)}"] if pod else []
     rule = REDIRECT_LOOP if has_bad_redirect else ERROR_ANSWER
-    if (
-        pod
-        and pod_response
-        and (pod_response.status in REDIRECTS if has_bad_redirect else _has_status(page, pod_response.status))
-    ):
+    pod_fails_alike = pod_response and (
+        pod_response.status in REDIRECTS if has_bad_redirect else _has_status(page, pod_response.status)
+    )
+    if pod and pod_fails_alike:
         message = f"the backend pod is ready but returns {failure.seen} to a direct request"
         cause = answers.build_pod_finding(snapshot, pod.ref, message, *evidence, rule=rule)
         # Only the front page is required to accept a plain GET.
@@ -226,22 +224,18 @@ def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResu
     elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=pod_response is not None)):
         yield from (attach_request_path(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
-        pod_note = (
-            f", although the backend pod returns {describe_response(pod_response)}" if pod_response else ""
+        message = f"{failure.url} returns {failure.seen}"
+        advice = (
+            "Check the route's filters and annotations, and the log of the ingress or Gateway controller."
         )
-        cause = Finding.of(rule, path.route, f"{failure.url} returns {failure.seen}{pod_note}", *evidence)
-        if pod_response or not path.backends:
-            advice = (
-                "Check the route's filters and annotations, and the log of the ingress or Gateway controller."
-            )
-            if pod_response and _has_status(page, HTTPStatus.BAD_GATEWAY):
-                advice = (
-                    "The pod was tested on its loopback address; make sure that it listens on all "
-                    f"addresses. {advice}"
-                )
-            yield attach_request_path(replace(cause, remediation=advice), failure)
-        else:
-            yield attach_request_path(replace(cause, suspect=True), failure)
+        if pod_response:
+            message += f", although the backend pod returns {describe_response(pod_response)}"
+        if pod_response and _has_status(page, HTTPStatus.BAD_GATEWAY):
+            advice = f"The pod was tested on its loopback address; make sure that it listens on all addresses. {advice}"
+        cause = Finding.of(rule, path.route, message, *evidence)
+        is_certain = pod_response or not path.backends
+        cause = replace(cause, remediation=advice) if is_certain else replace(cause, suspect=True)
+        yield attach_request_path(cause, failure)
 
 
 def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
@@ -295,27 +289,23 @@ def _check_response_origin(survey: WebsiteSurvey, failure: FailedRequest, page: 
             yield HostNotChecked(host.name, POD_NOT_COMPARED)
     elif response.status in _REFUSALS:
         yield HostNotChecked(host.name, "a proxy or firewall in front of the application rejects this client")
-    elif (
-        may_be_default_page
-        or (is_error and pod_response.status < HTTPStatus.BAD_REQUEST)
-        or _is_static(pod, pod_response)
-    ):
-        pod_result = (
-            "another page" if pod_response.status == response.status else describe_response(pod_response)
-        )
-        message = f"{failure.url} returns {failure.seen}, but the backend pod returns {pod_result}"
-        rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
-        is_certain = may_be_default_page or (is_error and pod_response.status < HTTPStatus.BAD_REQUEST)
-        yield attach_request_path(
-            Finding.of(
-                rule,
-                path.route,
-                message,
-                f"{pod} was requested directly",
-                level="problem" if is_certain else "warning",
-            ),
-            failure,
-        )
+    elif may_be_default_page or (is_error and pod_response.status < HTTPStatus.BAD_REQUEST):
+        yield _report_other_page(failure, response, pod, pod_response, is_certain=True)
+    elif _is_static(pod, pod_response):
+        yield _report_other_page(failure, response, pod, pod_response, is_certain=False)
+
+
+def _report_other_page(
+    failure: FailedRequest, response: Response, pod: BackendPod, pod_response: Response, *, is_certain: bool
+) -> Finding:
+    pod_result = "another page" if pod_response.status == response.status else describe_response(pod_response)
+    message = f"{failure.url} returns {failure.seen}, but the backend pod returns {pod_result}"
+    rule = DEFAULT_PAGE if response.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else ERROR_ANSWER
+    evidence = f"{pod} was requested directly"
+    cause = Finding.of(
+        rule, failure.path.route, message, evidence, level="problem" if is_certain else "warning"
+    )
+    return attach_request_path(cause, failure)
 
 
 def _request_from_pod(pod: BackendPod, page: PageResult) -> Response | None:

@@ -30,30 +30,24 @@ def read_current_settings(api: Api) -> Settings:
     """Return the cluster's baseline, extended with routes and backup schedules. Raises CannotObserve."""
     routing = routes.read_routing(api, {**routes.PLURALS, **_BACKUPS})
     baseline = {name: dict(values) for name, values in holdings.read_tracked_objects(api).items()}
-    tracked_kinds = {*hosts.ROUTE_KINDS, *(kind for kinds in _BACKUPS.values() for kind in kinds)} - {
-        "Ingress"
-    }
+    backup_kinds = {kind for kinds in _BACKUPS.values() for kind in kinds}
+    tracked_kinds = {*hosts.ROUTE_KINDS, *backup_kinds} - {"Ingress"}
     for item in routing.items:
         if item["kind"] in tracked_kinds and not get_list(item, "metadata", "ownerReferences"):
             baseline[str(Ref(item["kind"], *namespace_and_name(item)))] = {}
     by_route = defaultdict[str, defaultdict[str, set[str]]](lambda: defaultdict(set))
     for host in hosts.find_hosts_in_objects(routing.items).values():
         for path in host.served:
-            route_settings, location = (
-                by_route[str(path.route)],
-                f"{host.name}{path.value.rstrip('/') or '/'}",
-            )
+            route_settings = by_route[str(path.route)]
+            location = f"{host.name}{path.value.rstrip('/') or '/'}"
             if path.route.kind != "Ingress":
                 route_settings["routes"].add(location)
             route_settings[holdings.GUARDED].update(f"{guard.demands} at {location}" for guard in path.guards)
-            route_settings[holdings.GUARDED].update(
-                [f"private network at {location}"] if host.internal else []
-            )
+            if host.internal:
+                route_settings[holdings.GUARDED].add(f"private network at {location}")
             route_settings[holdings.GUARDED_BY].update(map(str, path.guards))
     for route in by_route.keys() & baseline.keys():
         baseline[route] |= flatten_json({key: list(values) for key, values in by_route[route].items()})
-    return (
-        {**baseline, holdings.NOT_LISTED: flatten_json({"kinds": list(routing.forbidden)})}
-        if routing.forbidden
-        else baseline
-    )
+    if routing.forbidden:
+        return {**baseline, holdings.NOT_LISTED: flatten_json({"kinds": list(routing.forbidden)})}
+    return baseline

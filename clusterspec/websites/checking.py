@@ -75,17 +75,7 @@ def check_websites_and_logins(
     }
     flows = sign_in.follow_logins(survey, starts, down_hosts)
     comparison = losses.compare(survey, flows, [*served.load_served_entries(earlier)], down_hosts)
-    logins = Outcome.of(result for flow in flows for result in flow.results)
-    login_record = _build_check_scenario(
-        promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
-    )
-    if logins.is_decided:
-        observations = [Observation(passed_host.host, passed_host.seen) for passed_host in logins.kept]
-        login_record = _apply_findings(login_record, logins.findings, observations, survey.snapshot, accepted)
-    else:
-        login_record = _with_verdict(
-            login_record, Verdict.UNSUPPORTED, "no host uses an identity provider for login"
-        )
+    login_record = _build_login_record(flows, survey.snapshot, accepted)
     regression_record = _build_check_scenario(
         promises.STILL_SERVED,
         "everything that worked in an earlier run still works, or was removed on purpose",
@@ -104,19 +94,25 @@ def check_websites_and_logins(
         )
     else:
         regression_record = _with_verdict(regression_record, Verdict.UNSUPPORTED, "there is no website")
+    return (*website_records, login_record, regression_record)
+
+
+def _build_login_record(
+    flows: Sequence[sign_in.LoginFlowResult], snapshot: Snapshot, accepted: Sequence[Acceptance]
+) -> Scenario:
+    record = _build_check_scenario(
+        promises.SIGN_IN, "every login leads to a provider that accepts it, and back to its callback"
+    )
+    logins = Outcome.of(result for flow in flows for result in flow.results)
+    if logins.is_decided:
+        observations = [Observation(passed_host.host, passed_host.seen) for passed_host in logins.kept]
+        record = _apply_findings(record, logins.findings, observations, snapshot, accepted)
+    else:
+        record = _with_verdict(record, Verdict.UNSUPPORTED, "no host uses an identity provider for login")
     # A script-only page is not a gap in coverage if the host's login was found at another URL.
     hosts_with_login = {flow.entrance.host for flow in flows if flow.entrance.login}
-    coverage_results = (
-        result
-        for flow in flows
-        if flow.entrance.login or flow.entrance.host not in hosts_with_login
-        for result in flow.results
-    )
-    return (
-        *website_records,
-        replace(login_record, not_judged=Outcome.of(coverage_results).gaps),
-        regression_record,
-    )
+    counted = [flow for flow in flows if flow.entrance.login or flow.entrance.host not in hosts_with_login]
+    return replace(record, not_judged=Outcome.of(result for flow in counted for result in flow.results).gaps)
 
 
 def _build_check_scenario(name: str, requirement: str) -> Scenario:

@@ -123,8 +123,6 @@ def _is_application_response(response: Response | NetworkFailure) -> TypeGuard[R
 
 def _is_same_response(response: Response, internal_response: Response) -> bool:
     """Whether the public response matches the internal one, rather than being a default backend's page."""
-    return (
-        describe_response(response) == describe_response(internal_response)
-        if response.status in REDIRECTS
-        else is_similar_page(response, internal_response)
-    )
+    if response.status in REDIRECTS:
+        return describe_response(response) == describe_response(internal_response)
+    return is_similar_page(response, internal_response)

@@ -83,17 +83,16 @@ def _check_path(
         or is_unusable(page)
         or not _is_served(survey, endpoint, path, page.response)
     ):
-        yield from () if bypassed else [HostNotChecked(host.name, NO_RESPONSE, blocked=True)]
+        if not bypassed:
+            yield HostNotChecked(host.name, NO_RESPONSE, blocked=True)
     elif bypassed:
         message = f"{failure.url} is served without a login, although {bypassed.logins[0]} protects {bypassed.value}"
         # A separate route for one path is the usual way to make a deliberate exception.
         is_intended = bypassed.route != path.route and path.sample != bypassed.sample
-        yield attach_request_path(
-            Finding.of(
-                PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_intended else "problem"
-            ),
-            failure,
+        cause = Finding.of(
+            PATH_WITHOUT_LOGIN, path.route, message, level="warning" if is_intended else "problem"
         )
+        yield attach_request_path(cause, failure)
     elif endpoint.vantage is not survey.visitor.internet and len(path.logins) < len(path.guards):
         yield HostNotChecked(
             host.name, "the workstation's IP address may be exempt from the login", blocked=True
@@ -107,11 +106,9 @@ def _check_path(
 def _find_barrier(page: Page, host: str) -> Barrier:
     """Return a page's login barrier. A redirect to another host that shows no login is classified by URL."""
     last_url = page.redirects[-1] if page.response.status in REDIRECTS and page.redirects else page.url
-    return (
-        page.barrier
-        if page.asks or urlsplit(last_url).hostname == host
-        else classify_external_redirect(last_url)
-    )
+    if page.asks or urlsplit(last_url).hostname == host:
+        return page.barrier
+    return classify_external_redirect(last_url)
 
 
 def _is_served(survey: WebsiteSurvey, endpoint: Endpoint, path: Path, response: Response) -> bool:

@@ -1,7 +1,8 @@
 """Check that everything that was served in the previous run is still served.
 
 Each run stores a `Served` entry for each `part` of a URL: the page, its assets ("files"), its login and its OIDC
-callback. A host or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
+callback. This module fetches the current entries of each host, and reports those whose state has become worse. A host
+or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
 """
 
 from __future__ import annotations
@@ -72,27 +73,20 @@ def compare(
         endpoints,
         most=_MAX_CONCURRENT_HOSTS,
     )
-    snapshot = survey.snapshot
-    sees_all_routes = not snapshot.namespace and snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
-    unchecked_entries = [previous for previous in before if previous.host not in endpoints]
-    removed_hosts = dict.fromkeys(
-        previous.host
-        for previous in unchecked_entries
-        if sees_all_routes and previous.host not in survey.hosts
+    entries = [entry for host in comparisons.values() for entry in host.served]
+    findings = [finding for host in comparisons.values() for finding in host.findings]
+    sees_all_routes = not survey.snapshot.namespace and survey.snapshot.unread.keys().isdisjoint(ROUTE_KINDS)
+    removed_hosts: list[str] = []
+    for previous in before:
+        if sees_all_routes and previous.host not in survey.hosts:
+            removed_hosts.append(previous.host)
+        elif previous.host not in endpoints:
+            entries.append(previous)  # The host was not requested, so its entry remains the baseline.
+    findings += (
+        Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route serves this host any more")
+        for name in dict.fromkeys(removed_hosts)
     )
-    return ServedComparison(
-        (
-            *(entry for host in comparisons.values() for entry in host.served),
-            *(previous for previous in unchecked_entries if previous.host not in removed_hosts),
-        ),
-        (
-            *(finding for host in comparisons.values() for finding in host.findings),
-            *(
-                Finding.of(UNPUBLISHED, Ref("Host", "", name), "no route serves this host any more")
-                for name in removed_hosts
-            ),
-        ),
-    )
+    return ServedComparison(tuple(entries), tuple(findings))
 
 
 class _HostComparison:
@@ -123,22 +117,24 @@ class _HostComparison:
         taken = self._survey.snapshot.taken
         next_baseline, findings = dict(self._current_entries), list[Finding]()
         for key, previous in self._previous_entries.items():
-            latest, lost_at = self._current_entries.get(key), text.parse_utc_time(previous.lost)
-            finding = self._find_regression(previous, latest) if latest else None
-            if (
-                latest is None
-                and previous.part != "page"
-                and (previous.host, previous.path, "page") in self._current_entries
-            ):
-                next_baseline[key] = previous  # Only the page was observed, not this part of it.
-            elif finding and finding.warning:
+            latest = self._current_entries.get(key)
+            if latest is None:
+                if (previous.host, previous.path, "page") in self._current_entries:
+                    next_baseline[key] = previous  # Only the page was observed, not this part of it.
+                continue
+            finding = self._find_regression(previous, latest)
+            if finding is None:
+                continue
+            lost_at = text.parse_utc_time(previous.lost)
+            if finding.warning:
                 findings.append(finding)  # Reported once: the new state becomes the baseline.
-            elif finding and (lost_at is None or taken - lost_at < _WARNING_PERIOD):
+            elif lost_at is None:
                 # A regression fails one run, and then warns. The working state stays the baseline, marked as `lost`.
-                findings.append(
-                    replace(finding, level="warning", affects=(), since=previous.lost) if lost_at else finding
-                )
+                findings.append(finding)
                 next_baseline[key] = replace(previous, lost=previous.lost or text.format_timestamp(taken))
+            elif taken - lost_at < _WARNING_PERIOD:
+                findings.append(replace(finding, level="warning", affects=(), since=previous.lost))
+                next_baseline[key] = previous
         retained = (
             entry
             for entry in next_baseline.values()
@@ -167,35 +163,24 @@ class _HostComparison:
         state, seen = self._classify_response(page)
         if state == "open" and rule and rule.logins and not is_served_by_host:
             state = "login"
-        services = " ".join(sorted(str(backend.service) for backend in (rule.backends if rule else ())))
-        yield Served(
-            self._host.name,
-            path,
-            "page",
-            state,
-            seen,
-            services,
-            served.hash_title(page) if is_served_by_host else "",
-        )
+        services = " ".join(sorted(str(backend.service) for backend in rule.backends)) if rule else ""
+        title = served.hash_title(page) if is_served_by_host else ""
+        yield Served(self._host.name, path, "page", state, seen, services, title)
         if path == self._front_page_path and is_served_by_host and isinstance(page, Page):
             yield from self._check_assets(page)
 
     def _classify_response(self, page: PageResult) -> tuple[State, str]:
         """Classify a response. Redirects to unpublished sibling hosts are followed, since they may be broken."""
-        state, anonymous_client = (
-            served.classify_response(page),
-            sign_in.create_anonymous_client(self._survey, self._host),
-        )
+        state = served.classify_response(page)
+        anonymous_client = sign_in.create_anonymous_client(self._survey, self._host)
         if isinstance(page, Page) and state == "open" and page.response.status in REDIRECTS:
             target = page.redirects[-1] if page.redirects else ""
             if host_of(target) not in self._survey.hosts and anonymous_client.may_ask(host_of(target)):
                 final_page = anonymous_client.page(target)
-                state = (
-                    "fails"
-                    if isinstance(final_page, NetworkFailure)
-                    else served.classify_status(final_page.status)
-                )
-                return state, f"a redirect to {strip_query(target)}, and there {final_page}"
+                seen = f"a redirect to {strip_query(target)}, and there {final_page}"
+                if isinstance(final_page, NetworkFailure):
+                    return "fails", seen
+                return served.classify_status(final_page.status), seen
         return state, describe_response(page)
 
     def _check_assets(self, page: Page) -> Iterator[Served]:
@@ -218,36 +203,28 @@ class _HostComparison:
 
     def _record_login(self, login_flow: LoginFlowResult) -> Iterator[Served]:
         entrance, request, callback = login_flow.entrance, login_flow.entrance.request, login_flow.callback
-        host_and_path = self._host.name, urlsplit(entrance.url).path
+        host, path = self._host.name, urlsplit(entrance.url).path
         is_reported = any(isinstance(result, Finding) for result in login_flow.results)
+        had_login = (host, path, "login") in self._previous_entries
         if entrance.login:
-            client = (
-                f" as {request.client_id}, back to {strip_query(request.redirect_uri)}" if request else ""
-            )
-            yield Served(*host_and_path, "login", "login", f"{strip_query(entrance.login)}{client}")
-        elif (*host_and_path, "login") in self._previous_entries and not (
-            is_reported or isinstance(entrance.answer, NetworkFailure)
-        ):
-            yield Served(*host_and_path, "login", "missing", str(entrance))
+            seen = strip_query(entrance.login)
+            if request:
+                seen += f" as {request.client_id}, back to {strip_query(request.redirect_uri)}"
+            yield Served(host, path, part="login", state="login", seen=seen)
+        elif had_login and not is_reported and not isinstance(entrance.answer, NetworkFailure):
+            yield Served(host, path, part="login", state="missing", seen=str(entrance))
         if request and callback and not isinstance(callback, NetworkFailure):
             state = "unclear" if is_reported else served.classify_status(callback.status)
-            yield Served(
-                *host_and_path,
-                "callback",
-                state,
-                f"{strip_query(request.redirect_uri)} returns HTTP {callback.status}",
-            )
+            seen = f"{strip_query(request.redirect_uri)} returns HTTP {callback.status}"
+            yield Served(host, path, part="callback", state=state, seen=seen)
 
     def _find_regression(self, previous: Served, latest: Served) -> Finding | None:
         rule, url = self._host.path_for(previous.path), self._endpoint.url(previous.path)
         route = rule.route if rule else self._host.routes[0]
         if previous.part == "page":
-            remaining_use = self._describe_remaining_use(previous)
-            return (
-                Finding.of(NO_LONGER_SERVED, route, remaining_use)
-                if remaining_use
-                else self._compare_page(previous, latest, route)
-            )
+            if remaining_use := self._describe_remaining_use(previous):
+                return Finding.of(NO_LONGER_SERVED, route, remaining_use)
+            return self._compare_page(previous, latest, route)
         if latest.state != "missing" or previous.state not in _WORSE_STATES:
             return None
         if previous.part == "login":
@@ -257,43 +234,35 @@ class _HostComparison:
         return Finding.of(NO_LONGER_SERVED, route, message, affects=(previous.host,))
 
     def _compare_page(self, previous: Served, latest: Served, route: Ref) -> Finding | None:
-        url, is_declared = self._endpoint.url(previous.path), previous.path in self._routed_paths
+        url, is_routed = self._endpoint.url(previous.path), previous.path in self._routed_paths
         message = f"{url} returns {latest.seen} instead of {previous.seen}"
         down_hosts = (previous.host,) if previous.path == self._front_page_path else ()
         if latest.state in _WORSE_STATES.get(previous.state, ()):
-            if is_declared:
+            if is_routed:
                 return Finding.of(NO_LONGER_SERVED, route, message, affects=down_hosts)
             return self._report_removed_path(previous, route, message)
-        if (previous.state, latest.state) == ("login", "open") and (
-            is_declared or self._is_exposed_by_wider_rule(previous, latest)
-        ):
-            return Finding.of(
-                LOGIN_GONE,
-                route,
-                f"{url} returns {latest.seen} to an anonymous user instead of {previous.seen}",
-            )
-        if (previous.state, latest.state) == ("open", "login") and is_declared:
+        has_lost_login = previous.state == "login" and latest.state == "open"
+        if has_lost_login and (is_routed or self._is_exposed_by_wider_rule(previous, latest)):
+            message = f"{url} returns {latest.seen} to an anonymous user instead of {previous.seen}"
+            return Finding.of(LOGIN_GONE, route, message)
+        if previous.state == "open" and latest.state == "login" and is_routed:
             return Finding.of(LOGIN_ADDED, route, message)
+        has_new_title = previous.title not in {"", latest.title}
         other = self._other_hosts_by_title.get(latest.title)
-        if (
-            is_declared
-            and other
-            and previous.title not in {"", latest.title}
-            and other.services != previous.services
-        ):
-            return Finding.of(
-                NO_LONGER_SERVED, route, f"{url} now serves the page of {other.host}", affects=down_hosts
-            )
+        if is_routed and has_new_title and other and other.services != previous.services:
+            message = f"{url} now serves the page of {other.host}"
+            return Finding.of(NO_LONGER_SERVED, route, message, affects=down_hosts)
         return None
 
     def _report_removed_path(self, previous: Served, route: Ref, message: str) -> Finding:
         """Report a path that lost its route. If all new paths of its Service fail, assume a typo, not a move."""
-        pages = (
-            latest
-            for latest in self._current_entries.values()
-            if latest.part == "page" and latest.key not in self._previous_entries
-        )
-        new_pages = [latest for latest in pages if previous.services and latest.services == previous.services]
+        new_entries = [
+            entry for key, entry in self._current_entries.items() if key not in self._previous_entries
+        ]
+        # Only the entries of pages name Services.
+        new_pages = [
+            entry for entry in new_entries if previous.services and entry.services == previous.services
+        ]
         if new_pages and all(latest.state in {"missing", "fails"} for latest in new_pages):
             message += f". Its Service is now at {new_pages[0].path}, which returns {new_pages[0].seen}"
             return Finding.of(NO_LONGER_SERVED, route, message)
@@ -320,13 +289,12 @@ class _HostComparison:
                 answer = self._survey.page(self._endpoint, path)
                 # A single-page application returns its front page for every path, which is not an API response.
                 is_front = isinstance(answer, Page) and answer.response.body == front.response.body
-                if served.classify_response(answer) in {"missing", "fails"} or (
-                    is_front and not previous.title
-                ):
+                has_failed = served.classify_response(answer) in {"missing", "fails"}
+                if has_failed or (is_front and not previous.title):
+                    seen = "the front page" if is_front else describe_response(answer)
                     return (
                         f"no route leads from {previous.path} to {previous.services} any more, but "
-                        f"{strip_query(source.url)} "
-                        f"requests {path}, which returns {'the front page' if is_front else describe_response(answer)}"
+                        f"{strip_query(source.url)} requests {path}, which returns {seen}"
                     )
         return ""
 
@@ -339,9 +307,8 @@ class _HostComparison:
 
     def _is_exposed_by_wider_rule(self, previous: Served, latest: Served) -> bool:
         """Whether a wider rule now leads to the same Service, which has a page of its own at the path."""
-        page, front = (
-            self._survey.page(self._endpoint, path) for path in (previous.path, self._front_page_path or "/")
-        )
+        page = self._survey.page(self._endpoint, previous.path)
+        front = self._survey.page(self._endpoint, self._front_page_path or "/")
         if latest.services != previous.services or not (isinstance(page, Page) and isinstance(front, Page)):
             return False
         return page.served and page.response.body != front.response.body

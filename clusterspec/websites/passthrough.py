@@ -211,11 +211,8 @@ def check_uploads(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostRe
     upload = send if survey.visitor.may_write else announce
     response = upload(target.endpoint)
     # An application may close the connection as soon as it sees the path, before the body is through.
-    if (
-        upload is send
-        and not isinstance(response, TimedOut)
-        and not 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY
-    ):
+    is_interrupted = not isinstance(response, TimedOut) and not _has_answered(response)
+    if upload is send and is_interrupted:
         upload = announce
         response = upload(target.endpoint)
     if _get_status(response) != HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
@@ -239,6 +236,10 @@ def check_uploads(survey: WebsiteSurvey, host: PublishedHost) -> Iterator[HostRe
     )
 
 
+def _has_answered(response: Response | NetworkFailure) -> bool:
+    return 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY
+
+
 def _evaluate_upload(
     target: _TestTarget, response: Response | NetworkFailure, *, is_sent: bool
 ) -> HostResult:
@@ -246,7 +247,7 @@ def _evaluate_upload(
         return HostNotChecked(target.host.name, _BEHIND_A_LOGIN)
     # A server that does not know "100 Continue" waits for the body.
     is_waiting = not is_sent and isinstance(response, TimedOut)
-    if is_waiting or 0 < _get_status(response) < HTTPStatus.BAD_GATEWAY:
+    if is_waiting or _has_answered(response):
         return HostPassed(
             target.host.name,
             f"{UPLOAD_BYTES:,} bytes {'sent' if is_sent else 'announced'}: {describe_response(response)}",
@@ -305,11 +306,11 @@ def _test_websocket(survey: WebsiteSurvey, target: _TestTarget, path: str) -> Ho
         "Origin": target.endpoint.url(""),
     }
     pod = None if target.path.rewrites else survey.pod(target.endpoint, target.path)
-    if (
-        (_get_status(pod.ask(path, upgrade)) != HTTPStatus.SWITCHING_PROTOCOLS)
-        if pod
-        else path != target.path.sample
-    ):
+    if pod:
+        is_socket_path = _get_status(pod.ask(path, upgrade)) == HTTPStatus.SWITCHING_PROTOCOLS
+    else:
+        is_socket_path = path == target.path.sample
+    if not is_socket_path:
         return None
     response = exchange.send_request(target.endpoint, path, upgrade)
     if _get_status(response) == HTTPStatus.SWITCHING_PROTOCOLS:

@@ -73,13 +73,8 @@ def load_served_entries(scenario: Scenario | None) -> Iterator[Served]:
     for step in scenario.steps if scenario else ():
         for observation in step.observations:
             with suppress(TypeError):
-                yield Served(
-                    **{
-                        name: value
-                        for name, value in mapping_or_empty(observation.fact).items()
-                        if name in names
-                    }
-                )
+                stored = mapping_or_empty(observation.fact)
+                yield Served(**{name: value for name, value in stored.items() if name in names})
 
 
 def classify_response(answer: PageResult) -> State:

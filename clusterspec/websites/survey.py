@@ -79,12 +79,12 @@ class WebsiteSurvey:
     def address_of(self, name: str) -> str:
         """Return a routable address of a surveyed host; "" for any other hostname."""
         resolution = self.names.get(name)
+        if resolution is None:
+            return ""
         usable = (
-            (address for address in resolution.addresses if visits.has_route(resolution.vantage, address))
-            if resolution
-            else ()
+            address for address in resolution.addresses if visits.has_route(resolution.vantage, address)
         )
-        return next(iter(usable), "")
+        return next(usable, "")
 
     def answering(self, host: PublishedHost) -> list[Endpoint]:
         """Return the endpoints at which a host sent an HTTP response with any status."""
@@ -102,10 +102,9 @@ class WebsiteSurvey:
             return first_visit.answer
         if (endpoint, path) not in self._pages:
             answer = browser.browse(endpoint, path, self.address_of)
-            final_response = (
-                browser.browse(endpoint, path, self.address_of) if browser.is_unusable(answer) else answer
-            )
-            self._pages[endpoint, path] = final_response
+            if browser.is_unusable(answer):
+                answer = browser.browse(endpoint, path, self.address_of)
+            self._pages[endpoint, path] = answer
         return self._pages[endpoint, path]
 
     def pod(self, endpoint: Endpoint, path: Path) -> BackendPod | None:

@@ -151,9 +151,8 @@ def visit(host: PublishedHost, at: Endpoint, visitor: WebsiteClient, address_of:
     connection_errors: list[NetworkFailure] = []
     untrusted_visit: Visit | None = None
     for endpoint in endpoints:
-        if not isinstance(
-            connection := tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS), Connected
-        ):
+        connection = tcp.connect(at.vantage, at.address, endpoint.port, CONNECT_SECONDS)
+        if not isinstance(connection, Connected):
             connection_errors.append(connection)
             continue
         attempt = _visit_at(host, endpoint, visitor, address_of)
@@ -163,12 +162,10 @@ def visit(host: PublishedHost, at: Endpoint, visitor: WebsiteClient, address_of:
         if endpoint.tls:
             # A proxy shows its default certificate for a host that is meant to be plain HTTP.
             untrusted_visit = attempt
+        elif untrusted_visit and _is_served(untrusted_visit) and not _is_served(attempt):
+            return untrusted_visit
         else:
-            return (
-                untrusted_visit
-                if untrusted_visit and _is_served(untrusted_visit) and not _is_served(attempt)
-                else attempt
-            )
+            return attempt
     return untrusted_visit or Visit(endpoints[0], connection_errors[0])
 
 
