@@ -26,10 +26,8 @@ def read_versioned_toml(
     `shown` is the file name in error messages, and `limit` is the maximum file size in bytes.
     """
     try:
-        document, text = (
-            schema.current(userfiles.read_toml(path, limit=limit)),
-            userfiles.read_text(path, limit=limit),
-        )
+        document = schema.current(userfiles.read_toml(path, limit=limit))
+        text = userfiles.read_text(path, limit=limit)
     except Unreadable as error:
         raise BadFile(f"{shown} cannot be read: {error}") from None
     except userfiles.Unreadable as error:

@@ -105,9 +105,9 @@ def get(value: Any, *path: str | int, default: Any = None) -> Any:
         if inner is _MISSING:
             return default
         value = inner
-    if isinstance(default, dict | list) and not isinstance(
-        value, dict if isinstance(default, dict) else list
-    ):
+    if isinstance(default, dict) and not isinstance(value, dict):
+        return default
+    if isinstance(default, list) and not isinstance(value, list):
         return default
     return default if value is None else value
 

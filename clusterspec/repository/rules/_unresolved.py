@@ -180,9 +180,8 @@ class ReferenceChecker:
         }
         for source in (synced.source for synced in repo.synced):
             names.add(source.object.namespace or "argocd")
-            if "CreateNamespace=true" in get(
-                source.application, "spec", "syncPolicy", "syncOptions", default=[]
-            ):
+            sync_options = get(source.application, "spec", "syncPolicy", "syncOptions", default=[])
+            if "CreateNamespace=true" in sync_options:
                 names.add(source.namespace)
         return names
 
@@ -212,16 +211,10 @@ class ReferenceChecker:
 
     def _check_missing_object(self, gap: UnresolvedReference) -> Violation | Undetermined | None:
         target, user = gap.target, str(gap.user)
-        same_kind = self._rendered.snapshot.of(target.kind)
-        if any(
-            _may_become(ref, target) for ref in (target, *same_kind) if PLACEHOLDER.search(f"{ref} {target}")
-        ):
-            return Undetermined(
-                gap.place,
-                user,
-                f"cannot determine whether {target} will exist: a name contains a variable",
-                "variable",
-            )
+        refs = (target, *self._rendered.snapshot.of(target.kind))
+        if any(_may_become(ref, target) for ref in refs if PLACEHOLDER.search(f"{ref} {target}")):
+            reason = f"cannot determine whether {target} will exist: a name contains a variable"
+            return Undetermined(gap.place, user, reason, "variable")
         if target not in self._creator_cache:
             self._creator_cache[target] = self._find_creator(gap)
         if creator := self._creator_cache[target]:
@@ -232,25 +225,17 @@ class ReferenceChecker:
                 f"not rendered here: {creator.said}"
             )
             return None if creator.certain else Undetermined(gap.place, user, reason, "maker")
-        return _report_missing_object(
-            gap,
-            join_with_and(similar)
-            if (similar := list(map(str, self._rendered.find_similar(target))))
-            else "",
-        )
+        similar = [str(ref) for ref in self._rendered.find_similar(target)]
+        return _report_missing_object(gap, join_with_and(similar) if similar else "")
 
     def _find_creator(self, gap: UnresolvedReference) -> Creator | None:
         """Return a plausible creator of the missing object, or None if the reference should count as broken."""
         target = gap.target
         # If the change removed the object or redirected the reference, only a creator linked to the name counts.
-        was_defined = self._was_defined(target)
-        creator = next(
-            (creator for creator in self._finder.find_creators(target) if creator.named or not was_defined),
-            None,
-        )
-        if not was_defined and self._is_redirected(gap):
+        if self._was_defined(target) or self._is_redirected(gap):
             return next((creator for creator in self._finder.find_creators(target) if creator.named), None)
-        if creator or was_defined or not self._may_be_created_manually(gap):
+        creator = next(iter(self._finder.find_creators(target)), None)
+        if creator or not self._may_be_created_manually(gap):
             return creator
         # An unreferenced object with a similar name is probably the intended target.
         unused = (
@@ -261,16 +246,19 @@ class ReferenceChecker:
 
     def _is_redirected(self, gap: UnresolvedReference) -> bool:
         """Whether the change redirects a reference from an object in Git to a name that no other file mentions."""
+        if not isinstance(gap.user, RenderedObject):
+            return False
         user = next((ref for ref, user in self._rendered.users.items() if user is gap.user), None)
-        return any(
-            (ref, reference.where) == (user, gap.reference.where)
-            and self._rendered.has(former_target)
-            and user not in dict(self._rendered.references.to.get(former_target, ()))
-            for earlier in self._earlier_rendered
-            for former_target, uses in earlier.references.to.items()
-            if former_target.kind == gap.target.kind and isinstance(gap.user, RenderedObject)
-            for ref, reference in uses
-        ) and _spelling.is_only_in(self._repo, gap.target.name, gap.place.file)
+        for earlier in self._earlier_rendered:
+            for old_target, uses in earlier.references.to.items():
+                was_target = old_target.kind == gap.target.kind and any(
+                    ref == user and reference.where == gap.reference.where for ref, reference in uses
+                )
+                if not was_target or not self._rendered.has(old_target):
+                    continue
+                if user not in dict(self._rendered.references.to.get(old_target, ())):
+                    return _spelling.is_only_in(self._repo, gap.target.name, gap.place.file)
+        return False
 
     @cached_property
     def _earlier_rendered(self) -> list[RenderedCluster]:
@@ -301,13 +289,10 @@ class ReferenceChecker:
         if not (repo.clusters or repo.synced) or any(cluster.guessed for cluster in repo.clusters):
             # The cluster may receive objects other than these manifests.
             return True
+        if target.kind == "Namespace" and self._has_only_custom_resources(target.name):
+            return True
         if target.kind in ("Namespace", "Secret"):
-            is_operator_namespace = target.kind == "Namespace" and self._has_only_custom_resources(
-                target.name
-            )
-            return is_operator_namespace or not (
-                has_same_kind_in_namespace and self._is_at_most_one_missing(target.kind)
-            )
+            return not (has_same_kind_in_namespace and self._is_at_most_one_missing(target.kind))
         if target.kind == "ConfigMap" and not self._is_at_most_one_missing(target.kind):
             return True
         if target.kind in ("Gateway", "GitRepository"):
@@ -337,10 +322,9 @@ class ReferenceChecker:
 
 
 def _report_missing_object(gap: UnresolvedReference, similar: str) -> Violation:
-    message = (
-        f"it needs {gap.target} for {gap.where}, which nothing defines"
-        + f"; similar name: {similar}" * bool(similar)
-    )
+    message = f"it needs {gap.target} for {gap.where}, which nothing defines"
+    if similar:
+        message += f"; similar name: {similar}"
     expected = f"an applied {gap.target.kind} with that name, or a reference to an existing one"
     return Violation(gap.place, str(gap.user), message, expected, cause=str(gap.target))
 

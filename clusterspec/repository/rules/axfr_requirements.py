@@ -37,9 +37,8 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
     sysctls, place = _get_pod_setting(
         server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls"
     )
-    if {str(sysctl.get("value")) for sysctl in iter_mappings(sysctls) if sysctl.get("name") == SYSCTL} != {
-        "1"
-    }:
+    values = {str(sysctl.get("value")) for sysctl in iter_mappings(sysctls) if sysctl.get("name") == SYSCTL}
+    if values != {"1"}:
         yield Violation(
             place, server.said, f"its pods do not set the sysctl {SYSCTL}", f"the sysctl {SYSCTL} = 1"
         )
@@ -100,18 +99,16 @@ def _check_traffic_policy(repo: Repository, server: Server) -> Iterator[Violatio
 
 
 def _check_pod_security(repo: Repository, server: Server) -> Iterator[Violation]:
-    for namespace in {
+    namespaces = {
         obj.at(): obj for obj in (*repo.kinds("Namespace"), *repo.written) if obj.kind == "Namespace"
-    }.values():
-        if (
-            namespace.name == server.namespace
-            and namespace.get("metadata", "labels", POD_SECURITY_LABEL) != "privileged"
-        ):
-            message = f"pod security is {namespace.get('metadata', 'labels', POD_SECURITY_LABEL, default='not set')}"
+    }
+    for namespace in namespaces.values():
+        level = namespace.get("metadata", "labels", POD_SECURITY_LABEL, default="not set")
+        if namespace.name == server.namespace and level != "privileged":
             yield Violation(
                 namespace.at("metadata", "labels"),
                 str(namespace),
-                f"{message}, but the sysctl requires the privileged level",
+                f"pod security is {level}, but the sysctl requires the privileged level",
                 f"{POD_SECURITY_LABEL}: privileged",
             )
 

@@ -23,73 +23,63 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report custom resources that are applied before their CRD, once per Kustomization and API group."""
     preinstalled = set(_charts.list_preinstalled_charts(repo))
     for cluster in repo.clusters:
-        prerequisites = compute_prerequisites(cluster)
-        by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
-        custom_resources = _group_custom_resources(cluster)
-        # Objects that two Kustomizations apply are reported by the one-owner rule.
-        shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
-        groups = {group for _, group in custom_resources}
-        bootstrapped_groups = {
-            group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)
-        }
-        bootstrapped_groups |= {group for group in groups if crds.is_bootstrapped(repo, group)}
-        providers = _find_providers(repo, cluster, groups)
-        for (renderer, group), objects in custom_resources.items():
-            kustomization = by_renderer[renderer]
-            key, ancestors = (
-                kustomization.key,
-                {ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)},
+        yield from _check_cluster(repo, cluster, preinstalled)
+
+
+def _check_cluster(
+    repo: Repository, cluster: Cluster, preinstalled: set[str]
+) -> Iterator[Violation | Undetermined]:
+    prerequisites = compute_prerequisites(cluster)
+    by_renderer = {"/".join(key): member for key, member in cluster.by_key.items()}
+    custom_resources = _group_custom_resources(cluster)
+    # Objects that two Kustomizations apply are reported by the one-owner rule.
+    shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
+    groups = {group for _, group in custom_resources}
+    bootstrapped = {group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)}
+    bootstrapped |= {group for group in groups if crds.is_bootstrapped(repo, group)}
+    providers_by_group = _find_providers(repo, cluster, groups)
+    for (renderer, group), objects in custom_resources.items():
+        key, providers = by_renderer[renderer].key, providers_by_group.get(group, [])
+        ancestors = {ancestor.key for ancestor in _graph.ancestors(cluster, by_renderer[renderer])}
+        if group in bootstrapped or any(
+            provider.in_time(key, prerequisites, ancestors) for provider in providers
+        ):
+            continue
+
+        place = objects[0].at("kind")
+        subject = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
+        applied_first = {key, *ancestors, *prerequisites[key], *_list_children(cluster, prerequisites[key])}
+        certain_providers = [provider.display_name for provider in providers if provider.is_certain]
+        if _may_have_unread_crds(repo, applied_first, group):
+            reason = (
+                f"some dependencies of Kustomization {renderer} could not be read; they may define "
+                f"the CRDs of {group}"
             )
-            if group in bootstrapped_groups or any(
-                provider.in_time(key, prerequisites, ancestors) for provider in providers.get(group, ())
-            ):
-                continue
-            place = objects[0].at("kind")
-            subject = str(objects[0]) + (f" and {len(objects) - 1} more" if len(objects) > 1 else "")
-            if _may_have_unread_crds(
-                repo, {key, *ancestors, *prerequisites[key], *_children(cluster, prerequisites[key])}, group
-            ):
-                reason = (
-                    f"some dependencies of Kustomization {renderer} could not be read; they may define "
-                    f"the CRDs of {group}"
-                )
-                yield Undetermined(place, subject, reason, group)
-            elif not any(provider.is_certain for provider in providers.get(group, ())) or cluster.guessed:
-                yield Undetermined(
-                    place,
-                    subject,
-                    f"no manifest in the repository is known to define the CRDs of {group}",
-                    group,
-                )
-            elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, preinstalled)):
-                reason = (
-                    "cannot determine whether the bootstrap, which is not in the repository, installs "
-                    f"the CRDs of {group}"
-                )
-                yield Undetermined(place, subject, reason, group, outside=True)
-            else:
-                provider_name = min(
-                    provider.display_name for provider in providers[group] if provider.is_certain
-                )
-                # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
-                is_retried = any(
-                    provider.key != key and not _graph.waits_for(cluster, prerequisites, provider.key, key)
-                    for provider in providers[group]
-                )
-                yield Violation(
-                    place,
-                    subject,
-                    (
-                        f"Kustomization {renderer} uses CRDs of {group}, but does not wait for "
-                        f"{provider_name}, which installs them"
-                    ),
-                    _suggest_fix(repo, cluster, key, group, providers[group]),
-                    cause=renderer
-                    if all(provider.key == key for provider in providers[group])
-                    else provider_name,
-                    habit="order",
-                    minor=is_retried or all(obj.key in shared for obj in objects),
-                )
+            yield Undetermined(place, subject, reason, group)
+        elif not certain_providers or cluster.guessed:
+            reason = f"no manifest in the repository is known to define the CRDs of {group}"
+            yield Undetermined(place, subject, reason, group)
+        elif repo.once("unseen bootstrap", lambda: _has_unseen_bootstrap(repo, preinstalled)):
+            reason = (
+                "cannot determine whether the bootstrap, which is not in the repository, installs "
+                f"the CRDs of {group}"
+            )
+            yield Undetermined(place, subject, reason, group, outside=True)
+        else:
+            provider_name = min(certain_providers)
+            other_keys = [provider.key for provider in providers if provider.key != key]
+            # Flux retries until the CRDs exist, unless their Kustomization waits for this one.
+            is_retried = not all(_graph.waits_for(cluster, prerequisites, other, key) for other in other_keys)
+            yield Violation(
+                place,
+                subject,
+                f"Kustomization {renderer} uses CRDs of {group}, but does not wait for "
+                f"{provider_name}, which installs them",
+                _suggest_fix(repo, cluster, key, group, providers),
+                cause=provider_name if other_keys else renderer,
+                habit="order",
+                minor=is_retried or all(obj.key in shared for obj in objects),
+            )
 
 
 def _suggest_fix(
@@ -121,7 +111,7 @@ def _has_unseen_bootstrap(repo: Repository, preinstalled: set[str]) -> bool:
     )
 
 
-def _children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:
+def _list_children(cluster: Cluster, keys: frozenset[_graph.Key]) -> Iterator[_graph.Key]:
     return (
         child.key
         for child in cluster.kustomizations

@@ -153,9 +153,8 @@ def _check_addresses(repo: Repository) -> Iterator[Violation]:
 
 
 def _find_polled_urls(script: Script, command: Command) -> Iterator[tuple[IPv4Address, str]]:
-    if command.name not in {"curl", "wget", "nc"} or not _gates.LOOP.search(
-        _gates.line_of(script, command.place)
-    ):
+    is_request = command.name in {"curl", "wget", "nc"}
+    if not (is_request and _gates.LOOP.search(_gates.line_of(script, command.place))):
         return
     for address, port in URL.findall(" ".join(command.words)):
         for ip in _words.find_ipv4_addresses(address):
@@ -170,12 +169,13 @@ def list_configured_networks(repo: Repository) -> tuple[IPv4Network, ...]:
     for text in texts:
         networks |= {IPv4Network(address) for address in _words.find_ipv4_addresses(text)}
         for part in re.findall(r"(?:\d{1,3}\.){3}\d{1,3}(?:/\d{1,2}|\s*-\s*(?:\d{1,3}\.){3}\d{1,3})", text):
-            if (bounds := _words.parse_address_range(part)) and int(bounds[1]) - int(bounds[0]) < 2**16:
-                networks |= (
-                    {IPv4Network(int(address)) for address in range(int(bounds[0]), int(bounds[1]) + 1)}
-                    if "-" in part
-                    else {IPv4Network(part)}
-                )
+            bounds = _words.parse_address_range(part)
+            if bounds is None or int(bounds[1]) - int(bounds[0]) >= 2**16:
+                continue
+            if "-" in part:
+                networks.update(map(IPv4Network, range(int(bounds[0]), int(bounds[1]) + 1)))
+            else:
+                networks.add(IPv4Network(part))
     return tuple(networks)
 
 
@@ -195,16 +195,12 @@ def find_api_vips(repo: Repository) -> set[IPv4Address]:
 def _skip_reason(repo: Repository) -> str:
     if not repo.scripts:
         return "this repository has no shell scripts"
-    waits = next(_gates.find_waits(repo), None) or next(
-        (
-            url
-            for script in repo.scripts
-            for command in script.commands
-            for url in _find_polled_urls(script, command)
-        ),
-        None,
-    )
-    return "" if waits else "no script in this repository waits for an object or an address"
+    if next(_gates.find_waits(repo), None):
+        return ""
+    for script in repo.scripts:
+        if any(url for command in script.commands for url in _find_polled_urls(script, command)):
+            return ""
+    return "no script in this repository waits for an object or an address"
 
 
 DECISION = Decision(

@@ -32,13 +32,9 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
         if not random_generators or secret.get(*spec, "refreshPolicy") in ("CreatedOnce", "OnChange"):
             continue
         configured = secret.get(*spec, "refreshInterval")
-        interval = (
-            DEFAULT_REFRESH_SECONDS
-            if configured is None
-            else 0.0
-            if str(configured) == "0"
-            else parse_go(str(configured))
-        )
+        if str(configured) == "0":
+            continue
+        interval = DEFAULT_REFRESH_SECONDS if configured is None else parse_go(str(configured))
         place = secret.at(*spec, "refreshInterval")
         if interval is None:
             yield Undetermined(place, str(secret), f"cannot parse the duration {configured}")
@@ -52,18 +48,17 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
             )
 
 
+def _skip_reason(repo: Repository) -> str:
+    for secret in _secrets.list_external_secrets(repo):
+        if any(_secrets.list_generator_refs(secret)):
+            return ""
+    return "no ExternalSecret takes its value from a generator"
+
+
 DECISION = Decision(
     slug="generators-do-not-rotate",
     signs="generatorRef",
     incident="eso-generator-rotates",
-    applies=lambda repo: (
-        ""
-        if any(
-            True
-            for secret in _secrets.list_external_secrets(repo)
-            for _ in _secrets.list_generator_refs(secret)
-        )
-        else "no ExternalSecret takes its value from a generator"
-    ),
+    applies=_skip_reason,
     check=_parked.downgrade_unapplied(check),  # Findings in files that are not deployed count as minor.
 )

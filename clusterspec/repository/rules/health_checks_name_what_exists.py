@@ -52,21 +52,7 @@ def _check_target(
             owners.add(_graph.parse_renderer_key(release.object.renderer))
         elif is_created is None:
             unknown_releases.append(release)
-    applied_in_time = {
-        kustomization.key,
-        *prerequisites[kustomization.key],
-        *(ancestor.key for ancestor in _graph.ancestors(cluster, kustomization)),
-    }
-    # A child is applied after its parent, but before the parent's health checks have to pass.
-    applied_in_time |= {
-        owner
-        for owner in owners & cluster.by_key.keys()
-        if kustomization.key not in prerequisites[owner]
-        and any(
-            ancestor.key == kustomization.key for ancestor in _graph.ancestors(cluster, cluster.by_key[owner])
-        )
-    }
-    if owners & applied_in_time:
+    if any(_is_applied_in_time(cluster, owner, kustomization, prerequisites) for owner in owners):
         return
     if owners:
         late_owner = "/".join(min(owners))
@@ -104,6 +90,22 @@ def _check_target(
         yield _unseen.unless_source_unread(repo, violation, target.kind, target.name)
 
 
+def _is_applied_in_time(
+    cluster: Cluster,
+    owner: _graph.Key,
+    checker: FluxKustomization,
+    prerequisites: Mapping[_graph.Key, frozenset[_graph.Key]],
+) -> bool:
+    """Whether the Kustomization `owner` is applied before the health checks of `checker` have to pass."""
+    ancestors = [ancestor.key for ancestor in _graph.ancestors(cluster, checker)]
+    if owner in {checker.key, *prerequisites[checker.key], *ancestors}:
+        return True
+    if owner not in cluster.by_key or checker.key in prerequisites[owner]:
+        return False
+    # A child is applied after its parent, but before the parent's health checks have to pass.
+    return any(ancestor.key == checker.key for ancestor in _graph.ancestors(cluster, cluster.by_key[owner]))
+
+
 def _matches_target(obj: RenderedObject, target: Reference) -> bool:
     group = target.api_version.rpartition("/")[0]
     if obj.kind == target.kind and (obj.group == group or not target.api_version):
@@ -119,12 +121,12 @@ def _matches_target(obj: RenderedObject, target: Reference) -> bool:
 
 def _is_created_by(release: HelmRelease, target: Reference) -> bool | None:  # noqa: PLR0911 - one for each kind
     """Whether a release creates the object; None if its chart is unknown."""
-    if release.rendered is not None and any(_matches_target(obj, target) for obj in release.rendered):
-        return True
-    if release.rendered is not None and not get(
-        release.local and release.local.document.body, "dependencies"
-    ):
-        return False
+    if release.rendered is not None:
+        if any(_matches_target(obj, target) for obj in release.rendered):
+            return True
+        has_subcharts = release.local and get(release.local.document.body, "dependencies")
+        if not has_subcharts:
+            return False
     chart_workloads = _charts.list_workloads(release)
     if target.kind == "CustomResourceDefinition":
         defined = _charts.list_api_groups(release)
@@ -154,19 +156,18 @@ def _may_come_from_operator(cluster: Cluster, target: Reference) -> bool:
     )
 
 
+def _skip_reason(repo: Repository) -> str:
+    if reason := _graph.why_not_applicable(repo):
+        return reason
+    return "" if any(member.health_checks for member in repo.kustomizations) else "there are no health checks"
+
+
 DECISION = Decision(
     slug="health-checks-name-what-exists",
     of_flux=True,  # Checks only objects that Flux applies.
     signs="healthChecks",
     warns=True,  # Violations are warnings by default.
     incident="health-check-of-nothing",
-    applies=lambda repo: (
-        _graph.why_not_applicable(repo)
-        or (
-            ""
-            if any(member.health_checks for member in repo.kustomizations)
-            else "there are no health checks"
-        )
-    ),
+    applies=_skip_reason,
     check=check,
 )

@@ -37,33 +37,28 @@ _LAYER = re.compile(r"\.\./(\d\d)-[a-z0-9-]+")
 def check(repo: Repository) -> Iterator[Violation]:
     """Report providers that need a later layer, and paths that point into a later layer."""
     all_layers = list_layers(repo)
-    gitops_layer = min(
-        (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=True)),
-        default=None,
-    )
-    cluster_layer = min(
-        (candidate.number for candidate in all_layers if _is_bootstrap_layer(candidate, gitops=False)),
-        default=None,
-    )
+    gitops_layer = min((layer.number for layer in all_layers if _installs_gitops(layer)), default=None)
+    cluster_layer = min((layer.number for layer in all_layers if _creates_cluster(layer)), default=None)
     for layer in all_layers:
         for block in layer.blocks:
             yield from _check_providers(layer, block, gitops_layer, cluster_layer)
             yield from _check_paths(layer, block)
 
 
-def _is_bootstrap_layer(layer: TerraformLayer, *, gitops: bool) -> bool:
-    """Whether a layer installs Flux or Argo CD (if ``gitops`` is true), or creates the cluster (if it is false)."""
-    for block in layer.blocks:
-        if block.kind != "resource" or not block.labels:
-            continue
-        charts = str(block.body.get("chart", "")) if block.labels[0] == "helm_release" else ""
-        if gitops and (
-            MAKES_GITOPS.match(block.labels[0]) or charts in {"argo-cd", "flux-instance", "flux2"}
-        ):
-            return True
-        if not gitops and block.labels[0] in MAKES_CLUSTER:
+def _list_resources(layer: TerraformLayer) -> list[Block]:
+    return [block for block in layer.blocks if block.kind == "resource" and block.labels]
+
+
+def _installs_gitops(layer: TerraformLayer) -> bool:
+    for block in _list_resources(layer):
+        chart = str(block.body.get("chart", "")) if block.labels[0] == "helm_release" else ""
+        if MAKES_GITOPS.match(block.labels[0]) or chart in {"argo-cd", "flux-instance", "flux2"}:
             return True
     return False
+
+
+def _creates_cluster(layer: TerraformLayer) -> bool:
+    return any(block.labels[0] in MAKES_CLUSTER for block in _list_resources(layer))
 
 
 def _check_providers(
@@ -73,29 +68,19 @@ def _check_providers(
         return
     for required in block.inner("required_providers"):
         for name in required.body:
-            providing_layer = (
-                gitops_layer
-                if name in SERVICE_PROVIDERS
-                else cluster_layer
-                if name in CLUSTER_PROVIDERS
-                else None
+            if name in SERVICE_PROVIDERS and gitops_layer is not None and layer.number <= gitops_layer:
+                providing_layer, description = gitops_layer, "a service deployed by GitOps"
+            elif name in CLUSTER_PROVIDERS and cluster_layer is not None and layer.number < cluster_layer:
+                providing_layer, description = cluster_layer, "the cluster's own API"
+            else:
+                continue
+            yield Violation(
+                required.at(name),
+                f"layer {layer.name}",
+                f"it requires the provider {name} ({description}), which is not available until layer "
+                f"{providing_layer:02}",
+                f"provider {name} and its resources moved to a layer after {providing_layer:02}",
             )
-            too_early = providing_layer is not None and (
-                layer.number <= providing_layer
-                if name in SERVICE_PROVIDERS
-                else layer.number < providing_layer
-            )
-            if too_early:
-                description = (
-                    "a service deployed by GitOps" if name in SERVICE_PROVIDERS else "the cluster's own API"
-                )
-                yield Violation(
-                    required.at(name),
-                    f"layer {layer.name}",
-                    f"it requires the provider {name} ({description}), which is not available until layer "
-                    f"{providing_layer:02}",
-                    f"provider {name} and its resources moved to a layer after {providing_layer:02}",
-                )
 
 
 def _check_paths(layer: TerraformLayer, block: Block) -> Iterator[Violation]:

@@ -20,10 +20,8 @@ _BUILTIN_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report objects whose namespace is created only by Kustomizations that wait for the object's Kustomization."""
     for cluster in repo.clusters:
-        prerequisites, creators = (
-            compute_prerequisites(cluster),
-            _find_namespace_creators(repo, cluster),
-        )
+        prerequisites = compute_prerequisites(cluster)
+        creators = _find_namespace_creators(repo, cluster)
         for obj in cluster.objects:
             owner, namespace = _graph.parse_renderer_key(obj.renderer), obj.namespace
             if namespace not in creators or namespace in (*_BUILTIN_NAMESPACES, cluster.root.key[0]):
@@ -64,7 +62,8 @@ def _find_namespace_creators(repo: Repository, cluster: Cluster) -> dict[str, se
         creators[obj.name].add(_graph.parse_renderer_key(obj.renderer))
     for release in repo.releases_in(cluster):
         names = [obj.name for obj in release.rendered or () if obj.kind == "Namespace"]
-        names += [release.namespace] * (release.object.get("spec", "install", "createNamespace") is True)
+        if release.object.get("spec", "install", "createNamespace") is True:
+            names.append(release.namespace)
         for name in names:
             creators[name].add(_graph.parse_renderer_key(release.object.renderer))
     return creators

@@ -41,21 +41,19 @@ def _check_mixed_environments(repo: Repository, cluster: Cluster) -> Iterator[Vi
 
 def _check_selections(cluster: Cluster) -> Iterator[Violation]:
     """Report each additional Kustomization whose path selects an environment for issuers or trust bundles."""
-    first_selection: tuple[str, str] | None = None
+    first_selection = ""
     for kustomization in cluster.kustomizations:
         match = CHOICE.search(kustomization.path or "")
-        if (
-            match
-            and kustomization.path != cluster.root.path
-            and _has_acme_objects(cluster, "/".join(kustomization.key))
-        ):
-            environment = "production" if match[1] == "prod" else match[1]
-            if first_selection:
-                message = f"it selects {environment}, but {first_selection[0]} selects {first_selection[1]}"
-                yield Violation(
-                    kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES
-                )
-            first_selection = first_selection or (str(kustomization), environment)
+        if not match or kustomization.path == cluster.root.path:
+            continue
+        if not _has_acme_objects(cluster, "/".join(kustomization.key)):
+            continue
+        environment = "production" if match[1] == "prod" else match[1]
+        if first_selection:
+            message = f"it selects {environment}, but {first_selection}"
+            yield Violation(kustomization.object.at("spec", "path"), str(kustomization), message, SATISFIES)
+        else:
+            first_selection = f"{kustomization} selects {environment}"
 
 
 def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
@@ -67,22 +65,20 @@ def _has_acme_objects(cluster: Cluster, kustomization_name: str) -> bool:
     )
 
 
+def _skip_reason(repo: Repository) -> str:
+    if reason := _issuers.why_not_applicable(repo):
+        return reason
+    for cluster in repo.clusters:
+        if any(map(_issuers.acme_environment, _issuers.index_cluster_issuers(cluster).values())):
+            return ""
+    return "this repository deploys no ACME issuer"
+
+
 DECISION = Decision(
     slug="one-acme-switch",
     optional=True,
     signs=r"(?i)issuer",
     incident="profile-mixed",
-    applies=lambda repo: (
-        _issuers.why_not_applicable(repo)
-        or (
-            ""
-            if any(
-                _issuers.acme_environment(issuer)
-                for cluster in repo.clusters
-                for issuer in _issuers.index_cluster_issuers(cluster).values()
-            )
-            else "this repository deploys no ACME issuer"
-        )
-    ),
+    applies=_skip_reason,
     check=check,
 )

@@ -25,11 +25,8 @@ def check(repo: Repository) -> Iterator[Violation]:
                 owners[obj.key].append(obj)
         for duplicates in owners.values():
             first = duplicates[0]
-            for other in {
-                duplicate.renderer: duplicate
-                for duplicate in duplicates[1:]
-                if duplicate.renderer != first.renderer
-            }.values():
+            other_owners = {obj.renderer: obj for obj in duplicates if obj.renderer != first.renderer}
+            for other in other_owners.values():
                 yield Violation(
                     other.at("metadata", "name"),
                     str(other),
@@ -48,11 +45,9 @@ def _build_grouping_key(cluster: Cluster, *renderers: str) -> str:
     paths = {"/".join(key): kustomization.path for key, kustomization in cluster.by_key.items()}
     outer, inner = sorted(renderers, key=lambda renderer: len(paths.get(renderer) or ""))
     outer_path, inner_path = paths.get(outer), paths.get(inner)
-    return (
-        outer
-        if outer_path is not None and inner_path is not None and is_within(inner_path, outer_path)
-        else f"{outer} {inner}"
-    )
+    if outer_path is not None and inner_path is not None and is_within(inner_path, outer_path):
+        return outer
+    return f"{outer} {inner}"
 
 
 def _is_shared(obj: RenderedObject) -> bool:

@@ -29,8 +29,12 @@ def check(repo: Repository) -> Iterator[Violation]:
         if (requirement := _RULES.get((policy.group, policy.kind))) is None:
             continue
         fields, expected = requirement
-        paths = [("specs", number) for number, _ in enumerate(iter_mappings(policy.get("specs")))]
-        for path in [*paths, ("spec",)] if "spec" in policy.body or not paths else paths:
+        paths: list[tuple[str | int, ...]] = [
+            ("specs", number) for number, _ in enumerate(iter_mappings(policy.get("specs")))
+        ]
+        if "spec" in policy.body or not paths:
+            paths.append(("spec",))
+        for path in paths:
             if not any(policy.get(*path, field) for field in fields):
                 yield Violation(
                     policy.at(*path), str(policy), "it has no rule, so it enforces nothing", expected

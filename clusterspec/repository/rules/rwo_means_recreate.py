@@ -7,8 +7,9 @@ is ready.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from typing import Any
 
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.repository.decision import Decision, Undetermined, Violation
@@ -110,12 +111,9 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
 def _is_vendored(repo: Repository, release: HelmRelease) -> bool:
     """Whether a release is a vendored dependency, whose Deployments were rendered with the parent chart."""
     prefix = join_path(folder_of(release.object.file), f"charts/{release.chart}")
-    names = (
-        repo.files.names
-        if release.object.kind == "Chart" and file_name_of(release.object.file) == CHART_FILE
-        else ()
-    )
-    return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in names)
+    if release.object.kind != "Chart" or file_name_of(release.object.file) != CHART_FILE:
+        return False
+    return any(name.startswith((f"{prefix}-", f"{prefix}/")) for name in repo.files.names)
 
 
 def _check_deployment(
@@ -232,16 +230,10 @@ def _check_known_chart(
 
 def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
     controllers = mapping_or_empty(get(release.values, "controllers"))
-    volumes = [
-        volume
-        for volume in map(mapping_or_empty, mapping_or_empty(get(release.values, "persistence")).values())
-        if volume
-        and volume.get("enabled", True) is not False
-        and volume.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"
-        and str(volume.get("accessMode", "ReadWriteOnce")) in {"ReadWriteOnce", "ReadWriteOncePod"}
-        and "existingClaim" not in volume
-    ]
-    for name, controller in controllers.items() if volumes else ():
+    volumes = mapping_or_empty(get(release.values, "persistence")).values()
+    if not any(_creates_rwo_pvc(mapping_or_empty(volume)) for volume in volumes):
+        return
+    for name, controller in controllers.items():
         rolling = (
             get(controller, "strategy") == "RollingUpdate"
             and get(controller, "type", default="deployment") == "deployment"
@@ -257,6 +249,13 @@ def _check_app_template(release: HelmRelease) -> Iterator[Violation]:
                 SATISFIES,
                 habit=_HABIT,
             )
+
+
+def _creates_rwo_pvc(volume: Mapping[str, Any]) -> bool:
+    if not volume or volume.get("enabled") is False or "existingClaim" in volume:
+        return False
+    is_pvc = volume.get("type", "persistentVolumeClaim") == "persistentVolumeClaim"
+    return is_pvc and str(volume.get("accessMode", "ReadWriteOnce")) in {"ReadWriteOnce", "ReadWriteOncePod"}
 
 
 def _format_path(path: tuple[str | int, ...]) -> str:

@@ -21,32 +21,36 @@ _PLUGIN = re.compile(r"ConfigManagementPlugin|configManagementPlugins|argocd-cmp
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report encrypted objects in a Kustomization without decryption, or in an Application without a plugin."""
     for cluster in repo.clusters:
-        for obj in filter(_is_encrypted, cluster.objects):
-            owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
-            if owner is None or _graph.get_applied_manifest(cluster, owner).get(
-                "spec", "decryption", "provider"
-            ):
-                continue
-            if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
-                continue
-            if owner is cluster.root and owner.source is None:
-                yield Undetermined(
-                    obj.at(), str(obj), f"cannot determine whether the root {owner} decrypts it", str(owner)
-                )
-                continue
-            message = f"it applies the SOPS-encrypted {obj}, but has no spec.decryption"
-            expected = (
-                "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
-            )
-            yield Violation(owner.object.at("spec"), str(owner), message, expected, cause=str(owner))
+        yield from _check_flux(repo, cluster)
+    yield from _check_argo_cd(repo)
+
+
+def _check_flux(repo: Repository, cluster: Cluster) -> Iterator[Violation | Undetermined]:
+    for obj in filter(_is_encrypted, cluster.objects):
+        owner = cluster.by_key.get(_graph.parse_renderer_key(obj.renderer))
+        if owner is None or _graph.get_applied_manifest(cluster, owner).get("spec", "decryption", "provider"):
+            continue
+        if owner is cluster.root and _bootstrap_decrypts(repo, cluster):
+            continue
+        if owner is cluster.root and owner.source is None:
+            reason = f"cannot determine whether the root {owner} decrypts it"
+            yield Undetermined(obj.at(), str(obj), reason, str(owner))
+            continue
+        message = f"it applies the SOPS-encrypted {obj}, but has no spec.decryption"
+        expected = "spec.decryption with the provider sops; it is not inherited from a parent Kustomization"
+        yield Violation(owner.object.at("spec"), str(owner), message, expected, cause=str(owner))
+
+
+def _check_argo_cd(repo: Repository) -> Iterator[Violation | Undetermined]:
     for synced in repo.synced:
         source = synced.source
-        for obj in filter(_is_encrypted, synced.objects) if "plugin" not in source.body else ():
+        if "plugin" in source.body:
+            continue
+        for obj in filter(_is_encrypted, synced.objects):
             name = f"Application {source.name}"
             if any(_PLUGIN.search(str(document.body)) for document in repo.documents):
-                yield Undetermined(
-                    source.at(), name, f"cannot determine whether an Argo CD plugin decrypts {obj}", "plugin"
-                )
+                reason = f"cannot determine whether an Argo CD plugin decrypts {obj}"
+                yield Undetermined(source.at(), name, reason, "plugin")
             else:
                 message = f"it applies the SOPS-encrypted {obj} without decrypting it"
                 yield Violation(

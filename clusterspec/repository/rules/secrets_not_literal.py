@@ -148,7 +148,8 @@ def _scan_objects(repo: Repository) -> Iterator[Violation]:
         is_sample = obj.at() not in rendered and bool(NOT_APPLIED_PATH.search(obj.file))
         for violation in _scan_object(repo, obj, str(rendered.get(obj.at(), obj)), is_sample=is_sample):
             reported.add((obj.kind, obj.name, violation.found))
-            reported_secret_places.update([obj.at()] if obj.kind == "Secret" and obj.source else [])
+            if obj.kind == "Secret" and obj.source:
+                reported_secret_places.add(obj.at())
             yield violation
     # Rendering may add more secrets through variables, generators, templates or inline patches.
     for obj in repo.manifests:
@@ -179,9 +180,9 @@ def _build_generated_secrets(repo: Repository) -> Iterator[RenderedObject]:
     """Yield the Secrets that the secretGenerator literals of unrendered kustomizations would create."""
     rendered = {obj.generated_in for obj in repo.manifests}
     for document in repo.documents:
-        for generator in (
-            iter_mappings(get(document.body, "secretGenerator")) if document.file not in rendered else ()
-        ):
+        if document.file in rendered:
+            continue
+        for generator in iter_mappings(get(document.body, "secretGenerator")):
             body = Map()
             literals = (str(literal).partition("=") for literal in get(generator, "literals", default=[]))
             body["stringData"] = {key: value for key, _, value in literals}
@@ -232,12 +233,12 @@ def _scan_template_inputs(repo: Repository, releases: Iterable[HelmRelease]) -> 
     """Report Helm values that a local chart puts into a Secret, whatever their key is called."""
     for release in releases:
         literals = _rendered_secret_values(release)
-        defaults = release.local.values if release.local else None
-        for layer in (
-            (*([ValuesLayer(defaults.body, defaults.at)] if defaults else ()), *release.layers)
-            if literals
-            else ()
-        ):
+        if not literals:
+            continue
+        layers = list(release.layers)
+        if release.local and (defaults := release.local.values):
+            layers.insert(0, ValuesLayer(defaults.body, defaults.at))
+        for layer in layers:
             for path, value in walk_values(layer.values):
                 if (
                     isinstance(value, str)
@@ -260,9 +261,8 @@ def _scan_secret(
 ) -> Iterator[Violation]:
     if obj.get("metadata", "annotations", "replicator.v1.mittwald.de/replicate-from"):
         return
-    if literals := [
-        (field, key, value) for field, key, value in _find_literals(obj) if is_real_secret(value)
-    ]:
+    literals = [(field, key, value) for field, key, value in _find_literals(obj) if is_real_secret(value)]
+    if literals:
         cause = " ".join(_fingerprint_secret(value) for _, _, value in literals)
         message = f"it has unencrypted values: {', '.join((key for _, key, _ in literals))}"
         is_minor = all(
@@ -356,20 +356,20 @@ def _scan_values(
         if _secret_names.is_map_of_keys(values, path) or _secret_names.is_key_in_git(repo, secret):
             continue
         siblings = get(merged, *path[:-1], default={}) | get(values, *path[:-1], default={})
-        if setting or not _secret_names.is_name(str(path[-1]), secret, siblings):
-            place, message = locate(*path), f"{setting or _format_path(path)} is in plain text in its values"
-            is_minor = (
-                _is_placeholder(repo, place.file, secret)
-                or _secret_samples.is_default(values, path, secret)
-                or (
-                    not setting
-                    and _secret_names.may_be_name(str(path[-1]), secret)
-                    and secret not in rendered_secrets
-                )
+        is_plain_key = not setting
+        if is_plain_key and _secret_names.is_name(str(path[-1]), secret, siblings):
+            continue
+        place, message = locate(*path), f"{setting or _format_path(path)} is in plain text in its values"
+        is_minor = (
+            _is_placeholder(repo, place.file, secret)
+            or _secret_samples.is_default(values, path, secret)
+            or (
+                is_plain_key
+                and _secret_names.may_be_name(str(path[-1]), secret)
+                and secret not in rendered_secrets
             )
-            yield Violation(
-                place, name, message, SATISFIES, cause=_fingerprint_secret(secret), minor=is_minor
-            )
+        )
+        yield Violation(place, name, message, SATISFIES, cause=_fingerprint_secret(secret), minor=is_minor)
 
 
 def _fingerprint_secret(secret: str) -> str:

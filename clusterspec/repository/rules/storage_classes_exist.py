@@ -48,13 +48,6 @@ STORAGE_CHART_WORDS = (
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report PVCs that request an undefined StorageClass."""
     defined_classes = set(_list_defined_classes(repo))
-    storage_charts = sorted(
-        {
-            release.chart
-            for release in repo.releases
-            if any(part in release.chart for part in STORAGE_CHART_WORDS)
-        }
-    )
     for pvc in _claims.list_pvcs(repo):
         name = pvc.class_name
         if name is None or name in NONE or name in defined_classes or pvc.volume:
@@ -62,35 +55,37 @@ def check(repo: Repository) -> Iterator[Violation | Undetermined]:
         if repo.is_provided(f"StorageClass {name}"):
             continue
         if PLACEHOLDER.search(name):
-            yield Undetermined(
-                pvc.class_place,
-                pvc.owner,
-                f"cannot determine which StorageClass {name} resolves to",
-                name,
-            )
+            reason = f"cannot determine which StorageClass {name} resolves to"
+            yield Undetermined(pvc.class_place, pvc.owner, reason, name)
         elif not _is_static(repo, name):
-            available = ", ".join(sorted(defined_classes))
-            if storage_charts and not defined_classes:
-                yield Undetermined(
-                    pvc.class_place,
-                    pvc.owner,
-                    f"cannot determine whether {', '.join(storage_charts)} creates StorageClass {name}",
-                    name,
-                )
-            elif (is_preinstalled := PREINSTALLED_CLASSES.fullmatch(name)) or _is_widely_used(repo, name):
-                reason = f"cannot determine whether the cluster provides StorageClass {name}"
-                yield Undetermined(pvc.class_place, pvc.owner, reason, name, outside=not is_preinstalled)
-            elif driver := _find_unread_driver(repo, name, defined_classes):
-                reason = f"cannot determine whether {driver} creates StorageClass {name}"
-                yield Undetermined(pvc.class_place, pvc.owner, reason, name, outside=True)
-            else:
-                message = (
-                    f"PVC {pvc.name} requests StorageClass {name}, which is not defined; defined "
-                    f"classes: {available}"
-                )
-                expected = "the name of a defined StorageClass, or no name to use the default"
-                violation = Violation(pvc.class_place, pvc.owner, message, expected, cause=name)
-                yield _unseen.unless_source_unread(repo, violation, "StorageClass", name)
+            yield _report_undefined(repo, pvc, name, defined_classes)
+
+
+def _report_undefined(
+    repo: Repository, pvc: _claims.Pvc, name: str, defined_classes: set[str]
+) -> Violation | Undetermined:
+    if not defined_classes and (storage_charts := _list_storage_charts(repo)):
+        reason = f"cannot determine whether {', '.join(storage_charts)} creates StorageClass {name}"
+        return Undetermined(pvc.class_place, pvc.owner, reason, name)
+    is_preinstalled = PREINSTALLED_CLASSES.fullmatch(name)
+    if is_preinstalled or _is_widely_used(repo, name):
+        reason = f"cannot determine whether the cluster provides StorageClass {name}"
+        return Undetermined(pvc.class_place, pvc.owner, reason, name, outside=not is_preinstalled)
+    if driver := _find_unread_driver(repo, name, defined_classes):
+        reason = f"cannot determine whether {driver} creates StorageClass {name}"
+        return Undetermined(pvc.class_place, pvc.owner, reason, name, outside=True)
+    available = ", ".join(sorted(defined_classes))
+    message = (
+        f"PVC {pvc.name} requests StorageClass {name}, which is not defined; defined classes: {available}"
+    )
+    expected = "the name of a defined StorageClass, or no name to use the default"
+    violation = Violation(pvc.class_place, pvc.owner, message, expected, cause=name)
+    return _unseen.unless_source_unread(repo, violation, "StorageClass", name)
+
+
+def _list_storage_charts(repo: Repository) -> list[str]:
+    charts = {release.chart for release in repo.releases}
+    return sorted(chart for chart in charts if any(word in chart for word in STORAGE_CHART_WORDS))
 
 
 def _list_defined_classes(repo: Repository) -> Iterator[str]:
@@ -158,9 +153,7 @@ def _is_static(repo: Repository, name: str) -> bool:
 def _skip_reason(repo: Repository) -> str:
     if not any(pvc.class_name not in {None, *NONE} for pvc in _claims.list_pvcs(repo)):
         return "no PVC in this repository names a StorageClass"
-    if not set(_list_defined_classes(repo)) and not any(
-        any(part in release.chart for part in STORAGE_CHART_WORDS) for release in repo.releases
-    ):
+    if not set(_list_defined_classes(repo)) and not _list_storage_charts(repo):
         return "this repository defines no StorageClass, so the cluster must provide them"
     return ""
 

@@ -41,10 +41,8 @@ def _is_defined(
     # Flux or Kustomize sets the namespace of a manifest that has none.
     if not reference.owner.namespace:
         return any((kind, name) == (reference.kind, reference.name) for kind, _, name in defined_objects)
-    return (reference.kind, reference.owner.namespace, reference.name) in defined_objects or (
-        reference.kind,
-        reference.name,
-    ) in cluster_scoped
+    is_in_namespace = (reference.kind, reference.owner.namespace, reference.name) in defined_objects
+    return is_in_namespace or (reference.kind, reference.name) in cluster_scoped
 
 
 def _report_missing(repo: Repository, reference: SourceReference) -> Iterator[Violation | Undetermined]:

@@ -45,14 +45,11 @@ def _build_grouping_key(kustomization: FluxKustomization, timeout: float, child_
     """
     if timeout == child_timeout:
         return "equal"
-    manifest_timeout = kustomization.object.source and get(
-        kustomization.object.source.body, "spec", "timeout"
-    )
-    return (
-        str(kustomization.object.at())
-        if manifest_timeout and parse_go(manifest_timeout) == timeout
-        else f"{timeout} {child_timeout}"
-    )
+    source = kustomization.object.source
+    manifest_timeout = get(source.body, "spec", "timeout") if source else None
+    if manifest_timeout and parse_go(manifest_timeout) == timeout:
+        return str(kustomization.object.at())
+    return f"{timeout} {child_timeout}"
 
 
 def _list_awaited_objects(
@@ -62,12 +59,11 @@ def _list_awaited_objects(
     checks = () if kustomization.wait else kustomization.health_checks
     checked = {(health_check.kind, health_check.namespace, health_check.name) for health_check in checks}
     kustomization_name = "/".join(kustomization.key)
-    for obj in (release.object for release in releases.values()):
-        if obj.renderer == kustomization_name and (
-            kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
-        ):
-            release = releases.get((str(obj.key), obj.renderer))
-            yield str(obj), _release_timeout(release) if release else DEFAULT_HELM_TIMEOUT
+    for release in releases.values():
+        obj = release.object
+        awaited = kustomization.wait or (obj.kind, obj.namespace, obj.name) in checked
+        if awaited and obj.renderer == kustomization_name:
+            yield str(obj), _release_timeout(release)
     for other in cluster.kustomizations:
         awaited = kustomization.wait or ("Kustomization", *other.key) in checked
         if awaited and other.object.renderer == kustomization_name and other.key != kustomization.key:

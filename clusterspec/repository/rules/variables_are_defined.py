@@ -43,18 +43,11 @@ def _check_undefined(cluster: Cluster, unset: UnsetVariables) -> Iterator[Violat
     """
     obj, defined, unknown_sources = unset.object, set(unset.defined), list[str]()
     for source in unset.unread_sources:
-        declared_secrets = (
-            _applied.get_created_secret(other)
-            for other in cluster.objects
-            if other.namespace == source.namespace
-        )
-        keys = [
-            keys
-            for name, keys in filter(None, declared_secrets)
-            if (source.kind, source.name) == ("Secret", name)
-        ]
-        if keys and None not in keys:
-            defined.update(*filter(None, keys))
+        neighbours = (other for other in cluster.objects if other.namespace == source.namespace)
+        secrets = filter(None, map(_applied.get_created_secret, neighbours))
+        key_lists = [keys for name, keys in secrets if source.kind == "Secret" and source.name == name]
+        if key_lists and None not in key_lists:
+            defined.update(*filter(None, key_lists))
         else:
             unknown_sources.append(str(source))
     for name in sorted(unset.names - defined):
@@ -88,9 +81,8 @@ def _check_unexpanded(cluster: Cluster, obj: RenderedObject) -> Iterator[Violati
         if "${" in text and not _NAMES_AND_HOSTS.isdisjoint(path[-2:]):
             # A chart may hand its values to a program that expands them.
             for name in _SIMPLE_VARIABLE.findall(text):
-                if name in cluster.variables or obj.kind.endswith(
-                    ("Ingress", "Route", "Certificate", "Gateway")
-                ):
+                is_routing_kind = obj.kind.endswith(("Ingress", "Route", "Certificate", "Gateway"))
+                if name in cluster.variables or is_routing_kind:
                     message = f"${{{name}}} is not substituted: Kustomization {obj.renderer} has no postBuild"
                     expected = "postBuild with this variable; it is not inherited from a parent Kustomization"
                     yield Violation(obj.at(*path), str(obj), message, expected, cause=obj.renderer)
