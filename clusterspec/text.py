@@ -167,7 +167,9 @@ def join_with_and(items: Iterable[str], limit: int = 6) -> str:
     items = list(items)
     if len(items) > limit:
         items = [*items[: limit - 1], f"{len(items) - limit + 1} more"]
-    return items[0] if len(items) == 1 else f"{', '.join(items[:-1])} and {items[-1]}" if items else "none"
+    if not items:
+        return "none"
+    return items[0] if len(items) == 1 else f"{', '.join(items[:-1])} and {items[-1]}"
 
 
 def format_duration(seconds: float) -> str:

@@ -273,10 +273,8 @@ class LogLine(CanaryData):
     retention_seconds: float
 
     def _write(self) -> None:
-        server, path = (
-            self.backend(),
-            f"{'' if self.kind == 'loki' else _VICTORIA_LOGS_PREFIX}/loki/api/v1/push",
-        )
+        server = self.backend()
+        path = f"{'' if self.kind == 'loki' else _VICTORIA_LOGS_PREFIX}/loki/api/v1/push"
         stream = {"stream": {"clusterspec_canary": self._name}, "values": [[str(time.time_ns()), self._name]]}
         response = server.ask(path, {"streams": [stream]})
         if response.status not in {HTTPStatus.OK, HTTPStatus.NO_CONTENT}:

@@ -179,10 +179,8 @@ class Namespaces(NamedResourceFactory[Scratch]):
         # The baseline pod security standard forbids the sysctls that some scenarios set.
         metadata = {"name": name, "labels": {"pod-security.kubernetes.io/enforce": "privileged"}}
         scratch.create({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata})
-        expected, path = (
-            f"the namespace {name} has its default service account",
-            f"{_NAMESPACES}/{name}/serviceaccounts/default",
-        )
+        expected = f"the namespace {name} has its default service account"
+        path = f"{_NAMESPACES}/{name}/serviceaccounts/default"
         retry_cleanup(
             lambda: self._api.get(expected, path), expected, self._progress, self._ready_timeouts or SETTLED
         )

@@ -120,10 +120,8 @@ class PasswordChange(NamedResourceFactory[Secret]):
         """Trigger an ExternalSecret refresh by setting an annotation. None removes the annotation."""
         api, namespace, name = self._servers.api, self.stored.namespace, self.stored.name
         path = f"/apis/{external_secrets.get_api_version(api)}/namespaces/{namespace}/externalsecrets/{name}"
-        subject, patch = (
-            f"a refresh of {namespace}/{name}",
-            {"metadata": {"annotations": {_REFRESH_ANNOTATION: annotation_value}}},
-        )
+        subject = f"a refresh of {namespace}/{name}"
+        patch = {"metadata": {"annotations": {_REFRESH_ANNOTATION: annotation_value}}}
         objects.require_success(
             api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
         )

@@ -38,10 +38,8 @@ def pytest_assertrepr_compare(config: pytest.Config, op: str, left: object, righ
 def format_comparison(op: str, left: object, right: object) -> tuple[str, str]:
     """Format the observed and expected values. For two sets or mappings, show only the difference."""
     if op == "==" and isinstance(left, Mapping) and isinstance(right, Mapping):
-        observed_mapping, expected_mapping = (
-            cast("Mapping[Any, object]", left),
-            cast("Mapping[Any, object]", right),
-        )
+        observed_mapping = cast("Mapping[Any, object]", left)
+        expected_mapping = cast("Mapping[Any, object]", right)
         return _format_differing_entries(observed_mapping, expected_mapping), _format_differing_entries(
             expected_mapping, observed_mapping
         )

@@ -69,14 +69,10 @@ def excerpt_log(log: str) -> list[str]:
     """Return the tail of a log, preceded by the start of the last panic if that lies before the tail."""
     lines = log.splitlines()
     tail_start = max(len(lines) - _PROGRAM_LINES, 0)
-    panic_start = max(
-        (number for number, line in enumerate(lines[:tail_start]) if _PANIC.search(line)), default=None
-    )
-    return (
-        lines[tail_start:]
-        if panic_start is None
-        else [*lines[panic_start:tail_start][:_PROGRAM_LINES], "…", *lines[tail_start:]]
-    )
+    panics = [number for number, line in enumerate(lines[:tail_start]) if _PANIC.search(line)]
+    if not panics:
+        return lines[tail_start:]
+    return [*lines[panics[-1] : tail_start][:_PROGRAM_LINES], "…", *lines[tail_start:]]
 
 
 def _collect_logs(target: Target) -> str:
@@ -121,11 +117,9 @@ def _compare_records(records: frozenset[Record], query: Callable[[str, str], Ans
     record_sets: dict[tuple[str, str], set[Record]] = {}
     for record in records:
         record_sets.setdefault((record.name, record.rdtype), set()).add(record)
-    deadline, expected_records, served_records = (
-        SYSTEM_CLOCK.now() + _ZONE_COMPARISON_SECONDS,
-        set[Record](),
-        set[Record](),
-    )
+    deadline = SYSTEM_CLOCK.now() + _ZONE_COMPARISON_SECONDS
+    expected_records = set[Record]()
+    served_records = set[Record]()
     for (name, rdtype), record_set in sorted(record_sets.items()):
         if SYSTEM_CLOCK.now() > deadline:
             return f"of the first {len(expected_records)}: {zone.compare(expected_records, served_records)}"

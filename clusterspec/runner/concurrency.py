@@ -94,10 +94,9 @@ class ConcurrencyLimiter:
         previous_sample, self._since = self._since, (now, self.busy())
         if previous_sample is None:
             return False
-        return (
-            self.processors - (self._since[1] - previous_sample[1]) / (now - previous_sample[0])
-            >= _MIN_IDLE_CORES
-        )
+        previous_time, previous_busy = previous_sample
+        busy_cores = (self._since[1] - previous_busy) / (now - previous_time)
+        return self.processors - busy_cores >= _MIN_IDLE_CORES
 
 
 @pytest.hookimpl(wrapper=True, optionalhook=True)

@@ -75,14 +75,9 @@ def find_dropped_lines(
             if not text:
                 continue
             # Gherkin keeps no line numbers of a description, and leaves out its comments.
-            line_number = next(
-                (
-                    position + 1
-                    for position in range(line_number, len(lines))
-                    if normalize_text(lines[position]) == text
-                ),
-                line_number,
-            )
+            later_lines = range(line_number + 1, len(lines) + 1)
+            matching = (number for number in later_lines if normalize_text(lines[number - 1]) == text)
+            line_number = next(matching, line_number)
             intended = keywords.heading(text) or _guess_step_keyword(
                 texts, index, keywords, takes_steps=takes_steps
             )
@@ -208,17 +203,11 @@ def _first_word(text: str) -> str:
 
 def _differs_by_at_most_one_typo(word: str, keyword: str) -> bool:
     """Return whether two words differ by at most one insertion, deletion, substitution or transposition."""
-    start = next(
-        (
-            position
-            for position, (left, right) in enumerate(zip(word, keyword, strict=False))
-            if left != right
-        ),
-        None,
-    )
-    if start is None:
+    left, right = word, keyword
+    while left and left[:1] == right[:1]:
+        left, right = left[1:], right[1:]
+    if not (left and right):
         return abs(len(word) - len(keyword)) <= 1
-    left, right = word[start:], keyword[start:]
     swapped = left[:2] == right[:2][::-1] and left[2:] == right[2:]
     return swapped or left[1:] == right[1:] or left[1:] == right or left == right[1:]
 

@@ -1,16 +1,16 @@
-"""Orders scenarios and estimates the remaining time from the durations of earlier runs.
+"""Plans the order of scenarios and estimates the remaining time, from the durations of earlier runs.
 
-``<cache>/durations/<cluster>.json`` maps scenario ids to seconds. It is stored with the lab's artifacts so that new
-checkouts can use it. Missing entries default to the reference durations shipped with the lab. All processes of a run
+`make_task` describes a scenario as a `Task`: its phase, the resources that it locks, and its expected duration.
+`plan_schedule` simulates a run of the tasks to find their order, and `Forecast` repeats that for the unfinished ones.
+
+Durations are stored by scenario id in ``<cache>/durations/<cluster>.json``, beside the lab's artifacts so that new
+checkouts can use them. Missing entries default to the reference durations shipped with the lab. All processes of a run
 use the same values, because they must sort the scenarios identically.
-
-The "second bootstrap" scenario provisions the running platform again to check that nothing changes.
 """
 
 from __future__ import annotations
 
 import contextlib
-import heapq
 import json
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -38,6 +38,7 @@ _IDLE_FRACTION = 0.4
 SNAPSHOT = "snapshot"
 """The group of scenarios that evaluate the same cluster snapshot."""
 _SECOND_BOOTSTRAP = "requires:second-bootstrap"
+"""The tag of the scenario that provisions the running platform again, to check that nothing changes."""
 _NON_MUTATING_TAGS = frozenset({"readonly", scenarios.BROWSER})
 """Tags of scenarios that do not modify the objects that the second bootstrap compares."""
 _DURATIONS_KEY = pytest.StashKey[Mapping[str, float]]()
@@ -80,11 +81,14 @@ class Task:
     def find_prerequisites(self, tasks: Iterable[Task]) -> Iterator[Task]:
         """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
         for other in tasks:
-            # A task that locks the whole cluster never overtakes others. It may power off the nodes, and the
-            # overtaken tasks would then have to wait for every workload to restart.
-            if other.id == self.id or (other.phase == self.phase and self.touches is not None):
+            if other.id == self.id:
                 return
-            if not (other.is_watched and self.only_watches):
+            # A task may overtake others in its phase, unless it locks the whole cluster: it may then power off the
+            # nodes, and the overtaken tasks would have to wait for every workload to restart.
+            if other.phase == self.phase and self.touches is not None:
+                return
+            may_overlap = other.is_watched and self.only_watches
+            if not may_overlap:
                 yield other
 
 
@@ -99,11 +103,7 @@ def make_task(config: pytest.Config, node: str, scenario_id: str, phase: str, ta
     """Create the task for a scenario. ``node`` is its pytest node id."""
     touches, is_conformance = scenarios.get_exclusive_resources(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
-    if (
-        is_conformance
-        and options.get_inventory(config).cluster.provider != "none"
-        and _uses_snapshot(scenario_id)
-    ):
+    if is_conformance and _get_provider(config) != "none" and _uses_snapshot(scenario_id):
         group = SNAPSHOT
     return Task(
         node,
@@ -113,7 +113,7 @@ def make_task(config: pytest.Config, node: str, scenario_id: str, phase: str, ta
         group,
         is_urgent=is_conformance and "smoke" in tags,
         # Provisioning a user's real cluster again may disrupt its nodes, so only the lab allows an overlap.
-        is_watched=_SECOND_BOOTSTRAP in tags and options.get_inventory(config).cluster.provider == "lab",
+        is_watched=_SECOND_BOOTSTRAP in tags and _get_provider(config) == "lab",
         only_watches=is_conformance and not _NON_MUTATING_TAGS.isdisjoint(tags),
     )
 
@@ -128,34 +128,43 @@ def plan_schedule(tasks: Iterable[Task], workers: int) -> tuple[tuple[Task, ...]
     order: list[Task] = []
     seconds = 0.0
     for phase in PHASES:
-        started, phase_seconds = _simulate_phase(
-            [candidate for candidate in all_tasks if candidate.phase == phase], workers
-        )
+        started, phase_seconds = _simulate_phase([task for task in all_tasks if task.phase == phase], workers)
         order += started
         seconds += phase_seconds
     return tuple(order), seconds
 
 
 def _simulate_phase(tasks: Sequence[Task], workers: int) -> tuple[list[Task], float]:
-    def rank(task: Task) -> tuple[float, ...]:
-        # False sorts first: whole-cluster tasks start last, the second bootstrap before them, and urgent tasks first.
-        starts_late = (task.touches is None, task.is_watched, not task.is_urgent)
-        return (*starts_late, -_sum_conflicting_seconds(task, tasks), -task.seconds if task.touches else 0)
-
-    waiting = sorted(tasks, key=rank)
-    running: list[tuple[float, int, Task]] = []
+    """Return the tasks in the order in which they start, and the time at which the last one ends."""
+    waiting = sorted(tasks, key=lambda task: _rank_task(task, tasks))
+    running: list[tuple[float, Task]] = []  # Each with its end time, in starting order.
     started: list[Task] = []
     now = 0.0
     while waiting or running:
         for task in tuple(waiting):
             if len(running) >= workers:
                 break
-            if all(task.can_run_with(other) for _, _, other in running):
+            if all(task.can_run_with(other) for _, other in running):
                 waiting.remove(task)
-                heapq.heappush(running, (now + task.seconds, len(started), task))
+                running.append((now + task.seconds, task))
                 started.append(task)
-        now, _, _ = heapq.heappop(running)
+        end_times = [end_time for end_time, _ in running]
+        now = min(end_times)
+        del running[end_times.index(now)]
     return started, now
+
+
+def _rank_task(task: Task, tasks: Sequence[Task]) -> tuple[float, ...]:
+    """Return the sort key of a task within its phase. Lower values, and False, start first."""
+    locks_cluster = task.touches is None
+    longest_first = -task.seconds if task.touches else 0
+    return (
+        locks_cluster,
+        task.is_watched,
+        not task.is_urgent,
+        -_sum_conflicting_seconds(task, tasks),
+        longest_first,
+    )
 
 
 def _sum_conflicting_seconds(task: Task, tasks: Iterable[Task]) -> float:
@@ -204,11 +213,11 @@ class Forecast:
     def left(self, stretch: float = 1.0) -> float:
         """Estimate the remaining seconds, assuming that running tasks take ``stretch`` times as long."""
         now = self.clock()
-        remaining_tasks = [
-            replace(task, seconds=max(task.seconds - (now - self._running.get(task.id, now)) / stretch, 0.0))
-            for task in self.tasks.values()
-            if task.id in self._unfinished
-        ]
+        remaining_tasks: list[Task] = []
+        for task in self.tasks.values():
+            if task.id in self._unfinished:
+                elapsed = now - self._running.get(task.id, now)
+                remaining_tasks.append(replace(task, seconds=max(task.seconds - elapsed / stretch, 0.0)))
         return self.build + plan_schedule(remaining_tasks, self.workers)[1]
 
     def __str__(self) -> str:
@@ -220,12 +229,10 @@ class Forecast:
 def load_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return seconds by scenario id as the xdist controller read them: measured, or else the defaults."""
     if _DURATIONS_KEY not in config.stash:
-        from_controller = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
-        config.stash[_DURATIONS_KEY] = (
-            {**_load_reference_durations(config), **_read(_get_cache_file(config))}
-            if from_controller is None
-            else from_controller
-        )
+        durations = getattr(config, "workerinput", {}).get(_WORKER_INPUT_KEY)
+        if durations is None:
+            durations = {**_load_reference_durations(config), **_read_cache_file(_get_cache_file(config))}
+        config.stash[_DURATIONS_KEY] = durations
     return config.stash[_DURATIONS_KEY]
 
 
@@ -254,7 +261,7 @@ def save_durations(config: pytest.Config, run: Run, build: float) -> None:
     if build:
         measured[BUILD] = build
     file = _get_cache_file(config)
-    previous = _read(file)
+    previous = _read_cache_file(file)
     averaged = {
         name: round((previous.get(name, seconds) + seconds) / 2, 1) for name, seconds in measured.items()
     }
@@ -272,14 +279,17 @@ def pytest_configure_node(node: Any) -> None:
 def _uses_snapshot(scenario_id: str) -> bool:
     from clusterspec.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
 
-    return scenario_id.partition("[")[0] in {
-        health_scenario.id for health_scenario in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())
-    }
+    snapshot_ids = {scenario.id for scenario in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())}
+    return scenario_id.partition("[")[0] in snapshot_ids
+
+
+def _get_provider(config: pytest.Config) -> str:
+    return options.get_inventory(config).cluster.provider
 
 
 def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
     """Return the reference durations, scaled to the speed of this machine."""
-    if options.get_inventory(config).cluster.provider == "none":
+    if _get_provider(config) == "none":
         return {}
     timings, factor = reference.load(), compute_slowdown(_IDLE_FRACTION, reference.estimate_slowness())
     if subset := lab_subset.find_subset(config):
@@ -290,14 +300,11 @@ def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
 def _get_cache_file(config: pytest.Config) -> Path:
     from clusterspec.provisioning.lab.artifacts import cache
 
-    return (
-        cache.default_root()
-        / "durations"
-        / f"{quote(options.get_inventory(config).cluster.name, safe='')}.json"
-    )
+    cluster_name = quote(options.get_inventory(config).cluster.name, safe="")
+    return cache.default_root() / "durations" / f"{cluster_name}.json"
 
 
-def _read(file: Path) -> Mapping[str, float]:
+def _read_cache_file(file: Path) -> Mapping[str, float]:
     try:
         return {str(name): float(seconds) for name, seconds in json.loads(file.read_bytes()).items()}
     except (OSError, ValueError, TypeError, AttributeError):

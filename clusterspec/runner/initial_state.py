@@ -32,9 +32,9 @@ def read_images_and_objects(
         for name, version in _run_probe(workload_images.list_running_images, target).items()
     }
     last_changes = _run_probe(partial(edits.read_last_edits, secrets=secrets), target) if objects else {}
-    return images, dict.fromkeys(
-        last_changes, ""
-    ) if target.inventory.cluster.provider == "lab" else last_changes
+    if target.inventory.cluster.provider == "lab":
+        return images, dict.fromkeys(last_changes, "")
+    return images, last_changes
 
 
 def read_fingerprint(target: Target, namespace: str, secrets: SecretDetail) -> changes.Fingerprint | None:

@@ -38,10 +38,8 @@ def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
     if SUITES not in config.stash:
         user_suite = _find_user_suite(config)
         specification = Suite(config.rootpath if _is_in_checkout(config) else paths.ROOT)
-        config.stash[SUITES] = (
-            specification,
-            *([Suite(user_suite.resolve(), own=True)] if user_suite else []),
-        )
+        user_suites = [Suite(user_suite.resolve(), own=True)] if user_suite else []
+        config.stash[SUITES] = (specification, *user_suites)
     return config.stash[SUITES]
 
 
@@ -91,9 +89,8 @@ def _find_user_suite(config: pytest.Config) -> Path | None:
             )
         return suite_option
     loaded = (Path(str(conftest.__file__)).parent for conftest in config.pluginmanager._conftest_plugins)
-    return (inventory and suites.find_inventory_suite(inventory)) or min(
-        filter(suites.is_own, loaded), default=None
-    )
+    inventory_suite = suites.find_inventory_suite(inventory) if inventory else None
+    return inventory_suite or min(filter(suites.is_own, loaded), default=None)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -106,19 +103,11 @@ def pytest_configure(config: pytest.Config) -> None:
     if not _is_in_checkout(config):
         config._inicache.update(_SETTINGS)
     if config.args_source is config.ArgsSource.ARGS:
-        config.args = [
-            collect_path for argument in config.args for collect_path in _resolve_argument(config, argument)
-        ]
-    elif selected_features := _find_selected_features(config):
-        config.args = [
-            collect_path
-            for feature in selected_features
-            for collect_path in _resolve_argument(config, str(feature))
-        ]
+        config.args = [path for argument in config.args for path in _resolve_argument(config, argument)]
+    elif features := _find_selected_features(config):
+        config.args = [path for feature in features for path in _resolve_argument(config, str(feature))]
     elif all_suites[-1].own or not _is_in_checkout(config):
-        config.args = [
-            str(collect_path) for suite in _list_active_suites(config) for collect_path in suite.folders
-        ]
+        config.args = [str(path) for suite in _list_active_suites(config) for path in suite.folders]
     if all_suites[-1].own:
         _load_conftest(config, all_suites[-1].root)
 
@@ -133,9 +122,9 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
         [file for suite in _list_active_suites(config) for file in suites.find_feature_files(selector, suite)]
         for selector in selectors
     ]
-    return (
-        list(dict.fromkeys(file for files in files_per_name for file in files)) if all(files_per_name) else []
-    )
+    if not all(files_per_name):
+        return []
+    return list(dict.fromkeys(file for files in files_per_name for file in files))
 
 
 def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
@@ -157,12 +146,10 @@ def _resolve_argument(config: pytest.Config, argument: str) -> Iterable[str]:
     step_module = (
         suite.get_step_module(path) if path.is_file() else suite.steps / path.relative_to(suite.features)
     )
-    collects_feature = suite.own and (path.is_dir() or not step_module.exists())
-    return [
-        f"{collect_path}{colons}{test}"
-        for collect_path, wanted in ((path, collects_feature), (step_module, step_module.exists()))
-        if wanted
-    ] or [argument]
+    collected = [step_module] if step_module.exists() else []
+    if suite.own and (path.is_dir() or not collected):
+        collected.insert(0, path)
+    return [f"{collect_path}{colons}{test}" for collect_path in collected] or [argument]
 
 
 def _load_conftest(config: pytest.Config, root: Path) -> None:

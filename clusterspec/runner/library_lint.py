@@ -55,24 +55,13 @@ def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: 
     calls = list(library_steps.find_calls(library_step_uses))
     for step in library_step_uses:
         if not any(call.step is step for call in calls):
-            library_contexts = [
-                context for context in definitions.visible(item) if isinstance(context.parser, LibraryParser)
-            ]
-            deferred = Step(
-                re.sub(f"^{AFTERWARDS}", "", step.name), step.type, 0, step.line_number, step.keyword
-            )
-            yield (
-                step,
-                f"`afterwards` needs a library step; {suggestions.suggest_step(deferred, library_contexts)}",
-            )
+            yield step, f"`afterwards` needs a library step; {_suggest_library_step(item, step, definitions)}"
     yield from _check_effects(calls, tags)
     yield from check_arguments(calls)
     # An undefined step, or one written in Python, may be the one that sends a request or saves a value.
-    if len(defined) == len(steps) and not any(
-        "journey" in inspect.signature(definition.function).parameters
-        for _, definition in defined
-        if not definition.is_library_step
-    ):
+    functions = [definition.function for _, definition in defined if not definition.is_library_step]
+    uses_journey = (("journey" in inspect.signature(function).parameters) for function in functions)
+    if len(defined) == len(steps) and not any(uses_journey):
         yield from _check_saved_values(calls)
         yield from _check_request_order(calls)
     yield from _check_outcome(steps, calls)
@@ -82,6 +71,12 @@ def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: 
             if definition.is_shared_step and not definition.is_library_step:
                 keys = sentences.INVENTORY_REFERENCE.findall(step.name)
                 yield from ((step, message) for key in keys for message in _check_key(key, inventory))
+
+
+def _suggest_library_step(item: pytest.Item, step: Step, definitions: StepDefinitions) -> str:
+    library = [context for context in definitions.visible(item) if isinstance(context.parser, LibraryParser)]
+    deferred = Step(re.sub(f"^{AFTERWARDS}", "", step.name), step.type, 0, step.line_number, step.keyword)
+    return suggestions.suggest_step(deferred, library)
 
 
 def _check_effects(calls: Sequence[LibraryCall], tags: frozenset[str]) -> _Mistakes:
@@ -110,9 +105,8 @@ def check_arguments(calls: Iterable[LibraryCall]) -> _Mistakes:
         url = call.arguments.get("url")
         if url and not url.lower().startswith(("http://", "https://", "/", "{")):
             yield call.step, "a URL must begin with http://, https:// or /"
-        if any(
-            map(get_credential_name, placeholders.list_names(f"{url} {call.arguments.get('comparison')}"))
-        ):
+        names = placeholders.list_names(f"{url} {call.arguments.get('comparison')}")
+        if any(map(get_credential_name, names)):
             yield call.step, "use a credential only in a header, a request body or a form field"
 
 

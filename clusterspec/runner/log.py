@@ -72,7 +72,7 @@ class ScenarioLog:
         within: float = 0.0,
     ) -> None:
         """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
-        self._add(observation=Observation(what, value, vantage, current_timestamp(), fact, waited, within))
+        self._add_observation(Observation(what, value, vantage, current_timestamp(), fact, waited, within))
 
     def attach(
         self,
@@ -85,14 +85,17 @@ class ScenarioLog:
         """Attach multi-line or binary evidence to the current step, or to an earlier one."""
         attachment = self._store_attachment(self.scenario.id, name, content, media_type)
         if step_index is None:
-            self._add(attachment=attachment)
+            self.refer(attachment)
         else:
             step = self._steps[step_index]
             self._steps[step_index] = replace(step, attachments=(*step.attachments, attachment))
 
     def refer(self, attachment: Attachment) -> None:
         """Link to an attachment that is already stored and shared by several scenarios."""
-        self._add(attachment=attachment)
+        if self._running:
+            self._update_step(attachments=(*self.current.attachments, attachment))
+        else:
+            self.scenario = replace(self.scenario, attachments=(*self.scenario.attachments, attachment))
 
     def find(self, *findings: Violation) -> None:
         """Record repository violations, ignoring duplicates."""
@@ -223,15 +226,10 @@ class ScenarioLog:
         step = self._steps[self.step_index]
         observed, expected = compared or ("", "")
         if not (message or compared):
-            earlier = (
-                observation
-                for earlier_step in reversed(self._steps)
-                for observation in reversed(earlier_step.observations)
-            )
-            last = next(earlier, None)
-            observed = (
-                f"{last.what}: {last.value}" if last else f"the step “{step.text}” failed without a message"
-            )
+            observations = [observation for other in self._steps for observation in other.observations]
+            observed = f"the step “{step.text}” failed without a message"
+            if observations:
+                observed = f"{observations[-1].what}: {observations[-1].value}"
         observed = message or observed
         if expected in {"", "nothing"}:
             return {"observed": observed}, observed
@@ -262,29 +260,22 @@ class ScenarioLog:
 
     def _describe_failure(self, outcome: Outcome) -> str:
         """Summarise the step that failed or timed out while waiting. Return "" if there is no such step."""
-        step = next(
-            (step for step in reversed(self._steps) if step.error and step.verdict is outcome.verdict), None
-        )
-        return (
-            _summarize_step(step) if step and (_is_failed_wait(step) or step.verdict is Verdict.FAIL) else ""
-        )
+        for step in reversed(self._steps):
+            if step.error and step.verdict is outcome.verdict:
+                return _summarize_step(step) if _is_failed_wait(step) or step.verdict is Verdict.FAIL else ""
+        return ""
 
     def _update_step(self, **changes: Any) -> None:
         self._steps[self.step_index] = replace(self._steps[self.step_index], **changes)
 
-    def _add(self, observation: Observation | None = None, attachment: Attachment | None = None) -> None:
-        step_or_scenario = self._steps[self.step_index] if self._running else self.scenario
-        observations = (
-            (*step_or_scenario.observations, observation) if observation else step_or_scenario.observations
-        )
-        attachments = (
-            (*step_or_scenario.attachments, attachment) if attachment else step_or_scenario.attachments
-        )
-        if isinstance(step_or_scenario, Scenario):
-            self.scenario = replace(step_or_scenario, observations=observations, attachments=attachments)
+    def _add_observation(self, observation: Observation) -> None:
+        if self._running:
+            step = self.current
+            self._update_step(
+                observations=(*step.observations, observation), vantage=step.vantage or observation.vantage
+            )
         else:
-            vantage = step_or_scenario.vantage or (observation.vantage if observation else "")
-            self._update_step(observations=observations, attachments=attachments, vantage=vantage)
+            self.scenario = replace(self.scenario, observations=(*self.scenario.observations, observation))
 
 
 INCIDENT = "incident"

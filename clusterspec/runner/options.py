@@ -455,22 +455,17 @@ def describe_selection(config: pytest.Config) -> str:
 
 def get_user_arguments(config: pytest.Config) -> list[str]:
     """Return pytest's arguments without the ones that the clusterspec command adds."""
-    arguments, added_options = (
-        [str(argument) for argument in config.invocation_params.args],
-        suites.pytest_options(),
-    )
+    arguments = [str(argument) for argument in config.invocation_params.args]
+    added_options = suites.pytest_options()
     return arguments[len(added_options) :] if arguments[: len(added_options)] == added_options else arguments
 
 
 def format_command_line(config: pytest.Config) -> str:
     """The command line of the run."""
-    is_clusterspec = Path(sys.argv[0]).name == "clusterspec" or Path(sys.argv[0]).parts[-2:] == (
-        "clusterspec",
-        "__main__.py",
-    )
-    return shlex.join(
-        ["clusterspec", *sys.argv[1:]] if is_clusterspec else ["pytest", *get_user_arguments(config)]
-    )
+    program = Path(sys.argv[0])
+    if program.name == "clusterspec" or program.parts[-2:] == ("clusterspec", "__main__.py"):
+        return shlex.join(["clusterspec", *sys.argv[1:]])
+    return shlex.join(["pytest", *get_user_arguments(config)])
 
 
 @pytest.fixture(scope="session")

@@ -103,17 +103,15 @@ def validate_table(tags: Iterable[str], rows: Sequence[Sequence[str]]) -> str:
     kind = kind_of(tags)
     if kind is None:
         return ""
+    tag = f"@{EACH_TAG_PREFIX}{kind}"
     if kind not in ROW_SOURCES:
         return (
-            f"@{EACH_TAG_PREFIX}{kind} is not known; there are "
-            f"{', '.join(f'@{EACH_TAG_PREFIX}{name}' for name in ROW_SOURCES)}"
+            f"{tag} is not known; there are {', '.join(f'@{EACH_TAG_PREFIX}{name}' for name in ROW_SOURCES)}"
         )
     known = ROW_SOURCES[kind].names
-    if any(not {name for cell in row for name in PARAM_RE.findall(cell)} & known for row in rows):
-        return f"a row of @{EACH_TAG_PREFIX}{kind} has none of {', '.join(f'<{name}>' for name in sorted(known))}"
-    unknown_names = sorted({name for row in rows for cell in row for name in PARAM_RE.findall(cell)} - known)
-    return (
-        f"@{EACH_TAG_PREFIX}{kind} does not have {', '.join(f'<{name}>' for name in unknown_names)}"
-        if unknown_names
-        else ""
-    )
+    names_by_row = [{name for cell in row for name in PARAM_RE.findall(cell)} for row in rows]
+    if any(map(known.isdisjoint, names_by_row)):
+        return f"a row of {tag} has none of {', '.join(f'<{name}>' for name in sorted(known))}"
+    if unknown := {name for names in names_by_row for name in names} - known:
+        return f"{tag} does not have {', '.join(f'<{name}>' for name in sorted(unknown))}"
+    return ""

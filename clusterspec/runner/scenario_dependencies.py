@@ -81,20 +81,17 @@ class ScenarioDependencies:
         """Return a scenario's starting objects. Health scenarios have none: their findings name the objects."""
         if _HEALTH_TAG in scenario.tags:
             return []
-        start_points = (
-            *(PathStart(read_contact(name), _NAMED, is_subject=True) for name in scenario.subjects),
-            *self._find_in_steps(scenario),
-            *(PathStart(read_contact(name), _NEEDED) for name in scenario.contacted if is_journey(scenario)),
-            *(PathStart(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario)),
-            *(PathStart(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario)),
-            *(
-                PathStart(ref, _REQUESTED)
-                for ref in (*self._find_by_similar_name(scenario), *self._find_controllers(scenario))
-            ),
-            *(PathStart(ref, _FAULT_TARGET) for ref in self._find_fault_targets(scenario)),
-            *(PathStart(ref, _INFRASTRUCTURE) for ref in self._find_infrastructure(scenario)),
-        )
-        return list(dict.fromkeys(start_points))
+        starts = [PathStart(read_contact(name), _NAMED, is_subject=True) for name in scenario.subjects]
+        starts += self._find_in_steps(scenario)
+        if is_journey(scenario):
+            starts += (PathStart(read_contact(name), _NEEDED) for name in scenario.contacted)
+        starts += (PathStart(ref, _NAMED, is_subject=True) for ref in self._find_in_titles(scenario))
+        starts += (PathStart(ref, _NEEDED, is_subject=True) for ref in self._find_by_needs(scenario))
+        starts += (PathStart(ref, _REQUESTED) for ref in self._find_by_similar_name(scenario))
+        starts += (PathStart(ref, _REQUESTED) for ref in self._find_controllers(scenario))
+        starts += (PathStart(ref, _FAULT_TARGET) for ref in self._find_fault_targets(scenario))
+        starts += (PathStart(ref, _INFRASTRUCTURE) for ref in self._find_infrastructure(scenario))
+        return list(dict.fromkeys(starts))
 
     def touched(self, scenarios: Iterable[Scenario], changed: Iterable[Ref]) -> list[Scenario]:
         """Return the scenarios that depend on any of the changed objects."""
@@ -190,40 +187,30 @@ class ScenarioDependencies:
 
     def _find_by_needs(self, scenario: Scenario) -> Iterator[Ref]:
         """Yield the objects behind the inventory keys that the scenario's ``@needs:`` tags name."""
-        for need in (
-            tag.removeprefix(needs.TAG_PREFIX) for tag in scenario.tags if tag.startswith(needs.TAG_PREFIX)
-        ):
-            path, _, argument = need.partition("=")
+        for tag in scenario.tags:
+            path, _, argument = tag.removeprefix(needs.TAG_PREFIX).partition("=")
             table, _, key = path.partition(".")
-            if table not in _OBSERVER_TABLES:
-                service = argument or (key.partition(".")[0] if table == "services" else table)
-                if service in self._services:
-                    yield from self._find_service_objects(service)
-                if table != "services":
-                    yield from self._find_table_objects(path if table in {"vips", "drills"} else table)
+            if not tag.startswith(needs.TAG_PREFIX) or table in _OBSERVER_TABLES:
+                continue
+            service = argument or (key.partition(".")[0] if table == "services" else table)
+            if service in self._services:
+                yield from self._find_service_objects(service)
+            if table != "services":
+                yield from self._find_table_objects(path if table in {"vips", "drills"} else table)
 
     def _has_table(self, name: str) -> bool:
         return any(key.startswith(f"{name}.") for key in self._settings)
 
     def _find_service_objects(self, name: str) -> Iterator[Ref]:
         """Yield a service's workload and host, plus the other workloads of a namespace that it does not share."""
-        key_prefix = f"services.{name}."
-        namespace, host = (
-            self._settings.get(f"{key_prefix}namespace", ""),
-            self._settings.get(f"{key_prefix}host"),
-        )
+        namespace = self._settings.get(f"services.{name}.namespace", "")
+        workload_name = self._settings.get(f"services.{name}.workload", name)
         namespace_workloads = [ref for ref in self._workloads if ref.namespace == namespace]
-        matching_refs = [
-            ref
-            for ref in namespace_workloads
-            if ref.name == self._settings.get(f"{key_prefix}workload", name)
-        ]
-        is_shared = (
-            sum(self._settings.get(f"services.{other}.namespace") == namespace for other in self._services)
-            > 1
-        )
-        yield from matching_refs if is_shared else (*matching_refs, *namespace_workloads)
-        if host:
+        yield from (ref for ref in namespace_workloads if ref.name == workload_name)
+        service_namespaces = [self._settings.get(f"services.{other}.namespace") for other in self._services]
+        if service_namespaces.count(namespace) <= 1:
+            yield from namespace_workloads
+        if host := self._settings.get(f"services.{name}.host"):
             yield Ref("Host", "", host)
 
     def _find_table_objects(self, table: str) -> Iterator[Ref]:

@@ -77,9 +77,11 @@ def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[
                 (tag.removeprefix(ID_TAG_PREFIX) for tag in scenario.tags if tag.startswith(ID_TAG_PREFIX)),
                 default="",
             )
-            for table in scenario.examples or (None,):
-                row_tags = frozenset(tags | (_tags_of(table) if table is not None else set[str]()))
-                for values in table.examples if table is not None else ((),):
+            if not scenario.examples:
+                tags_by_name[Name(feature_path, scenario_id, "")] = frozenset(tags)
+            for table in scenario.examples:
+                row_tags = frozenset(tags | _tags_of(table))
+                for values in table.examples:
                     tags_by_name[Name(feature_path, scenario_id, ", ".join(values))] = row_tags
     return tags_by_name
 

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 from pytest_bdd import exceptions
 from pytest_bdd.gherkin_parser import ExamplesTable, GherkinDocument, Scenario, Tag, get_gherkin_document
-from pytest_bdd.parser import PARAM_RE
+from pytest_bdd.parser import PARAM_RE, Step
 
 from clusterspec.inventory import needs
 from clusterspec.reports.model import Pin
@@ -163,26 +163,9 @@ def check_step_definitions(
     for item in items:
         scenario = scenarios.render_scenario(item)
         for step in scenario.steps:
-            defined = definitions.find_matching(item, step)
-            location = f"{_get_feature_path(item, root)}:{step.line_number}"
-            problem = None
-            if not defined:
-                advice = suggestions.suggest_step(step, definitions.visible(item))
-                problem = LintProblem(
-                    location, f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
-                )
-            elif len(defined) > 1:
-                definition_locations = " and ".join(sorted(definition.place(root) for definition in defined))
-                problem = LintProblem(
-                    location, f"{len(defined)} definitions match “{step.name}”: {definition_locations}"
-                )
-            elif step.type == "then" and not next(iter(defined)).has_assertion:
-                defined_at = next(iter(defined)).place(root)
-                problem = LintProblem(
-                    location,
-                    f"“{step.name}” asserts nothing: {defined_at} has no assert statement or eventually() call",
-                )
-            if problem and problem not in reported:
+            message = _describe_definition_error(item, step, definitions, root)
+            problem = LintProblem(f"{_get_feature_path(item, root)}:{step.line_number}", message)
+            if message and problem not in reported:
                 reported.add(problem)
                 yield problem
         if _has_only_setup_steps(item, definitions):
@@ -199,6 +182,23 @@ def check_step_definitions(
             if problem not in reported:
                 reported.add(problem)
                 yield problem
+
+
+def _describe_definition_error(
+    item: pytest.Item, step: Step, definitions: StepDefinitions, root: Path
+) -> str:
+    defined = definitions.find_matching(item, step)
+    if not defined:
+        advice = suggestions.suggest_step(step, definitions.visible(item))
+        return f"no step definition for: {step.type.capitalize()} {step.name}; {advice}"
+    if len(defined) > 1:
+        locations = " and ".join(sorted(definition.place(root) for definition in defined))
+        return f"{len(defined)} definitions match “{step.name}”: {locations}"
+    (definition,) = defined
+    if step.type == "then" and not definition.has_assertion:
+        location = definition.place(root)
+        return f"“{step.name}” asserts nothing: {location} has no assert statement or eventually() call"
+    return ""
 
 
 def _has_only_setup_steps(item: pytest.Item, definitions: StepDefinitions) -> bool:
@@ -335,9 +335,10 @@ def _iter_scenarios(document: GherkinDocument) -> Iterator[tuple[set[str], Scena
     for child in document.feature.children:
         if child.scenario:
             yield set(), child.scenario
-        for inner in child.rule.children if child.rule else ():
-            if inner.scenario and child.rule:
-                yield _get_tag_names(child.rule.tags), inner.scenario
+        if rule := child.rule:
+            yield from (
+                (_get_tag_names(rule.tags), inner.scenario) for inner in rule.children if inner.scenario
+            )
 
 
 def _find_step_placeholders(scenario: Scenario) -> set[str]:

@@ -54,14 +54,11 @@ def _generate_variants(step_text: str, vocabulary: Sequence[str]) -> Iterator[st
     yield step_text
     for match in _QUOTED_OR_WORD.finditer(step_text):
         if word := match["word"]:
-            for other in dict.fromkeys(
-                (
-                    word.capitalize(),
-                    word.lower(),
-                    *([word.upper()] if word.upper() in _UPPER_CASE_WORDS else []),
-                    *difflib.get_close_matches(word, vocabulary),
-                )
-            ):
+            spellings = [word.capitalize(), word.lower()]
+            if word.upper() in _UPPER_CASE_WORDS:
+                spellings.append(word.upper())
+            spellings += difflib.get_close_matches(word, vocabulary)
+            for other in dict.fromkeys(spellings):
                 yield f"{step_text[: match.start()]}{other}{step_text[match.end() :]}"
 
 

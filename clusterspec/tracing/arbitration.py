@@ -54,12 +54,10 @@ def assign_causes(
     slugs = naming.causes(scenario)
     if not slugs and _must_keep_saved_causes(scenario):
         return scenario
-    traced = [
-        cause_to_finding(cause) for cause in scenario.diagnosis if not cause.blamed
-    ] or get_failing_findings(scenario)
+    diagnosed = [cause_to_finding(cause) for cause in scenario.diagnosis if not cause.blamed]
     traced = [
         replace(cause, slug=signatures.find_issue_slug(cause))
-        for cause in traced
+        for cause in diagnosed or get_failing_findings(scenario)
         if not _is_bypassed_suspension(cause, scenario)
     ]
     root = "" if slugs else naming.root(scenario)
@@ -118,17 +116,12 @@ def merge_causes(
     remaining_issues = [issue for issue in issues if not any(_supersedes(cause, issue) for cause in findings)]
     confirmed = [issue for issue in remaining_issues if not issue.suspect]
     explained = [(symptom, _find_explaining_issue(symptom, symptoms, confirmed)) for symptom in symptoms]
-    causes = [
-        *(
-            _with_symptoms(
-                _mark_certificate_hosts_down(issue, findings),
-                [symptom for symptom, explanation in explained if explanation is issue],
-            )
-            for issue in confirmed
-        ),
-        *findings,
-        *(symptom for symptom, explanation in explained if explanation is None),
-    ]
+    causes: list[Finding] = []
+    for issue in confirmed:
+        its_symptoms = [symptom for symptom, explanation in explained if explanation is issue]
+        causes.append(_with_symptoms(_mark_certificate_hosts_down(issue, findings), its_symptoms))
+    causes += findings
+    causes += (symptom for symptom, explanation in explained if explanation is None)
     if any(not cause.suspect for cause in causes):
         causes = [cause for cause in causes if not _is_indirect_suspect(cause)]
     return causes or remaining_issues

@@ -104,9 +104,8 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
         return _request_at(url, way.home, way.vip, way, ())
     addresses = lookup.addresses(way.client, host)
     if not addresses:
-        return (is_outside_domain and _check_outside_zone(host, configured_path)) or _find_missing_record(
-            host, way
-        )
+        outside_zone = _check_outside_zone(host, configured_path) if is_outside_domain else None
+        return outside_zone or _find_missing_record(host, way)
     resolver = Link(_RESOLVER, OK, f"{host} is {', '.join(addresses)}")
     if way.outside and way.public and way.public not in addresses:
         message = f"it resolves to {', '.join(addresses)}, but the VPS address is {way.public}"
@@ -116,9 +115,8 @@ def trace(url: str, way: Way, *, name_only: bool = False, from_vip: bool = False
         return Trace((resolver,), inside=False, works=True)
     if way.public in addresses and way.vip:
         return _follow_redirects(_trace_through_vps(url, way, (resolver,)), url, way.public, way)
-    return _follow_redirects(
-        _request_at(url, way.client, addresses[0], way, (resolver,)), url, addresses[0], way
-    )
+    direct_trace = _request_at(url, way.client, addresses[0], way, (resolver,))
+    return _follow_redirects(direct_trace, url, addresses[0], way)
 
 
 def _follow_redirects(request_trace: Trace, url: str, address: str, way: Way) -> Trace:
@@ -160,44 +158,31 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
 
 def _find_missing_record(host: str, way: Way) -> Trace:
     """Query the VPS, then the primary DNS server, to find where a hostname's record is missing."""
-    message = f"{host} does not resolve from {way.client.name}"
-    resolver = (Link(_RESOLVER, AFFECTED, message),)
+    name, message = Ref("Name", "", host), f"{host} does not resolve from {way.client.name}"
     if not (way.public and way.primary):
-        return replace(
-            _build_failed_trace((), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, message),
-            symptom="dns",
-            inside=True,
-        )
+        failed = _build_failed_trace((), name, rules.NAME_NOT_RESOLVED, message)
+        return replace(failed, symptom="dns", inside=True)
+
+    hops = (Link(_RESOLVER, AFFECTED, message),)
     secondary = lookup.resolve_at_server(way.client, host, way.public)
     if isinstance(secondary, NetworkFailure):
-        return _build_failed_trace(
-            resolver, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}"
-        )
+        return _build_failed_trace(hops, _SECONDARY, rules.NAME_SERVER_SILENT, f"{way.public}: {secondary}")
     if secondary:
-        return _build_failed_trace(
-            (), Ref("Name", "", host), rules.NAME_NOT_RESOLVED, f"{message}, although the VPS resolves it"
-        )
+        message += ", although the VPS resolves it"
+        return _build_failed_trace((), name, rules.NAME_NOT_RESOLVED, message)
+
     primary = lookup.resolve_at_server(way.home, host, way.primary)
     if isinstance(primary, tuple) and primary:
-        return _build_failed_trace(
-            resolver,
-            _SECONDARY,
-            rules.ZONE_OUTDATED,
-            f"it has no record for {host}, although the primary DNS server has one",
-        )
-    previous_hops = (*resolver, Link(_SECONDARY, AFFECTED, "it has no record for the hostname"))
+        message = f"it has no record for {host}, although the primary DNS server has one"
+        return _build_failed_trace(hops, _SECONDARY, rules.ZONE_OUTDATED, message)
+    hops = (*hops, Link(_SECONDARY, AFFECTED, "it has no record for the hostname"))
     if isinstance(primary, NetworkFailure):
-        request_trace = _build_failed_trace(
-            previous_hops, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, f"the primary: {primary}"
-        )
+        message = f"the primary: {primary}"
+        failed = _build_failed_trace(hops, Ref("VIP", "", way.primary), rules.NAME_SERVER_SILENT, message)
     else:
-        request_trace = _build_failed_trace(
-            previous_hops,
-            Ref("Name", "", host),
-            rules.NAME_NOT_PUBLISHED,
-            "the primary DNS server has no record for the hostname either",
-        )
-    return replace(request_trace, symptom="dns", inside=True)
+        message = "the primary DNS server has no record for the hostname either"
+        failed = _build_failed_trace(hops, name, rules.NAME_NOT_PUBLISHED, message)
+    return replace(failed, symptom="dns", inside=True)
 
 
 def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
@@ -236,15 +221,10 @@ def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> T
 def _request_at(url: str, client: Vantage, address: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
     hop_ref = Ref("VIP", "", address) if address == way.vip else Ref("Address", "", address)
     if not isinstance(connection := _connect(client, address, url), Connected):
-        return replace(
-            _build_failed_trace(
-                previous_hops, hop_ref, rules.NO_CONNECTION, f"from {client.name}: {connection}"
-            ),
-            inside=True,
-        )
-    return _evaluate_response(
-        (*previous_hops, Link(hop_ref, OK, str(connection))), _get(client, address, url, way)
-    )
+        message = f"from {client.name}: {connection}"
+        return replace(_build_failed_trace(previous_hops, hop_ref, rules.NO_CONNECTION, message), inside=True)
+    hops = (*previous_hops, Link(hop_ref, OK, str(connection)))
+    return _evaluate_response(hops, _get(client, address, url, way))
 
 
 def _evaluate_response(previous_hops: tuple[Link, ...], response: Response | NetworkFailure) -> Trace:

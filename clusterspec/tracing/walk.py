@@ -52,12 +52,8 @@ def find_root_causes(
 
 def add_dependency_paths(step_findings: Iterable[Finding], snapshot: Snapshot) -> tuple[Finding, ...]:
     """Add to each finding its dependency path and the cluster change that preceded it, where these are known."""
-    roots = {
-        root: root
-        for root in (
-            objects.convert_cause(snapshot, root) for root in snapshot.derived(health.find_root_causes)
-        )
-    }
+    findings = (objects.convert_cause(snapshot, root) for root in snapshot.derived(health.find_root_causes))
+    roots = {finding: finding for finding in findings}
 
     def with_path(finding: Finding) -> Finding:
         root = roots.get(finding, finding)
@@ -78,13 +74,14 @@ def deepen_host_findings(
     """
     traced: list[Finding] = []
     for original in causes:
+        deeper: list[Finding] = []
+        if network and original.shallow:
+            for host in original.affects:
+                deeper += websites.find_url_causes(f"https://{host}/", failure, snapshot, network)
         deeper = [
-            other
-            for host in (original.affects if original.shallow else ())
-            for other in (
-                websites.find_url_causes(f"https://{host}/", failure, snapshot, network) if network else ()
-            )
-            if other.affects and not other.suspect and other.rule not in {ERROR_ANSWER, original.rule}
+            cause
+            for cause in deeper
+            if cause.affects and not cause.suspect and cause.rule not in {ERROR_ANSWER, original.rule}
         ]
         traced += deeper or [original]
     return _deduplicate(traced)
@@ -106,10 +103,9 @@ def list_unrelated_problems(
         if root.finding and _is_problem(root)
     ]
     unaccepted = health.apply_acceptances(problems, accepted, snapshot.taken.date()).open
-    others = [finding for finding in unaccepted if finding.object not in reported_objects][
-        :_MAX_OTHER_PROBLEMS
-    ]
-    return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in others)
+    others = [finding for finding in unaccepted if finding.object not in reported_objects]
+    shown = others[:_MAX_OTHER_PROBLEMS]
+    return tuple(Finding(other.object, other.reason, other.message, rule=other.rule) for other in shown)
 
 
 def find_permanent_failure(
@@ -169,13 +165,11 @@ def _find_login_rejections(failure: Failure) -> Iterator[Finding]:
         # A page's first line may be a mere heading, and a summary shows only that line.
         message = " ".join(page.split())
         if party == failed_step.IDENTITY_PROVIDER_LABEL:
-            subject = Ref(
-                "IdentityProvider", "", urlsplit(failure.settings.get("identity.issuer", "")).hostname or ""
-            )
+            issuer = urlsplit(failure.settings.get("identity.issuer", ""))
+            subject = Ref("IdentityProvider", "", issuer.hostname or "")
         else:
-            subject = Ref(
-                "Client" if _CLIENT_IS_MISREGISTERED.search(message) else "Application", "", party.lower()
-            )
+            kind = "Client" if _CLIENT_IS_MISREGISTERED.search(message) else "Application"
+            subject = Ref(kind, "", party.lower())
         yield Finding.of(LOGIN_REFUSED, subject, message)
 
 
