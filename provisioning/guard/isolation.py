@@ -151,11 +151,9 @@ def _build_document(allowed: Sequence[Kubeconfig]) -> JsonObject:
 def _follow_files(
     private_kubeconfig: _PrivateKubeconfig, files: Sequence[Path], allowed: Sequence[Kubeconfig]
 ) -> Generator[None]:
-    stopped, initial_state, initial_contexts = (
-        threading.Event(),
-        _stat_files(files),
-        contexts.read_contexts(files),
-    )
+    stopped = threading.Event()
+    initial_state = _stat_files(files)
+    initial_contexts = contexts.read_contexts(files)
     initial_copy_state = _stat_files([private_kubeconfig.config])
 
     def poll() -> None:

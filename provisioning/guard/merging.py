@@ -60,11 +60,9 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
     ]
     # If the command replaced or removed the whole private file, do not treat its former contexts as deleted.
     remaining: JsonObject = {} if changed else _parse_leniently(private)
-    deleted = (
-        set(digests).difference(_get_entries([remaining], "context"))
-        if "contexts" in remaining
-        else set[str]()
-    )
+    deleted: set[str] = set()
+    if "contexts" in remaining:
+        deleted = set(digests).difference(_get_entries([remaining], "context"))
     if not ((changed or deleted) and files):
         return
     existing = [file for file in files if file.is_file()] or files[:1]
@@ -77,26 +75,24 @@ def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, st
     for name in deleted:
         _delete_context(documents, name, remaining)
     for context in changed:
-        same_name_context = user_contexts.get(context.context)
+        name = context.context
         # Replace only a context that the command was given, or one for the same server. Otherwise rename it.
-        may_overwrite = context.context in digests or (
-            same_name_context is not None and same_name_context.server == context.server
-        )
-        name = (
-            context.context
-            if may_overwrite
-            else _choose_name(context.context, _get_entries(documents, "context"))
-        )
+        has_same_server = name in user_contexts and user_contexts[name].server == context.server
+        if name not in digests and not has_same_server:
+            name = _choose_name(name, _get_entries(documents, "context"))
         _put_context(documents, name, context, {name, *digests}, private.parent)
-        target_document = next(
-            (document for document in documents if document.get(_CURRENT_CONTEXT_KEY)), documents[0]
-        )
-        # If the user has switched to another context meanwhile, that choice stays.
-        if context == selected and (target_document.get(_CURRENT_CONTEXT_KEY) or current) == current:
-            target_document[_CURRENT_CONTEXT_KEY] = name
+        if context == selected:
+            _switch_context(documents, current, name)
     for (file, original), document in zip(originals.items(), documents, strict=True):
         if document != original:
             write_private(file, serialize({"apiVersion": "v1", "kind": "Config", **document}))
+
+
+def _switch_context(documents: Sequence[dict[str, Any]], old: str, new: str) -> None:
+    """Change the current context from `old` to `new`, unless the user has switched to another one meanwhile."""
+    owner = next((document for document in documents if document.get(_CURRENT_CONTEXT_KEY)), documents[0])
+    if (owner.get(_CURRENT_CONTEXT_KEY) or old) == old:
+        owner[_CURRENT_CONTEXT_KEY] = new
 
 
 def _parse_leniently(private: Path) -> JsonObject:
@@ -112,9 +108,8 @@ def _delete_context(documents: Sequence[dict[str, Any]], name: str, remaining: J
     references = {**others.pop(name, {}), "context": name}
     for key in ("context", "cluster", "user"):
         target = references.get(key)
-        if target in _get_entries([remaining], key) or any(
-            other.get(key) == target for other in others.values()
-        ):
+        is_shared = any(other.get(key) == target for other in others.values())
+        if target in _get_entries([remaining], key) or is_shared:
             continue
         for document in documents:
             if target in _get_entries([document], key):

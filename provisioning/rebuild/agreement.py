@@ -69,7 +69,8 @@ class RebuildPlan:
             lines.append(f"{name}: {count} {'resource is' if count == 1 else 'resources are'} deleted")
             lines += [f"  {address}" for address, _ in layer["deletes"]]
             lines += [f"  not covered: {entry}" for entry in layer["uncovered"]]
-            lines += ["  its data sources are read again before the destroy"] * layer.get("refresh", False)
+            if layer.get("refresh"):
+                lines.append("  its data sources are read again before the destroy")
         for key, heading in HEADINGS.items():
             if entries := self.content.get(key):
                 lines += [heading, *(f"  {_LOSS_BY_DATASTORE.get(entry, entry)}" for entry in entries)]
@@ -139,15 +140,10 @@ def require_unchanged(site: RebuildContext, agreed: RebuildPlan) -> None:
     if site.checkout.require_pushed_commit() != agreed.content["commit"]:
         changes.append("the repository has changed")
     assessment = recoverability.assess(site.inventory)
-    for key, template in {
-        "volumes": "the volume {} is new",
-        "without_backup": "{} has lost its backup",
-    }.items():
-        changes += [
-            template.format(name)
-            for name in assessment[key]
-            if name not in agreed.content.get(key, assessment[key])
-        ]
+    messages = {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}
+    for key, message in messages.items():
+        if key in agreed.content:
+            changes += [message.format(name) for name in assessment[key] if name not in agreed.content[key]]
     changes += recoverability.find_regressions(agreed.content, assessment)
     if changes:
         raise Refusal(f"{', and '.join(changes)} since the plan was made", f"leave out {PLAN_OPTION}")

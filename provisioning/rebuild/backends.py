@@ -94,11 +94,8 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     texts = (_COMMENT.sub("", file.read_text("utf-8-sig", "replace")) for file in sources)
     blocks = [block for text in texts for block in _BACKEND_BLOCK.finditer(text)]
     declared_types = {block["type"] or block["json"] or "cloud" for block in blocks}
-    record = (
-        get_mapping(load_json((folder / _BACKEND_RECORD_FILE).read_bytes()), "backend")
-        if (folder / _BACKEND_RECORD_FILE).exists()
-        else {}
-    )
+    record_file = folder / _BACKEND_RECORD_FILE
+    record = get_mapping(load_json(record_file.read_bytes()), "backend") if record_file.exists() else {}
     backend_type = record.get("type", "local")
     if declared_types and backend_type not in declared_types:
         raise Refusal(
@@ -111,28 +108,26 @@ def _read_backend(folder: Path, name: str, environment: Mapping[str, str]) -> Ba
     if not (record or declared_types or any(folder.glob("terraform.tfstate*"))):
         return None
     settings = mapping_or_empty(record, "config")
-    recorded_addresses = (
-        section.get(key)
-        for section in (settings, mapping_or_empty(settings, "endpoints"))
-        for key in _ADDRESS_KEYS
-    )
     # A command may run `init -reconfigure` first, so addresses in source files and variables count too.
     addresses = (
-        *(value for value in recorded_addresses if isinstance(value, str)),
+        *_list_recorded_addresses(settings),
         *(value for block in blocks for value in _LITERAL_ADDRESS.findall(block["body"] or "")),
         *(environment.get(variable, "") for variable in _ADDRESS_VARIABLES.get(backend_type, ())),
     )
-    hosts = [
-        host
-        for address in addresses
-        if address
-        for host in (_parse_postgres_hosts if backend_type == "pg" else parse_hosts)(address)
-    ]
+    parse_address = _parse_postgres_hosts if backend_type == "pg" else parse_hosts
+    hosts = [host for address in filter(None, addresses) for host in parse_address(address)]
     if backend_type == "pg" and not hosts:
         hosts = _parse_host_list(environment.get("PGHOSTADDR") or environment.get("PGHOST") or "localhost")
     workspace_file = folder / ".terraform/environment"
     workspace = workspace_file.read_text("utf-8").strip() if workspace_file.exists() else "default"
     return Backend(name, backend_type, workspace, tuple(dict.fromkeys(hosts)), settings)
+
+
+def _list_recorded_addresses(settings: Mapping[str, Any]) -> Iterator[str]:
+    for section in (settings, mapping_or_empty(settings, "endpoints")):
+        for key in _ADDRESS_KEYS:
+            if isinstance(address := section.get(key), str):
+                yield address
 
 
 def parse_hosts(address: str) -> list[str]:

@@ -6,7 +6,7 @@ Before anything runs, the user confirms a saved plan (see `terms`).
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Literal
+from enum import Enum, auto
 
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.provisioning.consent import PLAN_OPTION, Consent
@@ -24,6 +24,15 @@ from clusterspec.provisioning.rebuild.agreement import ObstacleFinder, RebuildPl
 from clusterspec.provisioning.rebuild.journal import UNDONE_ENTRY, Journal
 from clusterspec.provisioning.rebuild.run import RebuildRun
 from clusterspec.provisioning.rebuild.site import RebuildContext
+
+
+class _Reachable(Enum):
+    """The cluster that the kubeconfig reaches when a rebuild is resumed."""
+
+    OLD = auto()
+    MANUAL_REPLACEMENT = auto()
+    NEITHER = auto()
+    """No cluster responds, or the bootstrap command has already started."""
 
 
 def begin_rebuild(
@@ -88,82 +97,68 @@ def _resume_rebuild(
     if interrupted is None or not interrupted.last(teardown.DESTROY_STARTED_ENTRY):
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
 
-    def build_refusal(message: str, advice: str = "") -> UserError:
-        return recovery_advice.add_recovery_advice(
-            UserError(message, advice), rebuild_site, interrupted, consent.inventory
-        )
+    def add_advice(problem: UserError) -> UserError:
+        return recovery_advice.add_recovery_advice(problem, rebuild_site, interrupted, consent.inventory)
 
     if group := interrupted.working:
-        raise build_refusal(
-            f"the process group {group} of this rebuild is still running",
-            "wait until the process group has exited",
-        )
-    reachable_cluster = _identify_cluster(rebuild_site, interrupted, consent)
+        message = f"the process group {group} of this rebuild is still running"
+        raise add_advice(UserError(message, "wait until the process group has exited"))
+    reachable = _identify_cluster(rebuild_site, interrupted, consent)
     digest = consent.plan or _renew_agreement(
-        rebuild_site, interrupted, consent, confirm, destroys=reachable_cluster == "old"
+        rebuild_site, interrupted, consent, confirm, destroys=reachable is _Reachable.OLD
     )
     if digest != agreement.load_agreement(interrupted).digest:
-        raise build_refusal(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild")
+        raise add_advice(UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", ""))
     rebuild_journal, agreed = agreement.find(rebuild_site, digest)
-    destroys_again = teardown.may_run(rebuild_journal, agreed) and reachable_cluster != "by hand"
-    if destroys_again and not reachable_cluster:
-        unreachable_error = recovery_advice.Outdated(
-            "the old cluster does not respond, so no command was run", ""
-        )
-        raise recovery_advice.add_recovery_advice(
-            unreachable_error, rebuild_site, interrupted, consent.inventory
-        )
-    if destroys_again:
+    if reachable is _Reachable.MANUAL_REPLACEMENT:
+        _mark_done(rebuild_journal, teardown.PHASE, "residue")
+    elif teardown.may_run(rebuild_journal, agreed):
+        if reachable is not _Reachable.OLD:
+            message = "the old cluster does not respond, so no command was run"
+            raise add_advice(recovery_advice.Outdated(message, ""))
         terms.require_unchanged(agreed, _check_preconditions(rebuild_site, agreed.content["salt"]))
-    _correct_journal(rebuild_journal, reachable_cluster, destroys_again=destroys_again)
+        _mark_for_repetition(rebuild_journal, teardown.PHASE, "residue")
+    elif reachable is _Reachable.OLD:
+        _mark_for_repetition(rebuild_journal, "residue")
     if (consent_entry := rebuild_journal.last("consent") or {}).get("plan") != digest:
         rebuild_journal.write("consent", plan=digest, server=consent_entry.get("server", ""))
     return RebuildRun(rebuild_site, rebuild_journal, agreed, asked=consent.procedure)
 
 
-def _correct_journal(rebuild_journal: Journal, reachable_cluster: str, *, destroys_again: bool) -> None:
-    """Mark the destroy phases as done after a manual rebuild, or as undone if the old cluster needs them again."""
-    for phase in (teardown.PHASE, "residue"):
-        if reachable_cluster == "by hand" and not rebuild_journal.done(phase):
+def _mark_done(rebuild_journal: Journal, *phases: str) -> None:
+    for phase in phases:
+        if not rebuild_journal.done(phase):
             rebuild_journal.write("done", phase=phase, seconds=0.0)
-        elif rebuild_journal.done(phase) and (
-            destroys_again or (reachable_cluster == "old" and phase == "residue")
-        ):
+
+
+def _mark_for_repetition(rebuild_journal: Journal, *phases: str) -> None:
+    for phase in phases:
+        if rebuild_journal.done(phase):
             rebuild_journal.write(UNDONE_ENTRY, phase=phase)
 
 
-def _identify_cluster(
-    rebuild_site: RebuildContext, interrupted: Journal, consent: Consent
-) -> Literal["old", "by hand", ""]:
-    """Determine which cluster the kubeconfig reaches. Raises Refusal for an unrelated cluster.
-
-    Returns "old" for the cluster that is to be destroyed, "by hand" for a replacement that the user built manually,
-    and "" if no cluster responds or the procedure has already started.
-    """
+def _identify_cluster(rebuild_site: RebuildContext, interrupted: Journal, consent: Consent) -> _Reachable:
+    """Determine which cluster the kubeconfig reaches. Raises Refusal for an unrelated cluster."""
+    inventory = rebuild_site.inventory
     old_identity = agreement.load_agreement(interrupted).content["identity"]
-    if rebuild_site.inventory.cluster.identity not in {
-        old_identity,
-        (interrupted.last("built") or {"identity": old_identity})["identity"],
-    }:
+    built_entry = interrupted.last("built")
+    newest_identity = built_entry["identity"] if built_entry else old_identity
+    if inventory.cluster.identity not in {old_identity, newest_identity}:
         raise Refusal(
             f"the interrupted rebuild belongs to the cluster {old_identity}",
             "set cluster.identity back to that ID until the rebuild is complete",
         )
-    reachable_identity = live.query_cluster_identity(rebuild_site.inventory)
-    if reachable_identity in {None, old_identity}:
-        return "old" if reachable_identity and not interrupted.begun("procedure") else ""
+    identity = live.query_cluster_identity(inventory)
+    if identity in {None, old_identity}:
+        return _Reachable.OLD if identity and not interrupted.begun("procedure") else _Reachable.NEITHER
     arrival.refuse_an_older_cluster(rebuild_site, interrupted)
     if interrupted.begun("procedure"):
-        return ""
-    if consent.procedure == "skip" and live.connect_api(
-        rebuild_site.inventory
-    ).server == journal.read_last_server_url(rebuild_site.name):
-        return "by hand"
+        return _Reachable.NEITHER
+    is_manual = consent.procedure == "skip"
+    if is_manual and live.connect_api(inventory).server == journal.read_last_server_url(rebuild_site.name):
+        return _Reachable.MANUAL_REPLACEMENT
     raise Refusal(
-        (
-            f"the kubeconfig points to the cluster {reachable_identity}, but the interrupted rebuild belongs "
-            f"to {old_identity}"
-        ),
+        f"the kubeconfig points to the cluster {identity}, but the interrupted rebuild belongs to {old_identity}",
         "correct the kubeconfig; if you built this cluster as the replacement, add --procedure=skip",
     )
 
@@ -179,26 +174,18 @@ def _renew_agreement(
     """Return the hash of a new, confirmed plan for the remaining steps, which include the destroy if `destroys`."""
     if destroys:
         # Keep the original expectations, because a partly destroyed cluster has fewer nodes and resources.
-        previous_content, current_terms = (
-            agreement.load_agreement(interrupted).content,
-            _check_preconditions(rebuild_site),
-        )
-        content = {
-            **current_terms,
-            "nodes": previous_content["nodes"],
-            "delivered": previous_content["delivered"],
-        }
+        original = agreement.load_agreement(interrupted).content
+        current_terms = _check_preconditions(rebuild_site)
+        content = {**current_terms, "nodes": original["nodes"], "delivered": original["delivered"]}
     else:
         content = terms.without_destroy(rebuild_site, interrupted)
     proposed = agreement.save_agreement(interrupted, content)
     if not confirm(proposed):
+        command = recovery_advice.format_rebuild_command(
+            rebuild_site, consent.inventory, proposed.digest, "--resume"
+        )
         raise Refusal(
             f"remaining steps in the rebuild of {rebuild_site.name}:\n{proposed}",
-            (
-                "to agree, run:\n    "
-                + recovery_advice.format_rebuild_command(
-                    rebuild_site, consent.inventory, proposed.digest, "--resume"
-                )
-            ),
+            f"to agree, run:\n    {command}",
         )
     return proposed.digest

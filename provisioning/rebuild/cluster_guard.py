@@ -66,7 +66,8 @@ class ClusterGuard:
         files = command.resolve_paths()
         checked = self._check_contexts(command, identities, built_by_hand=False)
         allowed = [context for context in checked if set(context.files) <= set(files)]
-        allowed += identities.find_aliases(allowed[0]) if allowed else []
+        if allowed:
+            allowed += identities.find_aliases(allowed[0])
         if _has_only_allowed_contexts(files, allowed):
             # Scripts may rely on the path of such a file, and may delete and recreate it.
             yield self.environment
@@ -84,13 +85,11 @@ class ClusterGuard:
     def check(self, *, built_by_hand: bool = False) -> list[Kubeconfig]:
         """Return the contexts that the commands use. `built_by_hand` also allows a new cluster. Raises WrongCluster."""
         identities = self._create_identities()
-        return [
-            context
-            for words in self._list_commands()
-            for context in self._check_contexts(
-                Command(words, self.environment, self.root), identities, built_by_hand=built_by_hand
-            )
-        ]
+        checked: list[Kubeconfig] = []
+        for words in self._list_commands():
+            command = Command(words, self.environment, self.root)
+            checked += self._check_contexts(command, identities, built_by_hand=built_by_hand)
+        return checked
 
     def check_new_cluster(self) -> None:
         """Raise WrongCluster if the inventory's kubeconfig leads to a cluster that this rebuild cannot have built."""
@@ -102,7 +101,8 @@ class ClusterGuard:
     def record_contexts(self, journal: Journal) -> None:
         """Record which contexts belong to the cluster, while it can still be queried. Raises WrongCluster."""
         confirmed = self.check()
-        confirmed += self._create_identities().find_aliases(confirmed[0]) if confirmed else []
+        if confirmed:
+            confirmed += self._create_identities().find_aliases(confirmed[0])
         file_lists = {Command((), self.environment, self.root).resolve_paths()}
         file_lists.update(context.files for context in confirmed)
         digests = {
@@ -150,17 +150,11 @@ class ClusterGuard:
             self._require_allowed_context(setting, context, identities, built_by_hand=built_by_hand)
             # Without a record, only the inventory tells which context of a file is the right one.
             is_unrecorded = self.journal and context.context not in self._get_recorded("names")
-            if (
-                is_unrecorded
-                and inventory_context
-                and inventory_context.files == context.files
-                and not identities.is_same_cluster(context, inventory_context)
-            ):
-                raise self._build_refusal(
-                    setting,
-                    context,
-                    f"is not known to reach the cluster of the context {inventory_context.context}",
-                )
+            if not (is_unrecorded and inventory_context and inventory_context.files == context.files):
+                continue
+            if not identities.is_same_cluster(context, inventory_context):
+                reason = f"is not known to reach the cluster of the context {inventory_context.context}"
+                raise self._build_refusal(setting, context, reason)
         return [context for _, context in selections if context]
 
     def _require_allowed_context(
@@ -180,22 +174,16 @@ class ClusterGuard:
     def _explain_disallowed_context(
         self, context: Kubeconfig, identities: Identities, *, built_by_hand: bool
     ) -> str:
-        """Return why commands must not use this context, or "" if they may use it.
-
-        The expected cluster is allowed, and a context known to belong to another one is not. An unidentified cluster
-        must pass `_may_be_down`. Any other must be the replacement: expected by now, and newer than the destroy.
-        """
+        """Return why commands must not use this context, or "" if they may use it."""
         identity, journal = identities.query(context), self.journal
         if identity == self._get_expected_identity():
             return ""
         if _hash_endpoint(context) in self._get_recorded("others"):
             return "did not belong to the confirmed cluster before the destroy"
         if isinstance(identity, CannotObserve):
-            return "" if self._may_be_down(context, identity) else f"cannot be identified: {identity.because}"
-        is_new_expected = journal and (
-            built_by_hand or (self._has_bootstrapped() and not journal.done("converge"))
-        )
-        if not (journal and journal.applied and is_new_expected):
+            is_allowed = self._may_be_rebuilding(context, identity)
+            return "" if is_allowed else f"cannot be identified: {identity.because}"
+        if journal is None or not self._expects_new_cluster(journal, built_by_hand=built_by_hand):
             return f"leads to the cluster {identity}, not to {self._get_expected_identity()}"
         try:
             is_older = predates_destroy(Api(context.path, identities.vantage), journal)
@@ -203,34 +191,40 @@ class ClusterGuard:
             return f"cannot be identified: {error.because}"
         return f"leads to the cluster {identity}, which is older than this rebuild" if is_older else ""
 
-    def _may_be_down(self, context: Kubeconfig, error: CannotObserve) -> bool:
+    def _expects_new_cluster(self, journal: Journal, *, built_by_hand: bool) -> bool:
+        """Whether a replacement may exist whose identity is not recorded yet."""
+        is_being_built = built_by_hand or (self._has_bootstrap_started() and not journal.done("converge"))
+        return journal.applied and is_being_built
+
+    def _may_be_rebuilding(self, context: Kubeconfig, error: CannotObserve) -> bool:
         """Guess from a context's server and name whether its unidentified cluster is the one being rebuilt."""
         if self.journal is None:
             return False
-        servers = self._get_recorded("servers") or [
-            read_last_server_url(self.inventory.cluster.name) or context.server
-        ]
-        has_known_name = context.context in (self._get_recorded("names") or [context.context])
+        servers = self._get_recorded("servers")
+        if not servers:
+            servers = [read_last_server_url(self.inventory.cluster.name) or context.server]
+        names = self._get_recorded("names")
+        has_known_name = not names or context.context in names
         if is_forbidden(error):  # some cluster responds, so both must match
             return has_known_name and context.server in servers
-        return context.server in servers or (has_known_name and self._has_bootstrapped())
+        return context.server in servers or (has_known_name and self._has_bootstrap_started())
 
     def _get_expected_identity(self) -> str | None:
         """Return the new cluster's identity once its nodes are Ready or for a second bootstrap; else the pinned one."""
-        journal = self.journal
-        entry = journal.last("built" if journal.done("converge") else REPEAT_ENTRY) if journal else None
+        if self.journal is None:
+            return self.inventory.cluster.identity
+        entry = self.journal.last("built" if self.journal.done("converge") else REPEAT_ENTRY)
         return entry["identity"] if entry else self.inventory.cluster.identity
 
     def _get_recorded(self, key: str) -> list[str]:
         entry = self.journal.last(_CONTEXTS_ENTRY) if self.journal else None
         return entry[key] if entry else []
 
-    def _has_bootstrapped(self) -> bool:
+    def _has_bootstrap_started(self) -> bool:
         """Whether the procedure was started. Only its log shows this: the phase begins before the guard runs."""
-        journal = self.journal
-        return journal is not None and (
-            journal.done("procedure") or any(journal.folder.glob("procedure-*.log"))
-        )
+        if self.journal is None:
+            return False
+        return self.journal.done("procedure") or any(self.journal.folder.glob("procedure-*.log"))
 
 
 def predates_destroy(api: Api, journal: Journal) -> bool:

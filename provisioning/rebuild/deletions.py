@@ -67,12 +67,10 @@ def classify_deletion(resource_type: str, before: JsonObject) -> DeletionEffect:
     if before.get("skip_destroy") is True or before.get("deletion_policy") == "ABANDON":
         return DeletionEffect(why="it is only removed from the state")
     if name in _MANIFEST_TYPES:
+        if before.get("apply_only") is True:
+            return DeletionEffect()
         manifest = mapping_or_empty(before.get("manifest")) or before
-        return (
-            DeletionEffect()
-            if before.get("apply_only") is True
-            else _classify_object(str(manifest.get("kind")), manifest)
-        )
+        return _classify_object(str(manifest.get("kind")), manifest)
     if name.startswith("kubernetes_") and (kind := _KIND_BY_TYPE.get("".join(name.split("_")[1:]))):
         return _classify_object(kind, before)
     return _classify_by_type(name, before)
@@ -87,16 +85,10 @@ def _classify_by_type(name: str, before: JsonObject) -> DeletionEffect:
         )
     if not (_CONFIGURATION_ONLY_TYPE.search(name) or valuables.is_replaceable(name)):
         return DeletionEffect(why="this resource type may hold data", judged=False)
-    destructive_flags = (
-        key for key, value in sorted(before.items()) if value is True and _DESTRUCTIVE_FLAG.search(key)
-    )
-    return next(
-        (
-            DeletionEffect(why=f"the effect of its {key} is unknown", judged=False)
-            for key in destructive_flags
-        ),
-        DeletionEffect(),
-    )
+    for key, value in sorted(before.items()):
+        if value is True and _DESTRUCTIVE_FLAG.search(key):
+            return DeletionEffect(why=f"the effect of its {key} is unknown", judged=False)
+    return DeletionEffect()
 
 
 def _classify_object(kind: str, attributes: JsonObject) -> DeletionEffect:
@@ -120,10 +112,14 @@ def _classify_object(kind: str, attributes: JsonObject) -> DeletionEffect:
 
 def is_scale_down_deleting_pvcs(change: JsonObject) -> bool:
     """Whether an update scales down a StatefulSet that deletes the PVCs of removed replicas."""
-    sides = (mapping_or_empty(change, side) for side in ("before", "after"))
-    before, after = (_get_block(mapping_or_empty(side, "manifest") or side, "spec") for side in sides)
-    old, new = (str(spec.get("replicas")) for spec in (before, after))
+    before = _get_spec(mapping_or_empty(change, "before"))
+    after = _get_spec(mapping_or_empty(change, "after"))
+    old, new = str(before.get("replicas")), str(after.get("replicas"))
     return old.isdecimal() and new.isdecimal() and int(new) < int(old) and _deletes_pvcs(after, "scaled")
+
+
+def _get_spec(attributes: JsonObject) -> JsonObject:
+    return _get_block(mapping_or_empty(attributes, "manifest") or attributes, "spec")
 
 
 def _deletes_pvcs(spec: JsonObject, when: str) -> bool:
@@ -135,6 +131,5 @@ def _deletes_pvcs(spec: JsonObject, when: str) -> bool:
 
 def _get_block(attributes: JsonObject, name: str) -> JsonObject:
     """Return a nested block, which providers write as an object or a single-element list."""
-    return mapping_or_empty(attributes.get(name)) or mapping_or_empty(
-        next(iter(filter_mappings(attributes.get(name))), None)
-    )
+    block = attributes.get(name)
+    return mapping_or_empty(block) or mapping_or_empty(next(iter(filter_mappings(block)), None))

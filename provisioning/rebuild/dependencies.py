@@ -63,16 +63,12 @@ def find_dependencies(
             "check the API server, or use a kubeconfig with permission to list all resources",
         )
     address_map = AddressMap(snapshot, site.inventory, live.connect_api(site.inventory).server)
-    dependencies = (
-        Dependency("this machine", "this machine", address_map.this_machine()),
-        *(dependency for backend in states for dependency in _locate_state(site, address_map, backend)),
-        *_locate_git_servers(site, address_map),
-        *(
-            dependency
-            for backup in plans.backups(snapshot)
-            for dependency in _locate_backup_store(address_map, backup)
-        ),
-    )
+    dependencies = [Dependency("this machine", "this machine", address_map.this_machine())]
+    for backend in states:
+        dependencies += _locate_state(site, address_map, backend)
+    dependencies += _locate_git_servers(site, address_map)
+    for backup in plans.backups(snapshot):
+        dependencies += _locate_backup_store(address_map, backup)
     return [*dict.fromkeys(dependencies)]
 
 
@@ -105,14 +101,12 @@ def _locate_state(site: RebuildContext, address_map: AddressMap, backend: Backen
     elif backend.type == "kubernetes":
         # The Terraform kubernetes backend sets these labels.
         selector = f"tfstate=true,tfstateSecretSuffix={backend.settings.get('secret_suffix')}"
-        if live.connect_api(site.inventory).list(
-            "the states", "/api/v1/secrets", metadata=True, labelSelector=selector
-        ):
-            yield Dependency(subject, backend.folder, HostLocation("inside", "is a Secret of this cluster"))
+        api = live.connect_api(site.inventory)
+        if api.list("the states", "/api/v1/secrets", metadata=True, labelSelector=selector):
+            location = HostLocation("inside", "is a Secret of this cluster")
         else:
-            yield Dependency(
-                subject, backend.folder, HostLocation("doubt", "is a Secret in an unidentified cluster")
-            )
+            location = HostLocation("doubt", "is a Secret in an unidentified cluster")
+        yield Dependency(subject, backend.folder, location)
     elif not backend.hosts:
         yield Dependency(subject, backend.folder, HostLocation("doubt", "has no address in its settings"))
     else:

@@ -10,6 +10,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.events import Listener, Outcome
@@ -22,7 +23,7 @@ from clusterspec.provisioning.rebuild.site import RebuildContext
 from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.streams import Stream
 from clusterspec.provisioning.rebuild.tool import SealedPlan, seal_plan
-from clusterspec.provisioning.rebuild.watch import TimeLimits
+from clusterspec.provisioning.rebuild.watch import CommandExit, TimeLimits
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,27 +47,14 @@ class LayerDestroyer:
             self._validate_later_layers(layer)
         # Each unsuccessful iteration removes at least one resource from the state.
         for _ in range(len(self.agreement.deletions(layer)) + 1):
-            file = self._plan(layer)
-            with seal_plan(file) as plan:
-                if file == plan_file(self.journal, layer) and plan.digest != self._get_agreed_value(
-                    layer, "plan"
-                ):
-                    raise Outdated(f"{file} is not the plan that was agreed to", "")
-                deletes = self._validate_plan(layer, plan)
-                log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
-                # Only layers with `forgets` need this check, which is slow if the API server is down.
-                is_api_reachable = bool(layer.spec.forgets) and live.answers(self.site.inventory)
-                with self.site.guard_tool(self.journal) as tool:
-                    self.journal.write(f"{DESTROY_ENTRY_PREFIX}{layer.name}", answers=is_api_reachable)
-                    command_exit = tool.apply(layer, plan, log, self.limits, self._record_process)
-                    self._record_process(0)  # no command is running
+            deletes, log, command_exit = self._apply_plan(layer, self._obtain_plan(layer))
             stream = streams.read_messages(log)
             failed_addresses = sorted(
                 address
                 for address in streams.failed_commands(stream)
                 if gate.matches_any_glob(address, layer.spec.forgets)
             )
-            self._report(layer, stream, failed_addresses if self._may_forget(layer) else ())
+            self._emit_events(layer, stream, failed_addresses if self._may_forget(layer) else ())
             record_command_end(self.journal, command_exit, layer.name, [stream])
             if command_exit.code == 0 and layer.state().empty:
                 return f"{len(deletes)} deleted"
@@ -77,11 +65,27 @@ class LayerDestroyer:
             f"read the OpenTofu or Terraform output in {self.journal.folder}",
         )
 
-    def _get_agreed_value(self, layer: Layer, key: str) -> str:
-        return self.agreement.content["layers"][layer.name][key]
+    def _apply_plan(self, layer: Layer, file: Path) -> tuple[tuple[Deletion, ...], Path, CommandExit]:
+        """Validate and apply a destroy plan. Return its deletions, Terraform's log and how Terraform exited."""
+        with seal_plan(file) as plan:
+            is_saved_plan = file == plan_file(self.journal, layer)
+            if is_saved_plan and plan.digest != self._get_agreed_entry(layer)["plan"]:
+                raise Outdated(f"{file} is not the plan that was agreed to", "")
+            deletes = self._validate_plan(layer, plan)
+            log = self.journal.folder / f"{layer.name}-{time.time_ns()}.jsonl"
+            # Only layers with `forgets` need this check, which is slow if the API server is down.
+            is_api_reachable = bool(layer.spec.forgets) and live.answers(self.site.inventory)
+            with self.site.guard_tool(self.journal) as tool:
+                self.journal.write(f"{DESTROY_ENTRY_PREFIX}{layer.name}", answers=is_api_reachable)
+                command_exit = tool.apply(layer, plan, log, self.limits, self._record_process)
+                self._record_process(0)  # no command is running
+        return deletes, log, command_exit
+
+    def _get_agreed_entry(self, layer: Layer) -> dict[str, Any]:
+        return self.agreement.content["layers"][layer.name]
 
     def _is_state_unchanged(self, layer: Layer) -> bool:
-        return layer.state().digest == self._get_agreed_value(layer, "state")
+        return layer.state().digest == self._get_agreed_entry(layer)["state"]
 
     def _record_process(self, group: int) -> None:
         self.journal.write("process", group=group)
@@ -90,13 +94,13 @@ class LayerDestroyer:
         """Plan later layers that need a refresh now, so that a failure leaves the cluster intact."""
         for layer in self.site.ephemeral_layers:
             if layer != first and layer.refreshes:
-                with seal_plan(self._plan(layer)) as plan:
+                with seal_plan(self._obtain_plan(layer)) as plan:
                     self._validate_plan(layer, plan)
 
-    def _plan(self, layer: Layer) -> Path:
+    def _obtain_plan(self, layer: Layer) -> Path:
         """Return the confirmed plan's file, or a new plan's if the state has changed or the layer needs a refresh."""
         # An interrupted destroy may have removed the data sources from the state.
-        planned_refresh: bool = self.agreement.content["layers"][layer.name].get("refresh", False)
+        planned_refresh: bool = self._get_agreed_entry(layer).get("refresh", False)
         refresh = layer.refreshes or (planned_refresh and layer.spec.refresh is None)
         if self._is_state_unchanged(layer) and not refresh:
             return plan_file(self.journal, layer)
@@ -112,33 +116,26 @@ class LayerDestroyer:
         if unconfirmed := sorted(set(deletes) - allowed):
             raise Refused(layer.name, [f"{deletion.address} was not agreed to" for deletion in unconfirmed])
         # A refresh drops the machines that it cannot find. That is normal only after an interrupted destroy.
-        if (
-            machines
-            and not self.journal.last(f"{DESTROY_ENTRY_PREFIX}{layer.name}")
-            and self._is_state_unchanged(layer)
-        ):
+        is_first_apply = not self.journal.last(f"{DESTROY_ENTRY_PREFIX}{layer.name}")
+        if machines and is_first_apply and self._is_state_unchanged(layer):
             undeleted = sorted(deletion.address for deletion in allowed - set(deletes))
-            if missing_machines := [
-                address for address in undeleted if gate.matches_any_glob(address, (machines.resources,))
-            ]:
+            missing = [name for name in undeleted if gate.matches_any_glob(name, (machines.resources,))]
+            if missing:
                 raise UserError(
-                    (
-                        f"the refresh of {layer.name} does not find {', '.join(missing_machines)}, which "
-                        "would therefore not be destroyed"
-                    ),
+                    f"the refresh of {layer.name} does not find {', '.join(missing)}, "
+                    "which would therefore not be destroyed",
                     "fix the connection to the hypervisor; if the machine is gone, set the layer's `refresh = false`",
                 )
         return deletes
 
-    def _report(self, layer: Layer, stream: Stream, forgotten: Sequence[str]) -> None:
+    def _emit_events(self, layer: Layer, stream: Stream, forgotten: Sequence[str]) -> None:
         for event in streams.parse_phase_events(stream, self.build, layer.name):
             # A failure that the inventory expects does not fail the run.
-            as_success = replace(
-                event,
-                outcome=Outcome.READY,
-                detail="the resource's destroy command failed; the resource is removed from the state",
-            )
-            self.listener.finished(as_success if event.unit in forgotten else event)
+            if event.unit in forgotten:
+                detail = "the resource's destroy command failed; the resource is removed from the state"
+                self.listener.finished(replace(event, outcome=Outcome.READY, detail=detail))
+            else:
+                self.listener.finished(event)
 
     def _may_forget(self, layer: Layer) -> bool:
         """Return whether a failed cleanup command can be ignored.
@@ -146,13 +143,10 @@ class LayerDestroyer:
         If the Kubernetes API was down, the cleanup may have left volumes behind. Ignoring the failure then requires
         `rebuild.residue.volumes`, the user's command that finds leftover volumes on the hypervisor.
         """
-        apply_entries = (
-            entry for entry in self.journal.entries if entry["what"] == f"{DESTROY_ENTRY_PREFIX}{layer.name}"
-        )
-        return (
-            any(entry.get("answers", True) for entry in apply_entries)
-            or "volumes" in self.site.rebuild.residue
-        )
+        entry_type = f"{DESTROY_ENTRY_PREFIX}{layer.name}"
+        applies = [entry for entry in self.journal.entries if entry["what"] == entry_type]
+        was_api_reachable = any(entry.get("answers", True) for entry in applies)
+        return was_api_reachable or "volumes" in self.site.rebuild.residue
 
     def _forget(self, layer: Layer, failed_addresses: Sequence[str], stream: Stream, log: Path) -> None:
         """Remove command-only resources whose command failed from the state. Raises UserError if there are none."""

@@ -116,14 +116,14 @@ def _guess_settings(root: Path) -> Rebuild:
     script = next((name for name in _BOOTSTRAP_SCRIPTS if (root / name).is_file()), "")
     text = (root / script).read_text(errors="replace") if script else ""
     apply_match = re.search(r"\b(tofu|terraform) +(?:-chdir\S+ +)?apply\b", text)
+    installed_binary = "tofu" if shutil.which("tofu") else "terraform"
+    wrappers = (words for name, words in shell.ENVIRONMENT_WRAPPERS.items() if (root / name).is_file())
     return Rebuild(
         root=root,
         procedure=(f"./{script}",) if script else (),
         layers=(),
-        binary=apply_match[1] if apply_match else "tofu" if shutil.which("tofu") else "terraform",
-        environment=next(
-            (words for name, words in shell.ENVIRONMENT_WRAPPERS.items() if (root / name).is_file()), ()
-        ),
+        binary=apply_match[1] if apply_match else installed_binary,
+        environment=next(wrappers, ()),
         check=_PRE_COMMIT_COMMAND if " ".join(_PRE_COMMIT_COMMAND) in text else (),
     )
 
@@ -198,8 +198,6 @@ def _format_keys(**values: str | int | Sequence[str]) -> Iterator[str]:
     for key, value in values.items():
         # JSON's strings, numbers and arrays are TOML's too.
         line = f"{key} = {json.dumps(value, ensure_ascii=False)}"
-        yield (
-            line
-            if len(line) <= _MAX_LINE_LENGTH
-            else f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
-        )
+        if len(line) > _MAX_LINE_LENGTH:
+            line = f"{key} = {json.dumps(value, ensure_ascii=False, indent=4)}"
+        yield line

@@ -111,11 +111,9 @@ def evaluate_plan(
         declared_category = _get_declared_category(address, protected, machines)
         if "delete" in action_names:
             action = "is replaced" if "create" in action_names else "is deleted"
-            losses.append(
-                _evaluate_deletion(
-                    resource, action, declared_category, _INDEX.sub("", address) in provisioned
-                )
-            )
+            runs_commands = _INDEX.sub("", address) in provisioned
+            loss = _evaluate_deletion(resource, action, declared_category, runs_commands=runs_commands)
+            losses.append(loss)
         elif "update" in action_names:
             losses += _evaluate_update(resource, declared_category)
     return PlanEvaluation(changes, tuple(sorted(set(losses))), tuple(dict.fromkeys(doubts)))
@@ -153,17 +151,12 @@ def _get_declared_category(address: str, protected: Sequence[str], machines: Seq
 
 
 def _evaluate_deletion(
-    resource: JsonObject,
-    action: str,
-    declared_category: str,
-    runs_commands: bool,  # noqa: FBT001
+    resource: JsonObject, action: str, declared_category: str, *, runs_commands: bool
 ) -> Loss:
-    effect = deletions.classify_deletion(
-        str(resource["type"]), mapping_or_empty(resource, "change", "before")
-    )
-    category = (
-        declared_category if declared_category == valuables.MACHINE else effect.what or declared_category
-    )
+    before = mapping_or_empty(resource, "change", "before")
+    effect = deletions.classify_deletion(str(resource["type"]), before)
+    is_machine = declared_category == valuables.MACHINE
+    category = effect.what if effect.what and not is_machine else declared_category
     if runs_commands and not category:
         effect = deletions.DeletionEffect(why="the effect of its provisioners is unknown", judged=False)
     remark = effect.why if effect.what == category else ""
@@ -173,16 +166,16 @@ def _evaluate_deletion(
 
 def _evaluate_update(resource: JsonObject, declared_category: str) -> Iterator[Loss]:
     change = mapping_or_empty(resource, "change")
-    category = (
-        declared_category
-        if declared_category == valuables.MACHINE
-        else valuables.classify_resource(str(resource["type"]), mapping_or_empty(change, "before"))
-    )
+    category = declared_category
+    if category != valuables.MACHINE:
+        before = mapping_or_empty(change, "before")
+        category = valuables.classify_resource(str(resource["type"]), before) or declared_category
     if deletions.is_scale_down_deleting_pvcs(change):
         reason = "its retention policy deletes the PVCs of removed replicas"
         yield Loss(resource["address"], valuables.DISK, "shrinks", reason)
-    for harm in updates.find_harms(change) if category or declared_category else ():
-        yield Loss(resource["address"], category or declared_category, harm.action, harm.why, harm.judged)
+    if category:
+        for harm in updates.find_harms(change):
+            yield Loss(resource["address"], category, harm.action, harm.why, harm.judged)
 
 
 def _explain_action(resource: JsonObject) -> str:

@@ -53,22 +53,17 @@ class AddressMap:
             return HostLocation("doubt", "has an address that cannot be read")
         service = resolve_service(self.snapshot, host, namespace)
         if service and (external_name := text_at(self.snapshot.get(service), "spec.externalName")):
-            host, service = (
-                external_name.lower().rstrip("."),
-                resolve_service(self.snapshot, external_name, ""),
-            )
+            host = external_name.lower().rstrip(".")
+            service = resolve_service(self.snapshot, external_name, "")
         if service and (service in self.snapshot.objects or "svc" in host.split(".")[2:]):
             return HostLocation("inside", f"is at {host}, which is the {service}")
         addresses = [] if host in self._owners else _resolve_host(host)
         for address in (host, *addresses):
             if owner := self._owners.get(address):
                 return HostLocation("inside", f"is at {host}, which leads to {owner}")
-        doubt = next(self._list_doubts(host, addresses), "")
-        return (
-            HostLocation("doubt", f"is at {host}, {doubt}")
-            if doubt
-            else HostLocation("outside", f"is at {host}")
-        )
+        if doubt := next(self._list_doubts(host, addresses), ""):
+            return HostLocation("doubt", f"is at {host}, {doubt}")
+        return HostLocation("outside", f"is at {host}")
 
     @property
     def is_local(self) -> bool:
@@ -84,22 +79,18 @@ class AddressMap:
                 return f"the {service}"
         if host in self._owners:
             return self._owners[host]
-        if self.is_local and (addresses := self._resolve(host)):
-            return next(
-                (self._owners[address] for address in sorted(addresses) if address in self._owners), ""
-            )
-        wildcards = (pattern for pattern in self._owners if pattern.startswith("*."))
-        return next(
-            (
-                self._owners[pattern]
-                for pattern in wildcards
-                if routes.matches_gateway_hostname(pattern, host)
-            ),
-            "",
-        )
+        if self.is_local and (addresses := self._resolve_cached(host)):
+            owned_addresses = self._owners.keys() & addresses
+            return self._owners[min(owned_addresses)] if owned_addresses else ""
+        return next(self._find_wildcard_owners(host), "")
+
+    def _find_wildcard_owners(self, host: str) -> Iterator[str]:
+        for pattern, owner in self._owners.items():
+            if pattern.startswith("*.") and routes.matches_gateway_hostname(pattern, host):
+                yield owner
 
     @cached_property
-    def _resolve(self) -> Callable[[str], list[str]]:
+    def _resolve_cached(self) -> Callable[[str], list[str]]:
         return cache(_resolve_host)
 
     def this_machine(self) -> HostLocation:
@@ -129,9 +120,8 @@ class AddressMap:
             yield "which this machine cannot resolve"
         if any(address.is_loopback or address.is_unspecified for address in ips):
             yield "which may be a tunnel into the cluster"
-        for pattern, owner in self._owners.items():
-            if pattern.startswith("*.") and routes.matches_gateway_hostname(pattern, host):
-                yield f"which {owner} matches"
+        for owner in self._find_wildcard_owners(host):
+            yield f"which {owner} matches"
         networks = filter(None, (inventory.cluster.pod_network, inventory.cluster.service_network))
         if any(address in ip_network(network) for network in networks for address in ips):
             yield "which is in the cluster's pod or Service network"

@@ -105,7 +105,7 @@ class Journal:
         path = self.folder / "journal.jsonl"
         is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")
         with watch.open_private(path) as file:
-            os.write(file, b"\n" * is_truncated + json.dumps(entry).encode() + b"\n")
+            os.write(file, (b"\n" if is_truncated else b"") + json.dumps(entry).encode() + b"\n")
             os.fsync(file)
         self.entries.append(entry)
 
@@ -115,8 +115,10 @@ class Journal:
 
     def done(self, phase: str) -> bool:
         """Whether a phase has completed successfully, and has not been marked for repetition since."""
-        entry_types = [entry["what"] for entry in self.entries if entry.get("phase") == phase]
-        return [what for what in entry_types if what in {"done", UNDONE_ENTRY}][-1:] == ["done"]
+        for entry in reversed(self.entries):
+            if entry.get("phase") == phase and entry["what"] in {"done", UNDONE_ENTRY}:
+                return entry["what"] == "done"
+        return False
 
     def begun(self, phase: str) -> bool:
         """Whether a phase was begun."""

@@ -76,7 +76,7 @@ def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetim
         CannotObserve: the cluster cannot be queried.
 
     """
-    api = _api(inventory)
+    api = connect_api(inventory)
     yield from _check_backup_ages(api, inventory, rebuild)
     if inventory.acme is None or inventory.acme.environment == "staging":
         return
@@ -86,21 +86,17 @@ def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetim
     now = datetime.now(UTC)
     recent_rebuild_count = sum(now - _WEEK < rebuilt_at < created_at for rebuilt_at in rebuilt)
     for certificate in cert_manager.list_certificates(api):
-        is_recently_issued = (
-            certificate.not_after is not None and certificate.not_after - _CERTIFICATE_LIFETIME > now - _WEEK
-        )
-        issue_count = recent_rebuild_count + (
-            certificate.revision if created_at > now - _WEEK else int(is_recently_issued)
-        )
-        if (
-            certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}"
-            and issue_count >= _DUPLICATE_CERTIFICATE_LIMIT
-        ):
+        if created_at > now - _WEEK:
+            issue_count = recent_rebuild_count + certificate.revision
+        elif certificate.not_after and certificate.not_after - _CERTIFICATE_LIFETIME > now - _WEEK:
+            issue_count = recent_rebuild_count + 1
+        else:
+            issue_count = recent_rebuild_count
+        uses_acme = certificate.issuer == f"ClusterIssuer/{inventory.acme.issuer}"
+        if uses_acme and issue_count >= _DUPLICATE_CERTIFICATE_LIMIT:
             yield UserError(
-                (
-                    f"{certificate.namespace}/{certificate.name} was issued {issue_count} times in a week: the "
-                    "ACME server will refuse it"
-                ),
+                f"{certificate.namespace}/{certificate.name} was issued {issue_count} times in a week: "
+                "the ACME server will refuse it",
                 'wait, or set acme.environment = "staging" and use the staging issuer in your repository',
             )
             return
@@ -132,7 +128,7 @@ def list_data_at_risk(inventory: Inventory) -> dict[str, list[str]]:
     """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises UserError."""
     stores = [store for store in _DATASTORES if store == "etcd" or store in inventory.services]
     try:
-        api = _api(inventory)
+        api = connect_api(inventory)
         return {
             "volumes": [
                 f"{pvc.namespace}/{pvc.name}" for pvc in storage.list_pvcs(api, selector=NON_TEST_SELECTOR)
@@ -151,7 +147,7 @@ def describe_volume_backups(inventory: Inventory) -> list[str]:
     """Describe the backups of each PVC and database, as in `clusterspec backups`."""
     try:
         # Only a backup's log shows whether it skipped files.
-        snapshot = health.capture_snapshot(_api(inventory), secrets="none")
+        snapshot = health.capture_snapshot(connect_api(inventory), secrets="none")
     except CannotObserve:
         return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
     return describe_backups_in(snapshot, inventory)
@@ -226,7 +222,7 @@ def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
 def describe_cluster_state(inventory: Inventory) -> str:
     """Describe the cluster's current state. The bootstrap command may fail after creating the cluster."""
     try:
-        ready = sum(node.ready for node in kubernetes.nodes(_api(inventory)))
+        ready = sum(node.ready for node in kubernetes.nodes(connect_api(inventory)))
     except CannotObserve:
         return "the cluster's API does not answer"
     if not inventory.nodes:
@@ -253,12 +249,12 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
     count = max(len(wanted), at_least or 0)
     try:
         eventually(
-            lambda: {node.name: node.ready for node in kubernetes.nodes(_api(inventory))},
+            lambda: {node.name: node.ready for node in kubernetes.nodes(connect_api(inventory))},
             are_nodes_ready,
             expected=f"{count} of {count} nodes Ready",
             timeouts=inventory.patience.get("node_ready", _DEFAULT_TIMEOUTS),
         )
-        api = _api(inventory)
+        api = connect_api(inventory)
         _require_own_nodes(api, inventory)
         return kubernetes.identity(api)
     except (NeverHappened, CannotObserve) as error:
@@ -277,7 +273,7 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
     root, helm = (f"{gitops.namespace}/{gitops.kustomization}", gitops.helm) if gitops else ("", False)
     try:
         status = eventually(
-            lambda: settling.observe(_api(inventory), root, helm=helm),
+            lambda: settling.observe(connect_api(inventory), root, helm=helm),
             lambda status: not status.pending,
             expected="all Flux resources are Ready" if gitops else "every workload is available",
             timeouts=Timeouts(within=seconds, every=_DEFAULT_TIMEOUTS.every),
@@ -293,11 +289,7 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
 
 def answers(inventory: Inventory) -> bool:
     """Return whether the Kubernetes API server responds."""
-    try:
-        kubernetes.identity(_api(inventory))
-    except CannotObserve:
-        return False
-    return True
+    return query_cluster_identity(inventory) is not None
 
 
 def _require_own_nodes(api: Api, inventory: Inventory) -> None:
@@ -316,8 +308,11 @@ def _require_own_nodes(api: Api, inventory: Inventory) -> None:
         )
 
 
-def _api(inventory: Inventory) -> Api:
-    """Connect with the current kubeconfig, which a rebuild replaces, preferring a context with the previous server."""
+def connect_api(inventory: Inventory) -> Api:
+    """Connect with the current kubeconfig, which a rebuild replaces. Raises CannotObserve.
+
+    A context with the previous server's URL is preferred.
+    """
     try:
         context = credentials.load_kube_context(
             inventory, server=journal.read_last_server_url(inventory.cluster.name)
@@ -327,14 +322,9 @@ def _api(inventory: Inventory) -> Api:
     return Api(context.path, vantages.open_all(inventory)["workstation"])
 
 
-def connect_api(inventory: Inventory) -> Api:
-    """Connect to the API with the current kubeconfig. Raises CannotObserve."""
-    return _api(inventory)
-
-
 def query_cluster_identity(inventory: Inventory) -> str | None:
     """Return the identity of the reachable cluster; None if there is none."""
     try:
-        return kubernetes.identity(_api(inventory))
+        return kubernetes.identity(connect_api(inventory))
     except CannotObserve:
         return None

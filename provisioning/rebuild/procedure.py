@@ -58,11 +58,9 @@ class BootstrapAttempt:
     @property
     def end(self) -> str:
         """A description of how the procedure ended."""
-        return (
-            "the procedure was interrupted"
-            if self.code is None
-            else f"the procedure exited with status {self.code}"
-        )
+        if self.code is None:
+            return "the procedure was interrupted"
+        return f"the procedure exited with status {self.code}"
 
     def problem(self) -> UserError:
         """Return the UserError that explains the failure."""
@@ -74,15 +72,13 @@ class BootstrapAttempt:
             reason = f" and did not build {', '.join(self.unbuilt)}"
         else:
             reason = " after it had applied every layer" if self.built else " during an apply"
-        timeout_note = f"; status {_TIMEOUT_EXIT_STATUS} means that a `timeout` command expired" * (
-            self.code == _TIMEOUT_EXIT_STATUS
-        )
-        advice = (
-            "and fix the procedure before the next rebuild"
-            if self.built
-            else "fix the error, and import resources that are missing from the state"
-        )
-        return UserError(f"{self.end}{reason}{timeout_note}", f"read {self.log}, {advice}")
+        if self.code == _TIMEOUT_EXIT_STATUS:
+            reason += f"; status {_TIMEOUT_EXIT_STATUS} means that a `timeout` command expired"
+        if self.built:
+            advice = "and fix the procedure before the next rebuild"
+        else:
+            advice = "fix the error, and import resources that are missing from the state"
+        return UserError(f"{self.end}{reason}", f"read {self.log}, {advice}")
 
 
 def run(site: RebuildContext, journal: Journal, limits: TimeLimits) -> tuple[BootstrapAttempt, CommandExit]:
@@ -98,7 +94,7 @@ def run(site: RebuildContext, journal: Journal, limits: TimeLimits) -> tuple[Boo
     flag = f"'-json-into={collector.into}'" if site.tool.streams else "-json"
     with site.guard(journal).protect(site.rebuild.procedure, builds=True) as environment:
         command_exit = watch.run(
-            (*_STATUS_WRAPPER, str(_get_status_path(log)), *site.rebuild.procedure),
+            (*_STATUS_WRAPPER, str(log.with_suffix(".status")), *site.rebuild.procedure),
             site.rebuild.root,
             {**environment, "TF_CLI_ARGS_apply": flag},
             log,
@@ -125,17 +121,13 @@ def find_last_attempt(site: RebuildContext, journal: Journal) -> BootstrapAttemp
         return None
     exit_entry = journal.last("ended") or {"log": ""}
     reported = exit_entry.get("log", log.name) == log.name
-    status_text = _get_status_path(log).read_text().strip() if _get_status_path(log).exists() else ""
-    code = exit_entry["code"] if reported else int(status_text) if status_text.isdecimal() else None
+    saved_code = commands.read_exit_status(log)
+    code = exit_entry["code"] if reported else saved_code
     started_ns = int(log.stem.partition("-")[2])
     stream_files = [
         file for file in journal.folder.glob("stream*.jsonl") if file.stat().st_mtime_ns >= started_ns
     ]
     return _build_attempt(site, log, stream_files, code, reported=reported)
-
-
-def _get_status_path(log: Path) -> Path:
-    return log.with_suffix(".status")
 
 
 def _build_attempt(

@@ -68,16 +68,11 @@ def find_regressions(planned: Mapping[str, Any], present: Mapping[str, Any]) -> 
     yield from (f"{name} has lost its backup" for name in sorted(lost))
     for name, state in present.get("backup_states", {}).items():
         planned_state = _get_planned_state(planned, name)
-        if (
-            planned_state
-            and name not in lost
-            and _BACKUP_STATE_RANKS.get(state, 0) < _BACKUP_STATE_RANKS.get(planned_state, 0)
-        ):
+        is_worse = _BACKUP_STATE_RANKS.get(state, 0) < _BACKUP_STATE_RANKS.get(planned_state, 0)
+        if planned_state and is_worse and name not in lost:
             yield f'the backup of {name} went from "{planned_state}" to "{state}"'
-    for key, label in {
-        "inline_volumes": "a volume is new",
-        "restore_needs": "a restore has a new prerequisite",
-    }.items():
+    labels = {"inline_volumes": "a volume is new", "restore_needs": "a restore has a new prerequisite"}
+    for key, label in labels.items():
         if key in planned:
             yield from (f"{label} ({line})" for line in present.get(key, ()) if line not in planned[key])
 

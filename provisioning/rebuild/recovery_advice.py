@@ -1,7 +1,8 @@
-"""Explains a failed rebuild: the state of the cluster and the command to continue with.
+"""Adds the state of the cluster, and the command to continue with, to the error of a failed rebuild.
 
-The advice depends on how far the journal shows the rebuild to have come; `rebuild.run` describes the phases. Once
-`journal.applied` is true, resources may have been destroyed, and the rebuild can only be resumed.
+Both are derived from the phases that the journal records: the destroy, "residue" (the check for leftovers),
+"procedure" (the user's bootstrap command) and "converge" (the wait for the new nodes). Once `journal.applied` is
+true, resources may have been destroyed, and the rebuild can only be resumed.
 """
 
 from __future__ import annotations
@@ -28,60 +29,55 @@ class Outdated(UserError):
 def format_rebuild_command(site: RebuildContext, file: Path | None, plan: str | None, *options: str) -> str:
     """Return a `clusterspec rebuild` command line for the inventory `file` and the plan hash `plan`, if known."""
     target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
-    return shlex.join(
-        ("clusterspec", "rebuild", *target_options, *([f"{PLAN_OPTION}={plan}"] if plan else []), *options)
-    )
+    plan_options = [f"{PLAN_OPTION}={plan}"] if plan else []
+    return shlex.join(("clusterspec", "rebuild", *target_options, *plan_options, *options))
 
 
 def add_recovery_advice(
     problem: UserError | CannotObserve, site: RebuildContext, journal: Journal, file: Path | None
 ) -> UserError:
     """Add the cluster's state and the command to continue with to a problem."""
-    message, advice = (
-        (problem.says, problem.change) if isinstance(problem, UserError) else (str(problem), "fix this error")
-    )
+    if isinstance(problem, UserError):
+        message, advice = problem.says, problem.change
+    else:
+        message, advice = str(problem), "fix this error"
     try:
-        state, next_step = _describe_state(site, journal), _suggest_next_step(problem, site, journal, file)
+        state = f"{_describe_progress(site, journal)}; {live.describe_cluster_state(site.inventory)}"
+        next_step = _suggest_next_step(problem, site, journal, file)
     except UserError as unreadable:
         state = f"not known, since {unreadable.says}"
-        next_step = (
-            "continue with:\n    "
-            f"{format_rebuild_command(site, file, _get_confirmed_plan(journal), *['--resume'] * journal.applied)}"
+        command = format_rebuild_command(
+            site, file, _get_confirmed_plan(journal), *_list_resume_options(journal)
         )
+        next_step = f"continue with:\n    {command}"
     return UserError(f"{message}\n  state: {state}", "; then ".join(filter(None, (advice, next_step))))
 
 
-def _get_confirmed_plan(journal: Journal) -> str | None:
-    """The plan that was agreed to; None if a newer one has replaced it."""
-    plan = (journal.last("consent") or {}).get("plan")
-    return plan if plan and plan == agreement.load_agreement(journal).digest else None
-
-
-def _describe_state(site: RebuildContext, journal: Journal) -> str:
+def _describe_progress(site: RebuildContext, journal: Journal) -> str:
     if site.by_commands:
-        return f"{_describe_two_command_progress(journal)}; {live.describe_cluster_state(site.inventory)}"
-    resource_counts = ", ".join(
-        f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers)
-    )
+        return _describe_two_command_stage(journal)
+    counts = ", ".join(f"{layer.name} has {layer.state().size}" for layer in reversed(site.ephemeral_layers))
+    return f"{_describe_terraform_stage(site, journal)}; resources: {counts}"
+
+
+def _describe_terraform_stage(site: RebuildContext, journal: Journal) -> str:
     if not journal.applied:
-        stage = "nothing was destroyed"
-    elif journal.begun("procedure"):
-        stage = "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
-    else:
-        is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
-        stage = f"the cluster is {'destroyed' if is_destroyed else 'partly destroyed'}"
-    return f"{stage}; resources: {resource_counts}; {live.describe_cluster_state(site.inventory)}"
+        return "nothing was destroyed"
+    if journal.begun("procedure"):
+        return "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
+    is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
+    return "the cluster is destroyed" if is_destroyed else "the cluster is partly destroyed"
 
 
-def _describe_two_command_progress(journal: Journal) -> str:
+def _describe_two_command_stage(journal: Journal) -> str:
     """Describe a rebuild that runs the user's destroy and bootstrap commands instead of Terraform layers."""
     if not journal.applied:
         return "nothing was destroyed"
     if journal.done("converge"):
         return "the new cluster is running"
-    return (
-        "the old cluster is destroyed" if journal.done("residue") else "the cluster may be partly destroyed"
-    )
+    if journal.done("residue"):
+        return "the old cluster is destroyed"
+    return "the cluster may be partly destroyed"
 
 
 def _suggest_next_step(problem: Exception, site: RebuildContext, journal: Journal, file: Path | None) -> str:
@@ -89,23 +85,29 @@ def _suggest_next_step(problem: Exception, site: RebuildContext, journal: Journa
     if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
         run_command = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
         return f"update cluster.identity, and test the cluster:\n    {run_command}"
-    resume = ["--resume"] * journal.applied
+    options = _list_resume_options(journal)
     if plan is None or isinstance(problem, Outdated | Refused):
-        return (
-            "read a new plan (this command destroys nothing):\n    "
-            f"{format_rebuild_command(site, file, None, *resume)}"
-        )
+        command = format_rebuild_command(site, file, None, *options)
+        return f"read a new plan (this command destroys nothing):\n    {command}"
     attempt = None if journal.done("procedure") else procedure.find_last_attempt(site, journal)
     if attempt and attempt.built:
         action = "continue without running the procedure again"
     elif attempt and not journal.working:
-        action, resume = (
-            "run the procedure again on the partly built cluster",
-            [*resume, "--procedure=repeat"],
-        )
+        action = "run the procedure again on the partly built cluster"
+        options.append("--procedure=repeat")
     else:
         action = "continue"
-    return f"{action}:\n    {format_rebuild_command(site, file, plan, *resume)}"
+    return f"{action}:\n    {format_rebuild_command(site, file, plan, *options)}"
+
+
+def _get_confirmed_plan(journal: Journal) -> str | None:
+    """Return the hash of the plan that the user confirmed; None if a newer plan has replaced it."""
+    plan = (journal.last("consent") or {}).get("plan")
+    return plan if plan and plan == agreement.load_agreement(journal).digest else None
+
+
+def _list_resume_options(journal: Journal) -> list[str]:
+    return ["--resume"] if journal.applied else []
 
 
 def record_command_end(

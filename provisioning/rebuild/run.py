@@ -86,7 +86,7 @@ class RebuildRun:
                 f"destroy {layer.name}",
                 layer.name,
                 partial(self._destroy, layer),
-                self._make_empty_state_check(layer),
+                partial(_is_destroyed, layer),
             )
             for layer in self.site.ephemeral_layers
         ]
@@ -135,18 +135,19 @@ class RebuildRun:
         if unfinished_phases := [phase.name for phase in after if not self.journal.done(phase.name)]:
             raise UserError(f"the destroy is not complete: {unfinished_phases[0]}", "")
         if self.asked == "repeat":
-            for phase in (candidate for candidate in self.construction if self.journal.done(candidate.name)):
-                self.journal.write(UNDONE_ENTRY, phase=phase.name)
-        if failures := [*self._collect_failures(phases)]:
-            messages, advice = (dict.fromkeys(failure.args[part] for failure in failures) for part in (0, 1))
-            raise UserError("\n".join(messages), "; ".join(advice)) if failures[1:] else failures[0]
-        if self.journal.last(COMPLETE_ENTRY) is None and all(
-            self.journal.done(candidate.name) for candidate in self.construction
-        ):
+            for phase in self.construction:
+                if self.journal.done(phase.name):
+                    self.journal.write(UNDONE_ENTRY, phase=phase.name)
+        if failures := [*self._run_and_yield_failures(phases)]:
+            raise _merge_failures(failures)
+        is_complete = all(self.journal.done(phase.name) for phase in self.construction)
+        if is_complete and self.journal.last(COMPLETE_ENTRY) is None:
             self.journal.write(COMPLETE_ENTRY)
 
-    def _collect_failures(self, phases: Sequence[Phase]) -> Iterator[UserError]:
-        for phase in (candidate for candidate in phases if not self.journal.done(candidate.name)):
+    def _run_and_yield_failures(self, phases: Sequence[Phase]) -> Iterator[UserError]:
+        for phase in phases:
+            if self.journal.done(phase.name):
+                continue
             try:
                 self._run_phase(phase)
             except UserError as problem:
@@ -192,10 +193,6 @@ class RebuildRun:
         self.journal.write("sentinels", planted=planted)
         return f"{len(planted)} planted"
 
-    @staticmethod
-    def _make_empty_state_check(layer: Layer) -> Callable[[], bool]:
-        return lambda: layer.state().empty
-
     def _destroy(self, layer: Layer) -> str:
         destroyer = LayerDestroyer(
             self.site, self.journal, self.agreement, self._limits(), self.listener, self.build
@@ -235,11 +232,8 @@ class RebuildRun:
 
     def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
-        last_attempt, requested_action, self.asked = (
-            procedure.find_last_attempt(self.site, self.journal),
-            self.asked,
-            None,
-        )
+        last_attempt = procedure.find_last_attempt(self.site, self.journal)
+        requested_action, self.asked = self.asked, None
         if requested_action == "skip":
             self._follow_upstream()
             return "it is skipped"
@@ -252,14 +246,14 @@ class RebuildRun:
                 procedure.record_attempt(self.journal, last_attempt)
                 raise last_attempt.problem()
         attempt, command_exit = procedure.run(self.site, self.journal, self._limits())
-        self._report(attempt.streams)
+        self._emit_resource_events(attempt.streams)
         record_command_end(self.journal, command_exit, "the procedure", attempt.streams)
         self._follow_upstream()
         if attempt.code or attempt.errors or attempt.unbuilt:
             raise attempt.problem()
         return f"the procedure exited with status 0 after {command_exit.seconds:.0f} s"
 
-    def _report(self, apply_streams: Sequence[Stream]) -> None:
+    def _emit_resource_events(self, apply_streams: Sequence[Stream]) -> None:
         """Emit an event for each resource in the `apply` logs, under the layer whose state matches that log best."""
         addresses_by_layer = {layer.name: layer.state().addresses for layer in self.site.layers}
         for stream in apply_streams:
@@ -322,19 +316,17 @@ class RebuildRun:
 
     def _verify_sentinels(self) -> str:
         entry = self.journal.last("sentinels") or {"planted": {}}
-        if lost := sentinels.find_lost_sentinels(
-            self.site.rebuild, entry["planted"], self.site.guard(self.journal).protect
-        ):
+        guard = self.site.guard(self.journal)
+        if lost := sentinels.find_lost_sentinels(self.site.rebuild, entry["planted"], guard.protect):
             raise UserError(
                 f"the test data of these sentinels did not survive: {', '.join(lost)}",
                 "restore the data, and fix its backup",
             )
-        slow_phases = [
-            f"{name} took {seconds:.0f} s, usually {median_seconds:.0f} s"
-            for name, seconds in self.journal.seconds.items()
-            if (median_seconds := _compute_median_duration(self.site.name, name))
-            and seconds > _SLOWDOWN_FACTOR * median_seconds
-        ]
+        slow_phases: list[str] = []
+        for name, seconds in self.journal.seconds.items():
+            median_seconds = _compute_median_duration(self.site.name, name)
+            if median_seconds and seconds > _SLOWDOWN_FACTOR * median_seconds:
+                slow_phases.append(f"{name} took {seconds:.0f} s, usually {median_seconds:.0f} s")
         return "; ".join([f"{len(entry['planted'])} sentinels survived", *slow_phases])
 
 
@@ -346,6 +338,18 @@ def list_leftovers(site: RebuildContext, journal: Journal | None = None) -> tupl
         *(f"{layer.name} has resources" for layer in site.ephemeral_layers if not layer.state().empty),
         *sentinels.list_leftovers(site.rebuild, site.guard(journal or find_unfinished(site.name)).protect),
     )
+
+
+def _merge_failures(failures: Sequence[UserError]) -> UserError:
+    if len(failures) == 1:
+        return failures[0]
+    messages = dict.fromkeys(failure.args[0] for failure in failures)
+    advice = dict.fromkeys(failure.args[1] for failure in failures)
+    return UserError("\n".join(messages), "; ".join(advice))
+
+
+def _is_destroyed(layer: Layer) -> bool:
+    return layer.state().empty
 
 
 def _list_reachable_nodes(site: RebuildContext) -> list[str]:

@@ -71,9 +71,8 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     """
     for key, command in {"procedure": rebuild.procedure, "destroy": rebuild.destroy}.items():
         if command and (reason := _find_start_problem(command[0], rebuild.root, environment)):
-            reason = (
-                reason.replace(command[0], rebuild.format_command(command[:1])) if rebuild.destroy else reason
-            )
+            if rebuild.destroy:
+                reason = reason.replace(command[0], rebuild.format_command(command[:1]))
             raise UserError(
                 f"the {key} cannot start: {reason}", f"correct rebuild.{key} or rebuild.environment"
             )
@@ -83,19 +82,14 @@ def check(rebuild: Rebuild, environment: Mapping[str, str], log: Path) -> None:
     command_exit = watch.run(
         rebuild.check, rebuild.root, environment, log, TimeLimits(rebuild.deadline, rebuild.silence)
     )
-    if command_exit.code or command_exit.stopped:
-        outcome = (
-            f"was interrupted: {command_exit.stopped}"
-            if command_exit.stopped
-            else f"exited with status {command_exit.code}"
-        )
-        raise UserError(
-            f"the check `{rebuild.format_command(rebuild.check)}` {outcome}",
-            (
-                f"read {log}; "
-                f"{_warn_unloaded_environment(rebuild, environment) or 'the procedure would fail in the same way'}"
-            ),
-        )
+    if command_exit.stopped:
+        outcome = f"was interrupted: {command_exit.stopped}"
+    elif command_exit.code:
+        outcome = f"exited with status {command_exit.code}"
+    else:
+        return
+    advice = _warn_unloaded_environment(rebuild, environment) or "the procedure would fail in the same way"
+    raise UserError(f"the check `{rebuild.format_command(rebuild.check)}` {outcome}", f"read {log}; {advice}")
 
 
 def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -> str:
@@ -108,17 +102,19 @@ def _find_start_problem(name: str, root: Path, environment: Mapping[str, str]) -
         return f"{name} is not an executable file"
     with open(program, "rb") as file:  # noqa: PTH123 - the path is a str
         first_line = file.readline(256)
-    words = os.fsdecode(first_line[2:]).partition("\n")[0].split(" ") if first_line.startswith(b"#!") else []
-    words = [word for word in words if word and not word.startswith("-") and "=" not in word]
-    interpreters = words[: 2 if words and words[0].endswith("/env") else 1]
-    return next(
-        (
-            f"{name} needs {interpreter!r}, which is missing"
-            for interpreter in interpreters
-            if not find(interpreter)
-        ),
-        "",
-    )
+    for interpreter in _parse_shebang(first_line):
+        if not find(interpreter):
+            return f"{name} needs {interpreter!r}, which is missing"
+    return ""
+
+
+def _parse_shebang(line: bytes) -> list[str]:
+    """Return the interpreter of a shebang line, and for `env` also the program that it starts."""
+    if not line.startswith(b"#!"):
+        return []
+    words = os.fsdecode(line[2:]).partition("\n")[0].split(" ")
+    programs = [word for word in words if word and not word.startswith("-") and "=" not in word]
+    return programs[:2] if programs and programs[0].endswith("/env") else programs[:1]
 
 
 def describe_procedure(rebuild: Rebuild, environment: Mapping[str, str]) -> list[str]:
@@ -145,7 +141,7 @@ def _warn_unloaded_environment(rebuild: Rebuild, environment: Mapping[str, str])
     """Return the advice for a checkout with an environment of its own that the rebuild does not use."""
     if rebuild.environment or environment.get("DIRENV_DIR") == f"-{rebuild.root.resolve()}":
         return ""
-    file = next(
-        (name for name in (*ENVIRONMENT_WRAPPERS, "shell.nix") if (rebuild.root / name).is_file()), ""
-    )
-    return file and f"the checkout's {file} is NOT LOADED; set rebuild.environment"
+    for name in (*ENVIRONMENT_WRAPPERS, "shell.nix"):
+        if (rebuild.root / name).is_file():
+            return f"the checkout's {name} is NOT LOADED; set rebuild.environment"
+    return ""

@@ -140,24 +140,20 @@ def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, confirm: Con
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None:
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
-    # A user who skips the procedure has built the new cluster by hand.
-    if not interrupted.begun("procedure") and not (
-        consent.procedure == "skip" and interrupted.done("residue")
-    ):
+    is_built_by_hand = consent.procedure == "skip" and interrupted.done("residue")
+    if not (interrupted.begun("procedure") or is_built_by_hand):
         live.require_same_or_unreachable(rebuild_site.inventory)
     digest = consent.plan
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
         rebuild_site.require_idle()
         proposed = agreement.renew_plan(rebuild_site, interrupted)
         if not confirm(proposed):
+            command = recovery_advice.format_rebuild_command(
+                rebuild_site, consent.inventory, proposed.digest, "--resume"
+            )
             raise Refusal(
                 f"resources left to destroy in {rebuild_site.name}:\n{proposed}",
-                (
-                    "to agree, run:\n    "
-                    + recovery_advice.format_rebuild_command(
-                        rebuild_site, consent.inventory, proposed.digest, "--resume"
-                    )
-                ),
+                f"to agree, run:\n    {command}",
             )
         digest = proposed.digest
     if digest != agreement.load_agreement(interrupted).digest:

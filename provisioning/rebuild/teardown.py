@@ -69,11 +69,9 @@ def describe_failure(journal: Journal) -> str:
     # A script may exit with status 0 after an interrupt.
     if interrupt and interrupt["log"] == log.name:
         return f"the destroy command was interrupted: {interrupt['why']} ({log})"
-    if code == 0:
-        return ""
-    return (
-        f"the destroy command {'was interrupted' if code is None else f'exited with status {code}'} ({log})"
-    )
+    if code is None:
+        return f"the destroy command was interrupted ({log})"
+    return f"the destroy command exited with status {code} ({log})" if code else ""
 
 
 def wait_for_shutdown(site: RebuildContext) -> None:
@@ -99,4 +97,4 @@ def find_running_api(site: RebuildContext) -> list[str]:
     # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
     response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
     is_reachable = isinstance(response, http.Response) and response.status in _API_STATUSES
-    return ["the old cluster's API server still responds"] * is_reachable
+    return ["the old cluster's API server still responds"] if is_reachable else []

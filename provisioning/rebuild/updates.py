@@ -69,16 +69,13 @@ def _check_attributes(
 
 
 def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[DestructiveEffect]:
-    old, new = (
-        [entry for entry in _list_entries(side) if not _is_removable_medium(entry)]
-        for side in (before, after)
-    )
+    old = [entry for entry in _list_entries(before) if not _is_removable_medium(entry)]
+    new = [entry for entry in _list_entries(after) if not _is_removable_medium(entry)]
     if old and unknown is True:
         yield DestructiveEffect("may lose a disk", f"its {path} is known only after the apply", judged=False)
     elif _get_first_entry(new).get("ignore") is True:  # Telmate: Terraform leaves this slot alone
         return
-    elif len(old) == 1 and (slots := sorted(filter(_SLOT.fullmatch, old[0]))) and not _parse_sizes(old[0]):
-        # The entry is a group of buses or slots, not a disk, so compare each member.
+    elif slots := _list_slots(old):
         new_block, unknown_values = _get_first_entry(new), _get_first_entry(unknown)
         for slot in slots:
             yield from _check_disks(
@@ -88,6 +85,13 @@ def _check_disks(before: object, after: object, unknown: object, path: str) -> I
         yield DestructiveEffect("loses a disk", f"its {path} has fewer entries")
     else:
         yield from _compare_disks(old, new, path)
+
+
+def _list_slots(entries: list[JsonObject]) -> list[str]:
+    """Return the member names if the only entry is a group of buses or slots rather than a disk."""
+    if len(entries) != 1 or _parse_sizes(entries[0]):
+        return []
+    return sorted(filter(_SLOT.fullmatch, entries[0]))
 
 
 def _compare_disks(old: list[JsonObject], new: list[JsonObject], path: str) -> Iterator[DestructiveEffect]:

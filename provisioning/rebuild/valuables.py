@@ -59,11 +59,9 @@ def classify_resource(resource_type: str, attributes: Mapping[str, object]) -> s
     if category := _CATEGORY_BY_LAST_WORD.get(noun):
         is_database = category == MACHINE and not {"database", "db", "rds", "sql"}.isdisjoint(qualifiers)
         return DATABASE if is_database else category
-    return (
-        ""
-        if _CONFIGURATION_TYPE.search(name)
-        else _classify_by_attributes({key for key in attributes if attributes[key]})
-    )
+    if _CONFIGURATION_TYPE.search(name):
+        return ""
+    return _classify_by_attributes({key for key in attributes if attributes[key]})
 
 
 def without_version(resource_type: str) -> str:

@@ -107,14 +107,14 @@ def run(
         while (code := _wait(command)) is None:
             now, previous_activity = time.monotonic(), activity
             activity = (os.fstat(output).st_size, tick())
-            last_activity_at = now if activity != previous_activity else last_activity_at
+            if activity != previous_activity:
+                last_activity_at = now
             if stop_reason:
                 if now - stopped_at > limits.grace:
                     raise StillRunning(command, stop_reason, limits.grace)
                 continue
-            if stop_reason := _find_stop_reason(
-                interrupted, now - started_at, now - last_activity_at, limits
-            ):
+            stop_reason = _find_stop_reason(interrupted, now - started_at, now - last_activity_at, limits)
+            if stop_reason:
                 stopped_at = now
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(command.pid, signal.SIGINT)
