@@ -11,6 +11,7 @@ import hashlib
 import json
 import os
 import re
+from collections.abc import Callable
 from dataclasses import asdict, dataclass, replace
 from http import HTTPStatus
 from pathlib import Path
@@ -79,6 +80,16 @@ def _parse_config_map(config_map: JsonObject) -> CanaryRecord:
     return embedded.read(source, decode_record)
 
 
+def _try_read(read_copy: Callable[[], CanaryRecord | None]) -> CanaryRecord | Unreadable | None:
+    """Return the error of a damaged copy instead of raising it. Raises Newer."""
+    try:
+        return read_copy()
+    except Newer:
+        raise
+    except Unreadable as error:
+        return error
+
+
 def read_cluster_record(api: Api, scenario: str) -> CanaryRecord | None:
     """Return the record in the cluster, if there is one. Raises CannotObserve or Unreadable."""
     path = f"{_CONFIG_MAPS}/{_format_record_name(scenario)}"
@@ -113,15 +124,8 @@ class CanaryStore:
             return self._read_local_record()
         rights.record_permissions(*rights.list_request_permissions("POST", _CONFIG_MAPS, {}))
         rights.record_permissions(*rights.list_request_permissions("PATCH", f"{_CONFIG_MAPS}/record", {}))
-        copies: list[CanaryRecord | Unreadable | None] = []
-        for read_copy in (lambda: read_cluster_record(api, self.scenario), self._read_local_record):
-            try:
-                copies.append(read_copy())
-            except Newer:
-                raise
-            except Unreadable as error:
-                copies.append(error)
-        in_cluster, local = copies
+        in_cluster = _try_read(lambda: read_cluster_record(api, self.scenario))
+        local = _try_read(self._read_local_record)
         if isinstance(in_cluster, CanaryRecord):
             if isinstance(local, CanaryRecord) and local != in_cluster and not in_cluster.is_reset:
                 # A machine without the old record has created a second canary, which must not hide a loss.

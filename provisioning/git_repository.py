@@ -46,19 +46,17 @@ def prepare_remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: 
         api, inventory.gitops.namespace, inventory.gitops.source
     )
     push_credential = PUSH if pushes and PUSH in inventory.credentials else ""
+
+    def provide(name: str) -> Path:
+        return credential_files.provide_file(inventory, api, name, stack)
+
+    def provide_optional(name: str) -> Path | None:
+        return provide(name) if name in inventory.credentials else None
+
     if TOKEN in inventory.credentials or (KEY not in inventory.credentials and url.startswith("http")):
-        token, hosts = (
-            credential_files.provide_file(inventory, api, name, stack)
-            if name in inventory.credentials
-            else None
-            for name in (push_credential or TOKEN, KNOWN_HOSTS)
-        )
-        return Remote(url, token=token, known_hosts=hosts)
-    key, hosts = (
-        credential_files.provide_file(inventory, api, name, stack)
-        for name in (push_credential or KEY, KNOWN_HOSTS)
-    )
-    return Remote(url, key=key, known_hosts=hosts)
+        token = provide_optional(push_credential or TOKEN)
+        return Remote(url, token=token, known_hosts=provide_optional(KNOWN_HOSTS))
+    return Remote(url, key=provide(push_credential or KEY), known_hosts=provide(KNOWN_HOSTS))
 
 
 def push(vantage: Vantage, remote: Remote, branch: str, files: Mapping[str, str]) -> str:
@@ -97,11 +95,8 @@ def commit_file_change(
         file = Path(clone, path).resolve()
         if not file.is_relative_to(Path(clone).resolve()) or not file.is_file():
             raise CannotObserve(f"{path} on {branch}", vantage.name, "the branch has no such file")
-        file.write_bytes(
-            change(file.read_bytes().decode(errors=_PRESERVE_INVALID_BYTES)).encode(
-                errors=_PRESERVE_INVALID_BYTES
-            )
-        )
+        text = file.read_bytes().decode(errors=_PRESERVE_INVALID_BYTES)
+        file.write_bytes(change(text).encode(errors=_PRESERVE_INVALID_BYTES))
         _run_git(vantage, remote, "-C", clone, *_COMMIT_ARGUMENTS, "--all")
         _push(vantage, remote, clone, f"HEAD:refs/heads/{branch}")
 

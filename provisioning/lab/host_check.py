@@ -80,11 +80,9 @@ def _unshare() -> str:
         )
     except OSError as error:
         return str(error)
-    return (
-        (process.stderr.strip() or f"unshare exited with status {process.returncode}")
-        if process.returncode
-        else ""
-    )
+    if not process.returncode:
+        return ""
+    return process.stderr.strip() or f"unshare exited with status {process.returncode}"
 
 
 @dataclass(frozen=True)
@@ -204,8 +202,8 @@ def _check_privileges(system: HostSystem) -> Iterator[Obstacle]:
 def _check_kernel_modules(system: HostSystem) -> Iterator[Obstacle]:
     folder = f"lib/modules/{system.read('proc/sys/kernel/osrelease')}"
     index = system.read(f"{folder}/modules.dep")
-    files = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
-    available_modules = set(re.findall(r"(\w+)\.ko\b", files + system.read(f"{folder}/modules.builtin")))
+    loadable = "" if system.read("proc/sys/kernel/modules_disabled") == "1" else index
+    available_modules = set(re.findall(r"(\w+)\.ko\b", loadable + system.read(f"{folder}/modules.builtin")))
     missing = [] if system.has(BRIDGE_FILTER) or "br_netfilter" in available_modules else ["br_netfilter"]
     # Without an index, as in a container, nothing tells which modules the kernel would load by itself.
     if index:

@@ -233,9 +233,9 @@ class LabProvider:
             if not self.generation():
                 sweep.remove_lab(self.name)
             if not self.has_layers:
-                self._operations().converge_all()
+                self._prepare_operations().converge_all()
             elif self.variants or self.generation():
-                workspace.bootstrap(self._operations())
+                workspace.bootstrap(self._prepare_operations())
             else:
                 self._bootstrap_during_builds()
         return self.attach()
@@ -247,14 +247,12 @@ class LabProvider:
         """
         version, background_build = self.inventory.cluster.kubernetes_version, None
         try:
-            with artifacts.build_in_background(
-                progress.Console(), kubernetes=version, niceness=_NICENESS
-            ) as (
-                pending_artifacts,
-                background_build,
-            ):
+            builds = artifacts.build_in_background(progress.Console(), kubernetes=version, niceness=_NICENESS)
+            with builds as (pending_artifacts, background_build):
                 background_build.wait(workspace.ARTIFACTS)
-                workspace.bootstrap(self._operations(pending_artifacts, background_build.poll_pending))
+                workspace.bootstrap(
+                    self._prepare_operations(pending_artifacts, background_build.poll_pending)
+                )
         except Exception as error:
             if background_build and error is background_build.failure:
                 sweep.remove_lab(self.name)
@@ -276,7 +274,7 @@ class LabProvider:
     def open_rehearsal(self) -> Generator[rehearsal.Rehearsal]:
         """Lock the lab and yield a `Rehearsal` that runs the rebuild command against it."""
         self._check_layers()
-        with self._lock_lab(), workspace.open_shell(self._operations()) as shell:
+        with self._lock_lab(), workspace.open_shell(self._prepare_operations()) as shell:
             yield rehearsal.Rehearsal(shell, self.options.listener)
 
     def in_layers(self, argv: Sequence[str]) -> int:
@@ -287,7 +285,7 @@ class LabProvider:
             raise self.not_running_error()
         self.check()
         with self._lock_lab():
-            return workspace.run(self._operations(), argv)
+            return workspace.run(self._prepare_operations(), argv)
 
     def _check_layers(self) -> None:
         if not self.has_layers:
@@ -296,7 +294,7 @@ class LabProvider:
                 "recreate it with `clusterspec lab down` and `clusterspec lab up`",
             )
 
-    def _operations(
+    def _prepare_operations(
         self,
         pending_artifacts: artifacts.Artifacts | None = None,
         lacking: FindMissingArtifacts = no_missing_artifacts,
@@ -310,11 +308,8 @@ class LabProvider:
         host_settings.prepare()
         deadlines.set_compensation(enabled=True)
         self._artifacts = pending_artifacts or self._artifacts
-        lab, wait_timer, started_at = (
-            self._lab(verified=not pending_artifacts),
-            ArtifactWaitTimer(),
-            time.time(),
-        )
+        lab = self._lab(verified=not pending_artifacts)
+        wait_timer, started_at = ArtifactWaitTimer(), time.time()
         listener = ListenerGroup((PhaseLog(self.state / "phases.jsonl"), wait_timer, self.options.listener))
 
         def complete() -> None:
@@ -396,17 +391,11 @@ class LabProvider:
 
     def _lab(self, *, verified: bool = False) -> Lab:
         """Return the `Lab` context. With `verified`, build or verify the artifacts instead of reading the record."""
-        if verified or self._artifacts is None:
-            use_record = not verified and self._artifact_record.exists()
-            self._artifacts = (
-                artifacts.Artifacts.read(self._artifact_record)
-                if use_record
-                else artifacts.ensure(
-                    progress.Console(),
-                    kubernetes=self.inventory.cluster.kubernetes_version,
-                    variants=self.variants,
-                )
-            )
+        if not verified and self._artifacts is None and self._artifact_record.exists():
+            self._artifacts = artifacts.Artifacts.read(self._artifact_record)
+        elif verified or self._artifacts is None:
+            version = self.inventory.cluster.kubernetes_version
+            self._artifacts = artifacts.ensure(progress.Console(), kubernetes=version, variants=self.variants)
         build_topology = next(
             discovery.collect_from_variants("topology", self.variants), topology.from_inventory
         )

@@ -173,17 +173,9 @@ class ProgressDisplay:
         with self.lock:
             now, outlook = self._clock(), self.outlook
             elapsed = now - self._started_at
-            if elapsed - self._estimated_at >= (
-                _FORECAST_INTERVAL_SECONDS if self.is_live else _LOG_FORECAST_INTERVAL_SECONDS
-            ):
-                self._seconds_left, self._estimated_at = outlook.left(), elapsed
-                self._is_estimate_confirmed = self._compare_with_pace(elapsed, self._seconds_left)
-                self._fraction_done = max(self._fraction_done, elapsed / (elapsed + self._seconds_left + 1))
-            for what, work in tuple(self._tasks.items()):
-                if now - work.reported > _STALE_SECONDS:
-                    work.detail = ""
-                    if not work.begun:
-                        del self._tasks[what]
+            self._refresh_estimate(elapsed)
+            self._expire_waits(now)
+            shows_time_left = self._is_estimate_confirmed and not outlook.guessed
             rows = (
                 TaskRow(self._format_single_line(what), now - task.since, task.detail)
                 for what, task in self._tasks.items()
@@ -192,12 +184,24 @@ class ProgressDisplay:
                 outlook.stage.name if outlook.stage else "starting",
                 outlook.stage.count if outlook.stage else "",
                 elapsed,
-                format_time_left(self._seconds_left)
-                if self._is_estimate_confirmed and not outlook.guessed
-                else "",
+                format_time_left(self._seconds_left) if shows_time_left else "",
                 None if outlook.guessed else self._fraction_done,
                 tuple(sorted(rows, key=lambda row: -row.seconds)),
             )
+
+    def _refresh_estimate(self, elapsed: float) -> None:
+        interval = _FORECAST_INTERVAL_SECONDS if self.is_live else _LOG_FORECAST_INTERVAL_SECONDS
+        if elapsed - self._estimated_at >= interval:
+            self._seconds_left, self._estimated_at = self.outlook.left(), elapsed
+            self._is_estimate_confirmed = self._compare_with_pace(elapsed, self._seconds_left)
+            self._fraction_done = max(self._fraction_done, elapsed / (elapsed + self._seconds_left + 1))
+
+    def _expire_waits(self, now: float) -> None:
+        for name, task in tuple(self._tasks.items()):
+            if now - task.reported > _STALE_SECONDS:
+                task.detail = ""
+                if not task.begun:
+                    del self._tasks[name]
 
     def _compare_with_pace(self, elapsed: float, seconds_left: float) -> bool:
         """Record an estimate, and return whether it has recently fallen at least half as fast as time has passed."""

@@ -133,11 +133,9 @@ class TimeEstimator:
         """Start a stage, and drop any planned stages before it."""
         if stage in self.ahead:
             del self.ahead[: self.ahead.index(stage) + 1]
-        self.stage, self._stage_started_at, self._slowness_at_stage_start = (
-            stage,
-            self._clock(),
-            self.slowness,
-        )
+        self.stage = stage
+        self._stage_started_at = self._clock()
+        self._slowness_at_stage_start = self.slowness
 
     def left(self) -> float:
         """Seconds until the last stage has ended. Each call improves the estimate of the slowness."""
@@ -146,25 +144,18 @@ class TimeEstimator:
             elapsed = self.elapsed
             remaining_seconds = stage.rest(elapsed, compute_slowdown(stage.idle, self.slowness))
             if stage.expected:
-                done_seconds = max(stage.expected - remaining_seconds, 0.0)
-                # Slowness is actual over expected computing time. The prior weight on both damps early samples.
-                computing_seconds = (
-                    elapsed
-                    - done_seconds * stage.idle
-                    + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
-                )
-                self.slowness = min(
-                    max(
-                        computing_seconds / (done_seconds * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS),
-                        _MIN_SLOWNESS,
-                    ),
-                    _MAX_SLOWNESS,
-                )
+                self._update_slowness(stage, elapsed, max(stage.expected - remaining_seconds, 0.0))
             remaining_seconds *= compute_slowdown(stage.idle, self.slowness)
         return remaining_seconds + sum(
             later_stage.expected * compute_slowdown(later_stage.idle, self.slowness)
             for later_stage in self.ahead
         )
+
+    def _update_slowness(self, stage: Stage, elapsed: float, done_seconds: float) -> None:
+        """Divide actual by expected computing time. The prior weight on both damps early samples."""
+        actual = elapsed - done_seconds * stage.idle + _PRIOR_WEIGHT_SECONDS * self._slowness_at_stage_start
+        expected = done_seconds * (1 - stage.idle) + _PRIOR_WEIGHT_SECONDS
+        self.slowness = min(max(actual / expected, _MIN_SLOWNESS), _MAX_SLOWNESS)
 
 
 def format_time_left(left: float) -> str:

@@ -231,15 +231,11 @@ def build_artifact(name: str, progress: Progress = silent, root: Path | None = N
 
 def _load_pins_for(name: str) -> Pins:
     """Return the lab's pins, including the pins of the variant that defines this artifact, if any."""
-    candidates = (
-        pinned.load(variants=variants) for variants in ([], *([variant] for variant in variant_names()))
-    )
-    matching_pins = (
-        pins
-        for pins in candidates
-        if name in {pin.name for pin in (*pins.condas, *pins.tools, *pins.modules)}
-    )
-    return next(matching_pins, pinned.load())
+    for variants in (list[str](), *([variant] for variant in variant_names())):
+        pins = pinned.load(variants=variants)
+        if name in {pin.name for pin in (*pins.condas, *pins.tools, *pins.modules)}:
+            return pins
+    return pinned.load()
 
 
 def prepare_source_folder(name: str, root: Path | None = None) -> Path:

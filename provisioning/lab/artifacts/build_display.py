@@ -41,18 +41,24 @@ class _BuildProgress:
     packages: list[tuple[float, int]] = field(default_factory=list[tuple[float, int]])
     """Samples of (seconds into this build, number of Go packages compiled so far)."""
 
-    def at(self, seconds: float) -> int:
+    def count_packages_at(self, seconds: float) -> int:
         return max((number for moment, number in self.packages if moment <= seconds), default=0)
 
-    def done(self, timing: Artifact, stretch: float) -> float:
-        """Estimate the completed fraction by time, within the reference interval that had as many packages compiled."""
+    def estimate_fraction_done(self, timing: Artifact, stretch: float) -> float:
+        """Estimate by time, but stay within the reference build's interval that had as many packages compiled."""
         lowest, highest = 0.0, 1.0
         if timing.packages:
-            number, steps = self.packages[-1][1] if self.packages else 0, len(timing.packages) - 1
-            lowest = max(bisect.bisect_left(timing.packages, number) - 1, 0) / steps
-            highest = bisect.bisect_right(timing.packages, number) / steps
+            compiled = self.packages[-1][1] if self.packages else 0
+            intervals = len(timing.packages) - 1
+            lowest = max(bisect.bisect_left(timing.packages, compiled) - 1, 0) / intervals
+            highest = bisect.bisect_right(timing.packages, compiled) / intervals
         by_time = self.seconds / stretch / timing.seconds if timing.seconds else 1.0
         return min(max(by_time, lowest), highest, 1.0)
+
+    def to_timing(self) -> Artifact:
+        moments = [self.seconds * step / _SAMPLE_INTERVALS for step in range(_SAMPLE_INTERVALS + 1)]
+        samples = tuple(map(self.count_packages_at, moments)) if self.packages else ()
+        return Artifact(round(self.seconds, 1), samples)
 
 
 class Artifacts:
@@ -85,17 +91,16 @@ class Artifacts:
     def rest(self, elapsed: float, stretch: float) -> float:
         """Estimate the remaining build time, in seconds."""
         del elapsed
-        self._advance()
+        self._share_elapsed_time()
         return sum(
-            timing.seconds
-            * (1 - (self._building[name].done(timing, stretch) if name in self._building else 0))
+            timing.seconds * (1 - self._estimate_fraction_done(name, stretch))
             for name, timing in self._missing.items()
             if name not in self._ended
         )
 
     def record_tick(self, tick: Tick) -> Artifact | None:
         """Record a progress update. If it completes a build, return that build's measured timing."""
-        self._advance()
+        self._share_elapsed_time()
         self._total = tick.total
         if not tick.state.final:
             building = self._building.setdefault(tick.name, _BuildProgress())
@@ -106,16 +111,14 @@ class Artifacts:
         built = self._building.pop(tick.name, None)
         if built is None:  # the artifact was cached, so it leaves the estimate
             self._missing.pop(tick.name, None)
-        if built is None or tick.state is not State.BUILT:
             return None
-        moments = (
-            (built.seconds * step / _SAMPLE_INTERVALS for step in range(_SAMPLE_INTERVALS + 1))
-            if built.packages
-            else ()
-        )
-        return Artifact(round(built.seconds, 1), tuple(map(built.at, moments)))
+        return built.to_timing() if tick.state is State.BUILT else None
 
-    def _advance(self) -> None:
+    def _estimate_fraction_done(self, name: str, stretch: float) -> float:
+        building = self._building.get(name)
+        return building.estimate_fraction_done(self._missing[name], stretch) if building else 0
+
+    def _share_elapsed_time(self) -> None:
         before, self._updated_at = self._updated_at, self._clock()
         for building in self._building.values():
             building.seconds += (self._updated_at - before) / len(self._building)
@@ -135,24 +138,15 @@ class Watch:
 
     def __call__(self, tick: Tick) -> None:
         """Show one tick."""
-        display = self._display
-        with display.lock:
+        with self._display.lock:
             if self.stage is None and tick.state is State.CACHED:
                 self._cached.append(tick)
                 return
             built = (self.stage or self._start_stage(tick)).record_tick(tick)
             if tick.state.final:
-                display.ends(tick.name)
-                self._report_finished(tick)
-                if self._suspended_stage and self.stage and self.stage.is_over:
-                    display.stage(self._suspended_stage)
+                self._show_finished(tick)
             else:
-                if tick.name not in self._next_log_at:
-                    display.begins(tick.name)
-                display.waits(tick.name, tick.detail or tick.state.value)
-                if tick.elapsed >= self._next_log_at.get(tick.name, 0.0):
-                    self._next_log_at[tick.name] = tick.elapsed + 15
-                    display.note(progress.line(tick))
+                self._show_running(tick)
             if built is not None:
                 self._built[tick.name] = built
                 # Record only mostly cold builds: Go's build cache makes partial rebuilds unrepresentative.
@@ -172,13 +166,24 @@ class Watch:
         self._display.stage(self.stage)
         return self.stage
 
-    def _report_finished(self, tick: Tick) -> None:
+    def _show_running(self, tick: Tick) -> None:
+        if tick.name not in self._next_log_at:
+            self._display.begins(tick.name)
+        self._display.waits(tick.name, tick.detail or tick.state.value)
+        if tick.elapsed >= self._next_log_at.get(tick.name, 0.0):
+            self._next_log_at[tick.name] = tick.elapsed + 15
+            self._display.note(progress.line(tick))
+
+    def _show_finished(self, tick: Tick) -> None:
+        self._display.ends(tick.name)
         self._display.note(progress.line(tick))
         line = f"  {tick.name:<30} {tick.state.value:<9} {format_minutes(tick.elapsed):>6}"
         if tick.state is State.FAILED:
             self._display.say(f"{line}  {tick.detail}", "red")
         elif tick.state is State.BUILT:
             self._display.say(line)
+        if self._suspended_stage and self.stage and self.stage.is_over:
+            self._display.stage(self._suspended_stage)
 
 
 def create_build_stage(cached: Iterable[str], factor: float = 1.0) -> Artifacts:

@@ -371,10 +371,8 @@ def _copy_pin(pins: Pins, name: str, variant_pins: Pins) -> Pins:
     for table in ("modules", "condas", "tools", "wheels", "pythons", "mavens", "unpacked"):
         existing = getattr(pins, table)
         if all(pin.name != name for pin in existing):
-            pins = replace(
-                pins,
-                **{table: (*existing, *(pin for pin in getattr(variant_pins, table) if pin.name == name))},
-            )
+            borrowed = [pin for pin in getattr(variant_pins, table) if pin.name == name]
+            pins = replace(pins, **{table: (*existing, *borrowed)})
     return pins
 
 
@@ -407,22 +405,16 @@ def _merge_variant_pins(base_pins: Pins, data: Mapping[str, Any], modules: Path)
 
 
 def _parse(data: Mapping[str, Any], modules: Path) -> Pins:
-    programs, libraries = (
-        tuple(_parse_go_module(entry, data, modules) for entry in data.get(table, ()))
-        for table in ("go", "library")
-    )
+    programs = tuple(_parse_go_module(entry, data, modules) for entry in data.get("go", ()))
+    libraries = tuple(_parse_go_module(entry, data, modules) for entry in data.get("library", ()))
     changed = [module for module in (*programs, *libraries) if module.changes_product]
+
+    def find_patched_siblings(module: GoModule) -> tuple[GoModule, ...]:
+        return tuple(other for other in changed if other.folder == module.folder and other is not module)
+
     return Pins(
         toolchain=Toolchain(**data["toolchain"]),
-        modules=tuple(
-            replace(
-                module,
-                beside=tuple(
-                    other for other in changed if other.folder == module.folder and other is not module
-                ),
-            )
-            for module in programs
-        ),
+        modules=tuple(replace(module, beside=find_patched_siblings(module)) for module in programs),
         libraries=libraries,
         condas=tuple(_parse_conda(entry) for entry in data.get("conda", ())),
         tools=tuple(_parse_conda(entry) for entry in data.get("tool", ())),

@@ -33,49 +33,45 @@ def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
         default_units = ()
     if not variant_names:
         return default_units
-    # The variants change the repository, so the units of Flux's Kustomizations are created again.
-    flux_unit_names = {unit.name for unit in kustomization.create_units({}, {})}
-    extra_checks = _merge_tables("MORE", variant_names)
-    timeouts, extra_dependencies = (
-        _merge_tables("TIMEOUTS", variant_names),
-        _merge_tables("AFTER", variant_names),
-    )
-    flux_units = kustomization.create_units(
-        extra_checks, timeouts, composition.compose_repository(variant_names), extra_dependencies
-    )
-    units_by_name = {
-        unit.name: unit
-        for unit in (*(unit for unit in default_units if unit.name not in flux_unit_names), *flux_units)
-    }
+    units_by_name = {unit.name: unit for unit in _recreate_flux_units(default_units, variant_names)}
     if subset := variants.find_subset(variant_names):
         units_by_name = {name: units_by_name[name] for name in subset.units}
     for variant in variants.load(variant_names):
-        listed_units = (unit for units in _collect_from_variant(variant, "UNITS") for unit in units)
         units_by_name = {
             name: unit for name, unit in units_by_name.items() if name not in variant.without_units
         }
-        units_by_name |= {
-            unit.name: unit for unit in (*_collect_from_variant(variant, "UNIT"), *listed_units)
-        }
+        units_by_name |= {unit.name: unit for unit in _list_variant_units(variant)}
     optional = _backlog_unit_names(variant_names) - {unit.name for unit in default_units}
     return tuple(
         replace(unit, optional=True) if name in optional else unit for name, unit in units_by_name.items()
     )
 
 
+def _recreate_flux_units(default_units: Sequence[Unit[Lab]], variant_names: Sequence[str]) -> list[Unit[Lab]]:
+    """Replace the units of the Flux Kustomizations, because the variants change the repository."""
+    flux_unit_names = {unit.name for unit in kustomization.create_units({}, {})}
+    extra_checks = _merge_tables("MORE", variant_names)
+    timeouts = _merge_tables("TIMEOUTS", variant_names)
+    extra_dependencies = _merge_tables("AFTER", variant_names)
+    repository = composition.compose_repository(variant_names)
+    flux_units = kustomization.create_units(extra_checks, timeouts, repository, extra_dependencies)
+    return [*(unit for unit in default_units if unit.name not in flux_unit_names), *flux_units]
+
+
+def _list_variant_units(variant: variants.Variant) -> Iterator[Unit[Lab]]:
+    yield from _collect_from_variant(variant, "UNIT")
+    for listed_units in _collect_from_variant(variant, "UNITS"):
+        yield from listed_units
+
+
 def _backlog_unit_names(variant_names: Sequence[str]) -> set[str]:
     """Return the names of the units that backlog items add, including the units for their Kustomizations."""
-    return {
-        unit.name
-        for item in variants.load(variant_names)
-        if item.is_item
-        for units in (
-            _collect_from_variant(item, "UNIT"),
-            *_collect_from_variant(item, "UNITS"),
-            kustomization.create_units({}, {}, item.folder / "platform"),
-        )
-        for unit in units
-    }
+    added_units: list[Unit[Lab]] = []
+    for variant in variants.load(variant_names):
+        if variant.is_item:
+            added_units += _list_variant_units(variant)
+            added_units += kustomization.create_units({}, {}, variant.folder / "platform")
+    return {unit.name for unit in added_units}
 
 
 def collect_from_layers(name: str) -> Iterator[Any]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 import tomli_w
 
@@ -20,6 +20,11 @@ _ROOT_KUSTOMIZATION = "k8s/kustomization.yaml"
 _FLUX_KUSTOMIZATION = re.compile(r"k8s/([^/]+/flux-kustomization\.yaml)")
 _RESOURCE_LINE = re.compile(r"(?m)^  - [^/\n]+/flux-kustomization\.yaml\n")
 _GENERATED = re.compile(r"__pycache__|\.terraform|\.tfstate")
+
+
+class _File(NamedTuple):
+    content: bytes
+    mode: int = 0o644
 
 
 def compose_inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -> Path:
@@ -43,7 +48,7 @@ def compose_inventory(chosen: Sequence[str], file: Path = paths.LAB_INVENTORY) -
     text = tomli_w.dumps(document).encode()
     # Runs are compared by the inventory's file name, and a smaller lab needs a history of its own.
     name = f"{all_variants[0]}.toml" if variants.find_subset(all_variants) else file.name
-    return _store_in_cache("inventory", {name: (text, 0o644)}) / name
+    return _store_in_cache("inventory", {name: _File(text)}) / name
 
 
 def _merge(table: dict[str, Any], overrides: Mapping[str, Any]) -> None:
@@ -72,18 +77,16 @@ def compose_repository(chosen: Sequence[str]) -> Path:
     for variant in variants.load(chosen):
         _apply_variant(files, variant)
     if not files:  # a platform without GitOps
-        return _store_in_cache("platform", {"README": (b"This platform has no repository.\n", 0o644)})
+        return _store_in_cache("platform", {"README": _File(b"This platform has no repository.\n")})
     resource_lines = "".join(
         f"  - {match[1]}\n" for name in sorted(files) if (match := _FLUX_KUSTOMIZATION.fullmatch(name))
     )
-    files[_ROOT_KUSTOMIZATION] = (
-        (_RESOURCE_LINE.sub("", files[_ROOT_KUSTOMIZATION][0].decode()) + resource_lines).encode(),
-        0o644,
-    )
+    other_lines = _RESOURCE_LINE.sub("", files[_ROOT_KUSTOMIZATION].content.decode())
+    files[_ROOT_KUSTOMIZATION] = _File((other_lines + resource_lines).encode())
     return _store_in_cache("platform", files)
 
 
-def _apply_variant(files: dict[str, tuple[bytes, int]], variant: Variant) -> None:
+def _apply_variant(files: dict[str, _File], variant: Variant) -> None:
     for path in variant.without_files:
         if not (removed_files := [name for name in files if Path(name).is_relative_to(path)]):
             raise _outdated_variant_error(variant, f"platform/{path} does not exist")
@@ -93,20 +96,20 @@ def _apply_variant(files: dict[str, tuple[bytes, int]], variant: Variant) -> Non
         other, _, name = reference.partition("/")
         borrowed = _read_files(variants.VARIANTS_DIR / other / "platform/k8s" / name)
         # Existing files win: the other variant may already have added and edited them.
-        files.update({f"k8s/{name}/{path}": entry for path, entry in borrowed.items()} | files)
+        for path, file in borrowed.items():
+            files.setdefault(f"k8s/{name}/{path}", file)
     files.update(_read_files(variant.folder / "platform"))
     for edit in variant.edits:
-        text, mode = files.get(edit.file, (b"", 0))
-        files[edit.file] = _apply_edit(text.decode(), edit, variant).encode(), mode
+        file = files.get(edit.file, _File(b"", 0))
+        files[edit.file] = _File(_apply_edit(file.content.decode(), edit, variant).encode(), file.mode)
 
 
-def _read_files(folder: Path) -> dict[str, tuple[bytes, int]]:
-    """Return the content and the mode of each file, by its path."""
+def _read_files(folder: Path) -> dict[str, _File]:
     paths_by_name = {
         path.relative_to(folder).as_posix(): path for path in folder.rglob("*") if path.is_file()
     }
     return {
-        name: (path.read_bytes(), 0o755 if path.stat().st_mode & 0o100 else 0o644)
+        name: _File(path.read_bytes(), 0o755 if path.stat().st_mode & 0o100 else 0o644)
         for name, path in paths_by_name.items()
         if not _GENERATED.search(name)
     }
@@ -133,7 +136,7 @@ def _outdated_variant_error(variant: Variant, reason: str) -> UserError:
     )
 
 
-def _store_in_cache(entry_name: str, files: Mapping[str, tuple[bytes, int]]) -> Path:
+def _store_in_cache(entry_name: str, files: Mapping[str, _File]) -> Path:
     def make(entry: Path) -> None:
         for name, (content, mode) in files.items():
             file = entry / entry_name / name

@@ -82,13 +82,10 @@ def record_changes(
 
 
 def _without_serial(kind: str, contents: Iterable[str]) -> list[list[str]]:
-    fields = [content.split() for content in contents]
-    return [
-        [*record_fields[:_SERIAL_INDEX], *record_fields[_SERIAL_INDEX + 1 :]]
-        if kind == "SOA"
-        else record_fields
-        for record_fields in fields
-    ]
+    records = [content.split() for content in contents]
+    if kind != "SOA":
+        return records
+    return [[*fields[:_SERIAL_INDEX], *fields[_SERIAL_INDEX + 1 :]] for fields in records]
 
 
 def _with_serial(kind: str, contents: Iterable[str], serial: int | None) -> Iterator[str]:
