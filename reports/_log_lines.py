@@ -31,19 +31,17 @@ def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, lis
     all_lines = [line for _, lines in excerpts for line in lines]
     if all(line in shortened for line in all_lines):
         return shortened, []
+    # If the message ends by quoting a log line, cut it off at the colon before the quote.
     for colon in re.finditer(r": ", message):
-        if any(
-            line.startswith(message[colon.end() :]) or line.endswith(message[colon.end() :])
-            for line in all_lines
-        ):
+        quote = message[colon.end() :]
+        if any(line.startswith(quote) or line.endswith(quote) for line in all_lines):
             shortened = shorten(message[: colon.start() + 1])
             break
-    return shortened, [
-        f"{'' if f'{origin} ' in message else f'{origin}: '}{_shorten_line(line)}"
-        for origin, lines in excerpts
-        for line in lines
-        if line not in shortened
-    ]
+    shown_lines: list[str] = []
+    for origin, lines in excerpts:
+        prefix = "" if f"{origin} " in message else f"{origin}: "
+        shown_lines += [prefix + _shorten_line(line) for line in lines if line not in shortened]
+    return shortened, shown_lines
 
 
 def _shorten_line(line: str) -> str:

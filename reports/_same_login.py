@@ -18,18 +18,18 @@ _REFUSED = "LoginRefused"
 _NOT_COMPLETED = "LoginNotCompleted"
 _STAGES = ("LoginNotStarted", "LoginPageNotShown", "CodeNotIssued", _NOT_COMPLETED)
 """The rules of steps that need a login, in the order in which a login reaches them."""
+_NOBODY_CAN_SIGN_IN, _SHOWS_ERROR, _ONLY_STEP_KNOWN = range(3)
 
 
 def rank_login_failure(cause: Cause | None) -> int | None:
-    """Rank a cause by how much it says about a broken login, lowest first; None for a suspect or an unrelated cause.
-
-    0: nobody can sign in. 1: the login shows an error. From 2: only the failed step is known, in order of `_STAGES`.
-    """
+    """Rank a cause of a broken login, most informative first; None for a suspect or an unrelated cause."""
     if cause is None or cause.suspect:
         return None
     if cause.blamed:
-        return 2 + _STAGES.index(cause.reason) if cause.reason in _STAGES else None
-    return 0 if cause.reason in LOGIN_FAILURES else 1 if cause.reason == _REFUSED else None
+        return _ONLY_STEP_KNOWN + _STAGES.index(cause.reason) if cause.reason in _STAGES else None
+    if cause.reason in LOGIN_FAILURES:
+        return _NOBODY_CAN_SIGN_IN
+    return _SHOWS_ERROR if cause.reason == _REFUSED else None
 
 
 class LoginMatcher:
@@ -52,13 +52,11 @@ class LoginMatcher:
         if not applications or not applications <= self._identify_applications(cause, scenarios):
             return False
         rank, other_rank = rank_login_failure(cause), rank_login_failure(other)
-        if rank is None or other_rank is None or other_rank == 0:
+        if rank is None or other_rank is None or other_rank == _NOBODY_CAN_SIGN_IN:
             return False
-        if rank == 0:
-            return True  # nobody can sign in
-        if cause.reason == _REFUSED and all(
-            _failure_contains(scenario, cause.message) for scenario in others
-        ):
+        if rank == _NOBODY_CAN_SIGN_IN:
+            return True
+        if cause.reason == _REFUSED and all(_failure_contains(failed, cause.message) for failed in others):
             return True
         if other.reason == _REFUSED:
             return other.message == cause.message
@@ -71,20 +69,21 @@ class LoginMatcher:
         """Return the applications whose login has failed, or an empty set if any is unknown."""
         subject = Ref.read(cause.object)
         if subject.kind == "IdentityProvider" and not cause.affects:
-            # Only the provider is known, so the title of each scenario must name exactly one application.
-            known_parties = {party for parties in self._parties_by_alias.values() for party in parties}
-            parties_per_scenario = [
-                known_parties.intersection(re.findall(r"[\w-]+", scenario.name.lower()))
-                for scenario in scenarios
-            ]
-            return (
-                set[str]().union(*parties_per_scenario)
-                if all(len(parties) == 1 for parties in parties_per_scenario)
-                else set()
-            )
+            return self._find_applications_in_titles(scenarios)
         names = [("Host", host) for host in cause.affects] or [(subject.kind, subject.name)]
         applications = {self._resolve_application(*name) for name in names}
         return set() if "" in applications else applications
+
+    def _find_applications_in_titles(self, scenarios: Sequence[Scenario]) -> set[str]:
+        """Return the applications in the scenarios' titles, or an empty set unless each names exactly one."""
+        known_parties = {party for parties in self._parties_by_alias.values() for party in parties}
+        applications: set[str] = set()
+        for scenario in scenarios:
+            named = known_parties.intersection(re.findall(r"[\w-]+", scenario.name.lower()))
+            if len(named) != 1:
+                return set()
+            applications |= named
+        return applications
 
     def _resolve_application(self, kind: str, name: str) -> str:
         # A browser login names the application by its host.

@@ -35,18 +35,16 @@ def prune_runs(
     ``results.json`` is kept for ``verdicts`` runs and as many days. All files are kept for the last ``evidence``
     runs, and for ``regressions`` runs that show a regression (by default, all).
     """
-    for runs in history.query_index(
-        out, lambda index: [index.runs(*cluster_and_target) for cluster_and_target in index.places()]
-    ):
+    runs_per_target = history.query_index(out, lambda index: [index.runs(*key) for key in index.places()])
+    for runs in runs_per_target:
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence, regressions)
         recent = {run.id for run in runs[:RUNS_WITH_FINGERPRINTS]}
         for run_id in to_delete:
             shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
         for run_id in to_reduce:
+            also_keep = [store.FINGERPRINT_FILE] if run_id in recent else []
             with contextlib.suppress(OSError, store.UnreadableRun):
-                _keep_verdicts(
-                    out / "runs" / run_id, also_keep=[store.FINGERPRINT_FILE] if run_id in recent else []
-                )
+                _keep_verdicts(out / "runs" / run_id, also_keep)
 
 
 def _find_expired(
@@ -59,9 +57,9 @@ def _find_expired(
     retained_ids = {*(run.id for run in runs[:verdicts]), *[*last_of_day.values()][:verdicts]}
     retained = [run for run in runs if run.id in retained_ids]
     keep_in_full = set(sorted(find_regression_boundaries(reversed(retained)), reverse=True)[:regressions])
-    return [run.id for run in runs if run.id not in retained_ids], [
-        run.id for run in retained[evidence:] if run.id not in keep_in_full
-    ]
+    to_delete = [run.id for run in runs if run.id not in retained_ids]
+    to_reduce = [run.id for run in retained[evidence:] if run.id not in keep_in_full]
+    return to_delete, to_reduce
 
 
 def find_regression_boundaries(runs: Iterable[PastRun]) -> set[str]:
@@ -87,9 +85,8 @@ def find_regression_boundaries(runs: Iterable[PastRun]) -> set[str]:
 
 def _keep_verdicts(folder: Path, also_keep: Sequence[str]) -> None:
     """Delete everything in a run's folder except ``results.json`` and the files named in ``also_keep``."""
-    if not (
-        others := [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also_keep}]
-    ):
+    others = [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also_keep}]
+    if not others:
         return
     if not history.has_current_results(folder):
         results = json.dumps(history.load_results(folder), indent=1, ensure_ascii=False)

@@ -114,12 +114,10 @@ class AttachmentWriter:
         return replace(attachment, path=path.as_posix())
 
     def _file_name(self, attachment: Attachment) -> str:
-        suffix = _SUFFIX.search(attachment.name)
-        ending = (
-            suffix[0]
-            if suffix
-            else _SUFFIXES.get(attachment.media_type, ".txt" if is_text(attachment.media_type) else "")
-        )
+        if suffix := _SUFFIX.search(attachment.name):
+            ending = suffix[0]
+        else:
+            ending = _SUFFIXES.get(attachment.media_type, ".txt" if is_text(attachment.media_type) else "")
         return f"{next(self._number):03d}-{text.make_slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
 
 

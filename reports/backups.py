@@ -23,14 +23,6 @@ def build_rows(run: Run) -> list[dict[str, Any]]:
 
     Restore tests of this run are included, even if they passed after the rows were recorded.
     """
-    steps = (step for scenario in run.scenarios for step in scenario.steps)
-    facts = (
-        observation.fact
-        for step in steps
-        for observation in step.observations
-        if observation.what == TABLE_OBSERVATION
-    )
-    recorded_rows: list[dict[str, Any]] = next(facts, None) or []
     restores = {
         data: {"at": observation.at, "seconds": observation.fact["seconds"], "scenario": scenario.id}
         for scenario in run.scenarios
@@ -39,10 +31,17 @@ def build_rows(run: Run) -> list[dict[str, Any]]:
         if observation.what == RESTORE_PASSED_OBSERVATION
         for data in observation.fact["data"]
     }
-    updated_rows = (
-        {**row, "last_proven_restore": restore}
-        if (restore := restores.get(f"{row['kind']} {row['namespace']}/{row['name']}"))
-        else row
-        for row in recorded_rows
-    )
-    return sorted(updated_rows, key=lambda row: row["state"] != "failing")
+    rows: list[dict[str, Any]] = []
+    for row in _find_recorded_rows(run):
+        restore = restores.get(f"{row['kind']} {row['namespace']}/{row['name']}")
+        rows.append({**row, "last_proven_restore": restore} if restore else row)
+    return sorted(rows, key=lambda row: row["state"] != "failing")
+
+
+def _find_recorded_rows(run: Run) -> list[dict[str, Any]]:
+    for scenario in run.scenarios:
+        for step in scenario.steps:
+            for observation in step.observations:
+                if observation.what == TABLE_OBSERVATION:
+                    return observation.fact or []
+    return []

@@ -94,16 +94,8 @@ def find_last_passing_run(history: Sequence[PastRun]) -> PastRun | None:
 
 def find_flipped(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:
     """Return the scenarios that went from failing to passing if ``green``, or else the reverse."""
-    return tuple(
-        name
-        for name, verdict in now.items()
-        if (previous := then.get(name)) is not None
-        and (
-            (previous in RED and verdict is Verdict.PASS)
-            if green
-            else (previous is Verdict.PASS and verdict in RED)
-        )
-    )
+    before, after = (RED, {Verdict.PASS}) if green else ({Verdict.PASS}, RED)
+    return tuple(name for name, verdict in now.items() if then.get(name) in before and verdict in after)
 
 
 def diff_values(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, ...]:
@@ -119,13 +111,11 @@ def diff_objects(then: Mapping[str, str], now: Mapping[str, str]) -> tuple[str, 
     """The objects of the cluster that are new, changed or gone; none if one of the runs did not record them."""
     if not then or not now:
         return ()
-    deleted = {name: f"{name}: gone" for name in then.keys() - now.keys()}
-    edits = {
-        name: f"{name}: {'changed' if name in then else 'new'}{f', {edit}' if edit else ''}"
-        for name, edit in now.items()
-    }
-    return tuple(
-        description
-        for name, description in sorted({**edits, **deleted}.items())
-        if then.get(name) != now.get(name)
-    )
+    descriptions: list[str] = []
+    for name in sorted({*then, *now}):
+        if name not in now:
+            descriptions.append(f"{name}: gone")
+        elif then.get(name) != now[name]:
+            change = "changed" if name in then else "new"
+            descriptions.append(f"{name}: {change}, {now[name]}" if now[name] else f"{name}: {change}")
+    return tuple(descriptions)
