@@ -9,6 +9,7 @@ import statistics
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import chain, groupby
+from typing import NamedTuple
 
 from clusterspec.reports import chapters, results, timeline, trends
 from clusterspec.reports.model import RED, Run, Scenario, Verdict
@@ -176,56 +177,46 @@ def draw_line_chart(
 
 def draw_duration_charts(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]]:
     """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
-
-    def chart_measurement(
-        name: str, title: str, limit: float = 0.0, scenario: Scenario | None = None
-    ) -> Chart:
-        return draw_line_chart(title, [past.measured.get(name) for past in runs], limit, scenario)
-
-    builds = timeline.lay_out_builds(run.phases)
-    first_build_phases = sorted(
-        (phase for phase in run.phases if builds and phase.build == builds[0].name),
-        key=lambda phase: -phase.seconds,
-    )
     passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
-    slowest = sorted(passed, key=lambda scenario: -scenario.seconds)[:_MAX_CHARTS]
-    # Each wait is (scenario, label, seconds waited, timeout or 0).
-    waits = [(scenario, *measure) for scenario in passed for measure in results.iter_wait_times(scenario)]
-    waits_with_timeout = sorted((wait for wait in waits if wait[3]), key=lambda wait: -wait[2] / wait[3])
-    waits_without_timeout = sorted((wait for wait in waits if not wait[3]), key=lambda wait: -wait[2])
-    groups = [
-        (
-            "Builds",
-            [
-                *(chart_measurement(build.name, build.name.capitalize()) for build in builds),
-                *(
-                    chart_measurement(f"{phase.build}: {phase.unit}", phase.unit)
-                    for phase in first_build_phases[:_MAX_CHARTS]
-                ),
-            ],
-        ),
-        (
-            "Slowest scenarios",
-            [
-                draw_line_chart(
-                    scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario
-                )
-                for scenario in slowest
-            ],
-        ),
-        (
-            "Waits nearest to their time limit",
-            [
-                chart_measurement(f"{scenario.id}: {label}", label, timeout, scenario)
-                for scenario, label, _, timeout in waits_with_timeout[:_MAX_CHARTS]
-            ],
-        ),
-        (
-            "Sign-ins",
-            [
-                chart_measurement(f"{scenario.id}: {label}", label, 0.0, scenario)
-                for scenario, label, _, _ in waits_without_timeout[:_MAX_CHARTS]
-            ],
-        ),
+    slowest = sorted(passed, key=lambda scenario: -scenario.seconds)
+    waits = [_Wait(scenario, *wait) for scenario in passed for wait in results.iter_wait_times(scenario)]
+    timed = sorted((wait for wait in waits if wait.timeout), key=lambda wait: -wait.seconds / wait.timeout)
+    sign_ins = sorted((wait for wait in waits if not wait.timeout), key=lambda wait: -wait.seconds)
+    groups = {
+        "Builds": _draw_builds(run, runs),
+        "Slowest scenarios": [_draw_scenario(scenario, runs) for scenario in slowest[:_MAX_CHARTS]],
+        "Waits nearest to their time limit": [_draw_wait(wait, runs) for wait in timed[:_MAX_CHARTS]],
+        "Sign-ins": [_draw_wait(wait, runs) for wait in sign_ins[:_MAX_CHARTS]],
+    }
+    return [(title, charts) for title, charts in groups.items() if charts]
+
+
+class _Wait(NamedTuple):
+    scenario: Scenario
+    label: str
+    seconds: float
+    timeout: float  # 0 if there is none
+
+
+def _draw_builds(run: Run, runs: Sequence[PastRun]) -> list[Chart]:
+    """Draw each build, and the slowest phases of the first build."""
+    builds = timeline.lay_out_builds(run.phases)
+    charts = [draw_line_chart(build.name.capitalize(), _list_measured(build.name, runs)) for build in builds]
+    phases = [phase for phase in run.phases if phase.build == builds[0].name]
+    return charts + [
+        draw_line_chart(phase.unit, _list_measured(f"{phase.build}: {phase.unit}", runs))
+        for phase in sorted(phases, key=lambda phase: -phase.seconds)[:_MAX_CHARTS]
     ]
-    return [(title, charts) for title, charts in groups if charts]
+
+
+def _draw_scenario(scenario: Scenario, runs: Sequence[PastRun]) -> Chart:
+    return draw_line_chart(scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario)
+
+
+def _draw_wait(wait: _Wait, runs: Sequence[PastRun]) -> Chart:
+    durations = _list_measured(f"{wait.scenario.id}: {wait.label}", runs)
+    return draw_line_chart(wait.label, durations, wait.timeout, wait.scenario)
+
+
+def _list_measured(name: str, runs: Sequence[PastRun]) -> list[float | None]:
+    return [run.measured.get(name) for run in runs]

@@ -52,16 +52,16 @@ def from_json(kind: type[T], data: object) -> T:
         result: T = _get_adapter(kind).validate_json(document, strict=True)
     except ValidationError as error:
         if kind is Run:
-            _require_version(document)
+            _reject_newer_schema(document)
         first_error = error.errors(include_url=False)[0]
         field_path = ".".join(map(str, (kind.__name__, *first_error["loc"])))
         raise Malformed(f"{field_path}: {first_error['msg']}") from None
     if isinstance(result, Run) and result.schema > SCHEMA:
-        _require_version(document)
+        _reject_newer_schema(document)
     return result
 
 
-def _require_version(document: str | bytes) -> None:
+def _reject_newer_schema(document: str | bytes) -> None:
     """Raise Malformed if the run has a newer schema, which explains more than a field error would."""
     try:
         version = json.loads(document)[VERSION_KEY]
@@ -116,12 +116,13 @@ def _map(
         }  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
     if isinstance(value, tuple):
         return tuple(_map(item, map_string, map_fact, skipped_fields) for item in value)  # pyright: ignore[reportUnknownVariableType]
-    changed = {
-        name: map_fact(to_json(field_value))
-        if name == "fact"
-        else _map(field_value, map_string, map_fact, skipped_fields)
-        for name in value.__dataclass_fields__
-        if (field_value := getattr(value, name)) is not None
-        and not (name in skipped_fields and isinstance(field_value, str))
-    }
+    changed: dict[str, Any] = {}
+    for name in value.__dataclass_fields__:
+        field_value = getattr(value, name)
+        if field_value is None or (name in skipped_fields and isinstance(field_value, str)):
+            continue
+        if name == "fact":
+            changed[name] = map_fact(to_json(field_value))
+        else:
+            changed[name] = _map(field_value, map_string, map_fact, skipped_fields)
     return dataclasses.replace(value, **changed)

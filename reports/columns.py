@@ -46,30 +46,26 @@ def format_table(columns: Sequence[Column], rows: Sequence[Row], style: Style) -
     """Format a table without its empty columns. If it is too wide, drop spare columns, then wrap cells."""
     if not rows:
         return []
+    # Both mappings are keyed by column number. The texts of a column are its heading, followed by its cells.
     texts = {
         number: [column.heading, *(_normalize_cell(row.cells[number]) for row in rows)]
         for number, column in enumerate(columns)
     }
     widths = {number: max(map(len, cells)) for number, cells in texts.items() if not {*cells[1:]} <= _EMPTY}
     if _measure_overflow(widths, style):
-        lengths = map(len, texts[min(widths)])
-        widths[min(widths)] = max(
-            length for length in (1, *lengths) if length <= style.width * _FIRST_COLUMN_SHARE
-        )
-    droppable = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
-    dropped: list[int] = []
-    while droppable and _measure_overflow(widths, style):
-        dropped.append(droppable.pop())
-        del widths[dropped[-1]]
+        first, max_width = min(widths), style.width * _FIRST_COLUMN_SHARE
+        widths[first] = max(length for length in (1, *map(len, texts[first])) if length <= max_width)
+    dropped = _drop_spare_columns(widths, columns, style)
     _shrink_columns(widths, texts, style)
     output: list[str] = []
     if any(column.heading for column in columns):
         output += _format_row([(texts[number][0], width, "bold") for number, width in widths.items()], style)
     for row_index, row in enumerate(rows, 1):
-        cells = ((texts[number][row_index], width, columns[number]) for number, width in widths.items())
-        output += _format_row(
-            [(cell, width, column.colours.get(cell, "")) for cell, width, column in cells], style
-        )
+        cells: list[tuple[str, int, str]] = []
+        for number, width in widths.items():
+            cell = texts[number][row_index]
+            cells.append((cell, width, columns[number].colours.get(cell, "")))
+        output += _format_row(cells, style)
         output += (line for note in row.notes for line in style.paragraph(note, "dim", further="    "))
     if dropped:
         headings = [columns[number].heading.lower() for number in sorted(dropped)]
@@ -85,13 +81,24 @@ def _measure_overflow(widths: Mapping[int, int], style: Style) -> int:
     return max(0, sum(widths.values()) + len(_GAP) * (len(widths) - 1) - style.width) if style.width else 0
 
 
+def _drop_spare_columns(widths: dict[int, int], columns: Sequence[Column], style: Style) -> list[int]:
+    """Remove spare columns from `widths` until the table fits, and return their numbers."""
+    droppable = sorted((number for number in widths if columns[number].spare), key=lambda n: columns[n].spare)
+    dropped: list[int] = []
+    while droppable and _measure_overflow(widths, style):
+        dropped.append(droppable.pop())
+        del widths[dropped[-1]]
+    return dropped
+
+
 def _shrink_columns(widths: dict[int, int], texts: Mapping[int, Sequence[str]], style: Style) -> None:
     """Shrink the widest columns until the table fits, but never below their longest word."""
     min_widths = {number: max(map(len, " ".join(texts[number]).split(" "))) for number in widths}
-    while _measure_overflow(widths, style) and (
-        wide := [number for number in widths if widths[number] > min_widths[number]]
-    ):
-        widths[max(wide, key=widths.__getitem__)] -= 1
+    while _measure_overflow(widths, style):
+        shrinkable = [number for number in widths if widths[number] > min_widths[number]]
+        if not shrinkable:
+            return
+        widths[max(shrinkable, key=widths.__getitem__)] -= 1
 
 
 def _format_row(cells: Sequence[tuple[str, int, str]], style: Style) -> Iterator[str]:

@@ -161,14 +161,15 @@ def format_digest(
 
 def _format_headline(run_digest: Digest, style: Style) -> Iterator[str]:
     """Yield the headline. If it is too long: move the advice below it, omit counts that the last line has, truncate."""
-    place, shown = run_digest.place, run_digest
+    place, words, shown = run_digest.place, run_digest.headline, run_digest
     if not style.verbose:
-        for shorter in (replace(run_digest, to_pin=""), replace(run_digest, to_pin="", unproved="")):
-            shown = shorter if len(f"{place}: {shown.headline}") > _VERDICT_WIDTH else shown
-    words = shown.headline
-    if not style.verbose:
-        words = text.first_line(words, _VERDICT_WIDTH - len(f"{place[:_MIN_PLACE_LENGTH]}: "))
-        if len(place) > (room := _VERDICT_WIDTH - len(f": {words}")):
+        if len(f"{place}: {shown.headline}") > _VERDICT_WIDTH:
+            shown = replace(shown, to_pin="")
+        if len(f"{place}: {shown.headline}") > _VERDICT_WIDTH:
+            shown = replace(shown, unproved="")
+        words = text.first_line(shown.headline, _VERDICT_WIDTH - len(f"{place[:_MIN_PLACE_LENGTH]}: "))
+        room = _VERDICT_WIDTH - len(f": {words}")
+        if len(place) > room:
             head = (room - 1) // 2
             place = f"{place[:head]}…{place[head + 1 - room :]}"
     yield from style.headline(place, words, _choose_colour(run_digest))
@@ -227,8 +228,7 @@ def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
     return text.shorten_error(message, limit)
 
 
-def _is_explained(entry: DigestEntry) -> bool:
-    """Whether the cause is confirmed. If not, the failed steps are printed before the cause."""
+def _has_confirmed_cause(entry: DigestEntry) -> bool:
     return bool(entry.cause.object) and not entry.cause.suspect
 
 
@@ -250,20 +250,17 @@ class _Writer:
     def entries(self, entries: Sequence[DigestEntry], kind: str, colour: str) -> Iterator[list[str]]:
         groups = [[entry] for entry in entries] if self.style.verbose else folding.group_similar(entries)
         duplicates = {id(first): others for first, *others in groups}
-        visible = folding.sample_by_reason(
-            [first for first, *_ in groups], len(groups) if self.style.verbose else _ENTRIES_SHOWN
-        )
+        limit = len(groups) if self.style.verbose else _ENTRIES_SHOWN
+        visible = folding.sample_by_reason([first for first, *_ in groups], limit)
         for entry in visible:
             yield [*self.entry(entry, kind, colour), *self._format_duplicates(duplicates[id(entry)])]
         if rest := len(entries) - sum(1 + len(duplicates[id(entry)]) for entry in visible):
             yield [self.style.colorize(f"{self.marks[kind]} and {rest:,} more (use -v to list them)", colour)]
 
     def entry(self, entry: DigestEntry, kind: str, colour: str) -> list[str]:
-        return [
-            *(() if _is_explained(entry) else self._format_observations(entry, "")),
-            *self._format_heading(entry, kind, colour),
-            *self._format_body(entry),
-        ]
+        # Without a confirmed cause, the failed steps come first.
+        observations = () if _has_confirmed_cause(entry) else self._format_observations(entry, "")
+        return [*observations, *self._format_heading(entry, kind, colour), *self._format_body(entry)]
 
     def _format_observations(self, entry: DigestEntry, indent: str) -> Iterator[str]:
         observations = entry.observations
@@ -297,23 +294,24 @@ class _Writer:
                 title or text.pluralize(len(entry.scenarios), "scenario"), colour, mark
             )
             return
-        remarks = [
-            *([f"rule {entry.rule_name}"] if entry.rule_name else ()),
-            *(["new"] if entry.is_new else ()),
-            *(["warning"] if kind == "warning" or cause.warning else ()),
-            *(["suspect"] if cause.suspect else ()),
-            *(["no harm yet"] if cause.latent and not cause.affects else ()),
-            *([when] if when and not entry.outage else ()),
-        ]
+        remarks = {
+            f"rule {entry.rule_name}": entry.rule_name,
+            "new": entry.is_new,
+            "warning": kind == "warning" or cause.warning,
+            "suspect": cause.suspect,
+            "no harm yet": cause.latent and not cause.affects,
+            when: when and not entry.outage,
+        }
+        remark = ", ".join(label for label, applies in remarks.items() if applies)
         if entry.outage:
             yield from style.paragraph(", ".join(filter(None, (entry.outage, when))), colour, mark)
-        subject = (
-            style.colorize(f"  {cause.object}", "")
-            if entry.outage
-            else style.colorize(mark + cause.object, colour)
+            subject = style.colorize(f"  {cause.object}", "")
+        else:
+            subject = style.colorize(mark + cause.object, colour)
+        reason = style.colorize(entry.reason, "bold")
+        yield from style.side_by_side(
+            (subject, reason, style.colorize(remark and f"({remark})", "dim")), "  "
         )
-        reason, remark = style.colorize(entry.reason, "bold"), f"({', '.join(remarks)})" if remarks else ""
-        yield from style.side_by_side((subject, reason, style.colorize(remark, "dim")), "  ")
 
     def _format_body(self, entry: DigestEntry) -> Iterator[str]:
         style, cause = self.style, entry.cause
@@ -328,7 +326,7 @@ class _Writer:
             yield from style.paragraph(
                 f"It causes: {text.join_with_and(list(cause.effects), max_effects)}", "dim"
             )
-        if _is_explained(entry):
+        if _has_confirmed_cause(entry):
             yield from self._format_observations(entry, "  ")
         if entry.rule_name and not cause.object:
             yield from style.paragraph(f"Rule: {entry.rule_name}", "dim")
@@ -347,8 +345,10 @@ class _Writer:
         style = self.style
         is_whole = self.uncut or cause.reason == CHANGED_REASON
         message, log_lines = split_message(cause, str if is_whole else shorten_message)
-        yield from style.paragraph(cause.message if style.verbose else message)
-        for line in () if style.verbose else log_lines:
+        if style.verbose:
+            message, log_lines = cause.message, ()
+        yield from style.paragraph(message)
+        for line in log_lines:
             yield from style.paragraph(line, first="  | ", further="  |   ")
 
     def _format_locations(self, locations: Sequence[str]) -> Iterator[str]:

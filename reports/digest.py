@@ -96,19 +96,13 @@ class DigestEntry:
         findings = (
             finding for result in results for finding in result.scenario.findings if not finding.waived
         )
-        return [
-            ": ".join(
-                filter(
-                    None,
-                    (
-                        f"{finding.file}:{finding.line}",
-                        "" if finding.object == finding.file else finding.object,
-                        finding.found,
-                    ),
-                )
+        locations: list[str] = []
+        for finding in findings:
+            subject = "" if finding.object == finding.file else finding.object
+            locations.append(
+                ": ".join(filter(None, (f"{finding.file}:{finding.line}", subject, finding.found)))
             )
-            for finding in findings
-        ]
+        return locations
 
     @property
     def outage(self) -> str:
@@ -169,12 +163,17 @@ class Digest:
     def headline(self) -> str:
         """The one-line result, such as "2 problems, 1 warning"."""
         undecided = sum(len(entry.scenarios) for entry in self.unobserved)
-        parts = [text.pluralize(len(self.problems), "problem")] if self.problems else []
-        parts += [f"{text.pluralize(undecided, 'scenario')} could not be evaluated"] if undecided else []
-        unproved = f" ({self.unproved})" if self.unproved else ""
-        all_clear = f"no problems in {self.scope}{unproved}" if self.scope else "no problems"
-        parts = parts or [all_clear if self.colour == "green" else "no verdict"]
-        parts += [text.pluralize(len(self.warnings), "warning")] if self.warnings else []
+        parts: list[str] = []
+        if self.problems:
+            parts.append(text.pluralize(len(self.problems), "problem"))
+        if undecided:
+            parts.append(f"{text.pluralize(undecided, 'scenario')} could not be evaluated")
+        if not parts:
+            unproved = f" ({self.unproved})" if self.unproved else ""
+            all_clear = f"no problems in {self.scope}{unproved}" if self.scope else "no problems"
+            parts.append(all_clear if self.colour == "green" else "no verdict")
+        if self.warnings:
+            parts.append(text.pluralize(len(self.warnings), "warning"))
         return "; ".join(filter(None, (", ".join(parts), self.to_pin)))
 
 
@@ -204,7 +203,7 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
         passes=_format_counts(judged),
         scope=_describe_scope(run, judged),
         to_pin=pins.summarize_outdated(run),
-        unproved=_count_unproved(judged),
+        unproved=_format_neutral_counts(judged),
         left_out=_selection.describe_left_out(run, (*PROFILES, *TIERS)),
     )
 
@@ -300,16 +299,11 @@ def group_unsupported(results: Sequence[ScenarioResult]) -> Iterator[NotJudged]:
     Reasons such as "the cluster has no X" and "the cluster has no Y" are merged into one. Partly checked scenarios
     are omitted, because `Digest.gaps` already explains them.
     """
-    scenarios = [
-        result
-        for result in results
-        if result.verdict is Verdict.UNSUPPORTED and not result.scenario.not_judged
-    ]
     by_prefix: dict[str, list[tuple[str, str]]] = {}
-    for result in scenarios:
-        reason = result.reason.removesuffix(".")
-        prefix, separator, noun = reason.partition(" no ")
-        by_prefix.setdefault(f"{prefix}{separator}", []).append((noun, result.scenario.id))
+    for result in results:
+        if result.verdict is Verdict.UNSUPPORTED and not result.scenario.not_judged:
+            prefix, separator, noun = result.reason.removesuffix(".").partition(" no ")
+            by_prefix.setdefault(f"{prefix}{separator}", []).append((noun, result.scenario.id))
     for prefix, group in sorted(by_prefix.items(), key=lambda item: -len(item[1])):
         nouns = [noun for noun, _ in Counter(noun for noun, _ in group if noun).most_common()]
         noun_list = ", no ".join(nouns[:_NOUNS_SHOWN]) + (", …" if len(nouns) > _NOUNS_SHOWN else "")
@@ -318,16 +312,15 @@ def group_unsupported(results: Sequence[ScenarioResult]) -> Iterator[NotJudged]:
 
 
 def _collect_accepted(judged: RunEvaluation) -> tuple[Cause, ...]:
-    causes = (
-        cause
-        for result in judged.results
-        for cause in (*result.scenario.accepted, *(result.scenario.diagnosis if result.known else ()))
-        if cause.accepted
-    )
-    return tuple({(cause.object, cause.reason): cause for cause in causes}.values())
+    causes: list[Cause] = []
+    for result in judged.results:
+        causes += result.scenario.accepted
+        if result.known:
+            causes += result.scenario.diagnosis
+    return tuple({(cause.object, cause.reason): cause for cause in causes if cause.accepted}.values())
 
 
-def _count_unproved(judged: RunEvaluation) -> str:
+def _format_neutral_counts(judged: RunEvaluation) -> str:
     partly_checked = sum(
         result.verdict is Verdict.UNSUPPORTED and bool(result.scenario.not_judged)
         for result in judged.results
@@ -342,7 +335,7 @@ def _count_unproved(judged: RunEvaluation) -> str:
 
 
 def _format_counts(judged: RunEvaluation) -> str:
-    passed, rest = judged.counts[Verdict.PASS], _count_unproved(judged)
+    passed, rest = judged.counts[Verdict.PASS], _format_neutral_counts(judged)
     decided = passed + sum(result.red for result in judged.results)
     none_decided = "no scenario passed" if judged.known else "no scenario was decided"
     passes = f"{passed:,} of {text.pluralize(decided, 'scenario')} passed" if decided else none_decided

@@ -90,8 +90,10 @@ def compare_findings(before: Iterable[T], after: Iterable[T]) -> FindingComparis
 
 
 def _find_current_key(old: tuple[str, str], new: Mapping[tuple[str, str], FindingLike]) -> tuple[str, str]:
-    same_object = () if old in new else (key for key in new if key[0] == old[0])
-    return next((key for key in same_object if old in get_finding_keys(new[key])), old)
+    """Return the key that an earlier finding has now, which differs if its rule was renamed."""
+    if old in new:
+        return old
+    return next((key for key in new if key[0] == old[0] and old in get_finding_keys(new[key])), old)
 
 
 def extract_from_results(results: Iterable[ScenarioResult]) -> tuple[RunFinding, ...]:

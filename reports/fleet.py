@@ -57,7 +57,8 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
     verdicts = index.verdicts()
     newest = max((moment for past in runs if (moment := text.parse_utc_time(past.started))), default=None)
 
-    def row(run: PastRun) -> Row:
+    def build_row(run: PastRun) -> Row:
+        page = f"runs/{run.id}/index.html"
         moment = text.parse_utc_time(run.started)
         counts = Counter(run.verdicts.values())
         worst = charts.find_worst_verdicts(run)
@@ -74,25 +75,18 @@ def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
             ),
             cause=_describe_cause(cause, incidents),
             silent=bool(newest and moment and newest - moment > _SILENT_AFTER),
-            page=page if (out / (page := f"runs/{run.id}/index.html")).is_file() else "",
+            page=page if (out / page).is_file() else "",
         )
 
-    rows = sorted(
-        map(row, runs),
-        key=lambda cluster_row: (
-            cluster_row.run.green,
-            not cluster_row.silent,
-            cluster_row.run.cluster,
-            cluster_row.run.target,
-        ),
-    )
+    rows = [build_row(run) for run in runs]
+    rows.sort(key=lambda row: (row.run.green, not row.silent, row.run.cluster, row.run.target))
     causes = Counter(
         _describe_cause(cause, incidents) for past in runs for cause in set(past.causes.values())
     )
     return pages.load_template(PAGE).render(
         rows=rows,
-        reds=sum(not cluster_row.run.green for cluster_row in rows),
-        silent=sum(cluster_row.silent for cluster_row in rows),
+        reds=sum(not row.run.green for row in rows),
+        silent=sum(row.silent for row in rows),
         causes=causes.most_common(_MAX_CAUSES),
         newest=text.format_timestamp(newest) if newest else "",
         style=pages.read_static_file("shared.css"),

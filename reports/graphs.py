@@ -108,11 +108,11 @@ def _order_columns(graph: Graph) -> list[list[GraphNode]]:
         forward = sweep % 2 == 0
         for column in columns if forward else reversed(columns):
             rows = {node.name: row - len(nodes) / 2 for nodes in columns for row, node in enumerate(nodes)}
-            _sort(column, dependencies if forward else dependents, rows)
+            _sort_by_neighbours(column, dependencies if forward else dependents, rows)
     return columns
 
 
-def _sort(
+def _sort_by_neighbours(
     column: list[GraphNode], neighbours: Mapping[str, Sequence[str]], rows: Mapping[str, float]
 ) -> None:
     def mean_neighbour_row(node: GraphNode) -> tuple[float, str]:
@@ -136,8 +136,8 @@ def _draw_curve(source: tuple[float, float], target: tuple[float, float]) -> str
 
 
 def _shorten_name(name: str) -> str:
-    return (
-        name
-        if len(name) <= _MAX_LABEL_LENGTH
-        else f"{name[: _MAX_LABEL_LENGTH // 2]}…{name[-(_MAX_LABEL_LENGTH - _MAX_LABEL_LENGTH // 2 - 1) :]}"
-    )
+    if len(name) <= _MAX_LABEL_LENGTH:
+        return name
+    head = _MAX_LABEL_LENGTH // 2
+    tail = _MAX_LABEL_LENGTH - head - 1
+    return f"{name[:head]}…{name[-tail:]}"

@@ -77,7 +77,7 @@ def query_index(out: Path, question: Callable[[History], T], *, before: str = _A
             LookupError,
             TypeError,
             ValueError,
-        ):  # corrupt: the next run rebuilds it
+        ):  # corrupt; the next run rebuilds it
             with contextlib.suppress(OSError):
                 file.unlink()
     return _run_query(History(out, ":memory:"), question, before)
@@ -95,9 +95,9 @@ class History:
     def __init__(self, out: Path, file: str) -> None:
         self._out = out
         self._database = _open_database(file)
-        self._specification = cache(self._read_specification)
-        self._text = cache(self._read_text)
-        self._key = cache(self._write_text)
+        self._load_specification = cache(self._read_specification)
+        self._load_text = cache(self._read_text)
+        self._store_text = cache(self._write_text)
 
     def close(self) -> None:
         """Write the added rows, and close the file."""
@@ -141,14 +141,12 @@ class History:
             "durations": _json([run.durations[scenario_id] for scenario_id in ids]),
             "causes": _json(run.causes),
             "measured": _json(list(run.measured.values())),
-            "measures": self._key(_json(list(run.measured))),
-            "specification": self._key(
-                _json(
-                    [[scenario_id, run.chapters[scenario_id], run.names[scenario_id]] for scenario_id in ids]
-                )
+            "measures": self._store_text(_json(list(run.measured))),
+            "specification": self._store_text(
+                _json([[id_, run.chapters[id_], run.names[id_]] for id_ in ids])
             ),
-            "surroundings": self._key(_json([run.versions, run.settings])),
-            "findings": self._key(_json([astuple(finding) for finding in run.findings])),
+            "surroundings": self._store_text(_json([run.versions, run.settings])),
+            "findings": self._store_text(_json([astuple(finding) for finding in run.findings])),
         }
         row = {
             name: text.sanitize_text(value) if isinstance(value, str) else value
@@ -195,8 +193,8 @@ class History:
         )
 
     def _decode_row(self, row: sqlite3.Row) -> PastRun:
-        scenarios = self._specification(row["specification"])
-        versions, settings = self._text(row["surroundings"])
+        scenarios = self._load_specification(row["specification"])
+        versions, settings = self._load_text(row["surroundings"])
         return PastRun(
             id=row["id"],
             cluster=row["cluster"],
@@ -215,11 +213,11 @@ class History:
             chapters=scenarios.chapters,
             durations=dict(zip(scenarios.ids, json.loads(row["durations"]), strict=True)),
             causes=json.loads(row["causes"]),
-            measured=dict(zip(self._text(row["measures"]), json.loads(row["measured"]), strict=True)),
+            measured=dict(zip(self._load_text(row["measures"]), json.loads(row["measured"]), strict=True)),
             versions=versions,
             settings=settings,
             findings=tuple(
-                RunFinding(name, reason, tuple(ids)) for name, reason, ids in self._text(row["findings"])
+                RunFinding(name, reason, tuple(ids)) for name, reason, ids in self._load_text(row["findings"])
             ),
         )
 

@@ -89,16 +89,11 @@ def _format_details(result: ScenarioResult) -> str:
 
 def _format_causes(scenario: Scenario) -> list[str]:
     """Return a line for each cause of a failure, labelled "suspect" if no observation confirms the cause."""
-    names = {
-        suspect: {
-            name
-            for cause in scenario.diagnosis
-            if cause.suspect is suspect
-            for name in (cause.name, cause.reason)
-        }
-        for suspect in (True, False)
-    }
-    suspects = names[True] - names[False]
+    suspected, confirmed = set[str](), set[str]()
+    for cause in scenario.diagnosis:
+        names = suspected if cause.suspect else confirmed
+        names.update((cause.name, cause.reason))
+    suspects = suspected - confirmed
     return [f"{'suspect' if name in suspects else 'known cause'}: {name}" for name in scenario.causes]
 
 

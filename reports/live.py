@@ -103,31 +103,28 @@ class LivePage:
         return (self._recorder.folder.with_name(run.id) / publish.PAGE).is_file()
 
     def _keep_current(self) -> None:
-        pause, other_files_due_at = (
-            unfinished.REFRESH_SECONDS,
-            time.monotonic() + _OTHER_FILES_INTERVAL_SECONDS,
-        )
-        published = self._state()
+        pause = unfinished.REFRESH_SECONDS
+        other_files_due_at = time.monotonic() + _OTHER_FILES_INTERVAL_SECONDS
+        published_progress = self._get_progress()
         while not self._stopped.wait(pause):
-            pause = min(
-                max(unfinished.REFRESH_SECONDS, _measure_cpu(self.write) / _PAGE_CPU_SHARE),
-                _MAX_INTERVAL_SECONDS,
-            )
-            if time.monotonic() >= other_files_due_at and (state := self._state()) != published:
-                published, cpu_seconds = state, _measure_cpu(self._refresh_others)
-                other_files_due_at = time.monotonic() + max(
-                    _OTHER_FILES_INTERVAL_SECONDS, cpu_seconds / _OTHER_FILES_CPU_SHARE
-                )
+            affordable_pause = _measure_cpu(self.write) / _PAGE_CPU_SHARE
+            pause = min(max(unfinished.REFRESH_SECONDS, affordable_pause), _MAX_INTERVAL_SECONDS)
+            if time.monotonic() < other_files_due_at:
+                continue
+            progress = self._get_progress()
+            if progress != published_progress:
+                published_progress = progress
+                affordable_pause = _measure_cpu(self._refresh_others) / _OTHER_FILES_CPU_SHARE
+                other_files_due_at = time.monotonic() + max(_OTHER_FILES_INTERVAL_SECONDS, affordable_pause)
 
     def _refresh_others(self) -> None:
         with contextlib.suppress(Exception):  # the final write reports any error that persists
             self._recorder.refresh_all_but_the_page()
 
-    def _state(self) -> tuple[int, int]:
+    def _get_progress(self) -> tuple[int, int]:
         """Return a value that changes with each new verdict or secret."""
-        return sum(
-            map(unfinished.is_decided, self._recorder.run.scenarios)
-        ), self._recorder.redactor.generation
+        verdict_count = sum(map(unfinished.is_decided, self._recorder.run.scenarios))
+        return verdict_count, self._recorder.redactor.generation
 
 
 def _measure_cpu(work: Callable[[], object]) -> float:

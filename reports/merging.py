@@ -38,16 +38,14 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
     unexpected_selections = [
         run.selection for folder, run in runs.items() if run.selection not in {"", parts[folder]}
     ]
-    merged = _combine_runs(
-        [*runs.values()],
-        tuple(record for _, record in by_id.values()),
-        (*unexpected_selections, selection)[0],
-    )
+    scenarios = tuple(record for _, record in by_id.values())
+    merged = _combine_runs([*runs.values()], scenarios, next(iter(unexpected_selections), selection))
     destination = store.run_folder(out, merged.id)
     for folder, scenario in by_id.values():
         _copy_evidence(scenario, folder, destination)
-    for fingerprint in [file for folder in runs if (file := folder / store.FINGERPRINT_FILE).is_file()][:1]:
-        atomic.write(destination / store.FINGERPRINT_FILE, fingerprint.read_bytes())
+    fingerprint_files = [folder / store.FINGERPRINT_FILE for folder in runs]
+    if existing := [file for file in fingerprint_files if file.is_file()]:
+        atomic.write(destination / store.FINGERPRINT_FILE, existing[0].read_bytes())
     record = json.dumps(codec.to_json(merged), ensure_ascii=False).encode("utf-8", "backslashreplace")
     # Each shard was redacted and scanned when it was written.
     atomic.write(destination / store.RUN_FILE, record)

@@ -78,19 +78,7 @@ def parse_summary(results: Mapping[str, Any]) -> PastRun:
         names={name: str(scenario["name"]) for name, scenario in scenarios.items()},
         chapters={name: str(scenario["chapter"]) for name, scenario in scenarios.items()},
         durations={name: round(float(scenario["seconds"]), 1) for name, scenario in scenarios.items()},
-        causes={
-            name: str(scenario["causes"][0]) for name, scenario in scenarios.items() if scenario.get("causes")
-        }
-        if "roots" not in results
-        else {
-            str(name): f"{root['slug']} (suspect)"
-            if root.get("certainty") == "suspect"
-            else str(root["slug"])
-            # Reversed, so that a scenario's first root cause, the most certain one, overwrites the others.
-            for root in reversed(results["roots"])
-            for name in (*root["shown"], *root["consequences"])
-            if root["slug"]
-        },
+        causes=_extract_causes(results, scenarios),
         measured=dict(_extract_measurements(results, scenarios)),
         versions={str(name): str(version) for name, version in results["versions"].items()},
         settings={str(name): str(value) for name, value in results.get("settings", {}).items()},
@@ -99,16 +87,27 @@ def parse_summary(results: Mapping[str, Any]) -> PastRun:
     )
 
 
+def _extract_causes(results: Mapping[str, Any], scenarios: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
+    if "roots" not in results:  # saved by an early release
+        return {name: str(entry["causes"][0]) for name, entry in scenarios.items() if entry.get("causes")}
+    causes: dict[str, str] = {}
+    # Reversed, so that a scenario's first root cause, the most certain one, overwrites the others.
+    for root in reversed(results["roots"]):
+        for name in (*root["shown"], *root["consequences"]):
+            if root["slug"]:
+                suffix = " (suspect)" if root.get("certainty") == "suspect" else ""
+                causes[str(name)] = f"{root['slug']}{suffix}"
+    return causes
+
+
 def _extract_measurements(
     results: Mapping[str, Any], scenarios: Mapping[str, Mapping[str, Any]]
 ) -> Iterator[tuple[str, float]]:
+    """Yield the name and the seconds of each bootstrap unit, each build and each wait."""
     spans: dict[str, tuple[float, float]] = {}
     for phase in results["phases"]:
-        build, seconds, moment = (
-            str(phase["build"]),
-            float(phase["seconds"]),
-            text.parse_utc_time(str(phase["start"])),
-        )
+        build, seconds = str(phase["build"]), float(phase["seconds"])
+        moment = text.parse_utc_time(str(phase["start"]))
         yield f"{build}: {phase['unit']}", round(seconds, 2)
         if moment:
             begin, end = spans.get(build, (moment.timestamp(), 0.0))

@@ -61,8 +61,8 @@ class PhraseFiller:
 
     def __init__(self, settings: Mapping[str, str]) -> None:
         self._settings = settings
-        self.nodes = self._tables("nodes")
-        services = self._tables("services")
+        self.nodes = self._list_tables("nodes")
+        services = self._list_tables("services")
         self.hosts = sorted({service["host"] for service in services if "host" in service})
         uploads = [
             f"{service['upload_megabytes']} MB to {service['host']}"
@@ -71,7 +71,7 @@ class PhraseFiller:
         ]
         pools = [
             f"{pool.get('name')} ({_format_setting(pool.get('addresses', ''))})"
-            for pool in self._tables("pools")
+            for pool in self._list_tables("pools")
         ]
         self._derived = {
             "hosts": _format_list(self.hosts),
@@ -83,11 +83,15 @@ class PhraseFiller:
 
     def feature(self, scenario: Scenario) -> TextSegments:
         """Return the title of a scenario's feature with this cluster's values."""
-        return _apply_phrases(scenario.feature, _phrases_of(scenario), self._lookup(self._all_node_values))
+        return _apply_phrases(
+            scenario.feature, _get_feature_phrases(scenario), self._make_lookup(self._all_node_values)
+        )
 
     def title(self, scenario: Scenario) -> TextSegments:
         """Return a scenario's title with values. Common phrases such as "the API VIP" are filled only in steps."""
-        return _apply_phrases(scenario.name, _phrases_of(scenario), self._lookup(self._nodes_of(scenario)))
+        return _apply_phrases(
+            scenario.name, _get_feature_phrases(scenario), self._make_lookup(self._get_node_values(scenario))
+        )
 
     def step(self, scenario: Scenario, step: Step) -> TextSegments:
         """Return a step's text with values, or nothing if the step does not apply to this cluster."""
@@ -97,13 +101,13 @@ class PhraseFiller:
                 return ()
             original = _PLATFORM_STEP_PREFIX.sub("", original)
         local_values = {
-            **self._nodes_of(scenario),
+            **self._get_node_values(scenario),
             "wait": _format_shared_timeout(step),
-            "websites": self._websites(step),
+            "websites": self._format_websites(step),
         }
         example_row = scenario.id.partition("[")[2].removesuffix("]").lower()
-        phrases = (*_phrases_of(scenario), *(load_phrases()[EVERY_FEATURE] if shipped else ()))
-        sentence = _apply_phrases(original, phrases, self._lookup(local_values, example_row))
+        phrases = (*_get_feature_phrases(scenario), *(load_phrases()[EVERY_FEATURE] if shipped else ()))
+        sentence = _apply_phrases(original, phrases, self._make_lookup(local_values, example_row))
         return _replace_phrase(sentence, _KEY, lambda match: _fill_template(match[0], self._settings.get))
 
     @property
@@ -112,7 +116,7 @@ class PhraseFiller:
         configured = self._settings.get("cluster.conventions")
         return "node.services" in self._settings if configured is None else configured == "true"
 
-    def _lookup(self, local_values: Mapping[str, str | None], example_row: str = "") -> Lookup:
+    def _make_lookup(self, local_values: Mapping[str, str | None], example_row: str = "") -> Lookup:
         """Try the inventory, then `local_values`, then derived values. `<row>` in a key is the example row."""
 
         def value(name: str) -> str | None:
@@ -122,7 +126,7 @@ class PhraseFiller:
 
         return value
 
-    def _tables(self, section: str) -> list[dict[str, str]]:
+    def _list_tables(self, section: str) -> list[dict[str, str]]:
         """Return the TOML tables of an inventory section, in file order. Table names may contain dots."""
         tables: dict[str, dict[str, str]] = {}
         for key, value in self._settings.items():
@@ -131,7 +135,7 @@ class PhraseFiller:
                 tables.setdefault(name, {})[field] = value
         return list(tables.values())
 
-    def _nodes_of(self, scenario: Scenario) -> Mapping[str, str | None]:
+    def _get_node_values(self, scenario: Scenario) -> Mapping[str, str | None]:
         """Return the placeholder values for the nodes that a scenario checked.
 
         The result is empty if the cluster has optional nodes and the scenario does not record which ones it skipped.
@@ -146,23 +150,20 @@ class PhraseFiller:
         }
         return _build_node_values([node for node in self.nodes if node.get("name") not in skipped_nodes])
 
-    def _websites(self, step: Step) -> str | None:
+    def _format_websites(self, step: Step) -> str | None:
         """List the hosts of the routes that a passed step observed, together with the inventory's hosts."""
-        match step.observations:
-            case [first, *_] if step.verdict is Verdict.PASS and (published := {*_hosts_in(first.fact)}):
-                return _format_list(sorted({*published, *self.hosts}))
-            case _:
-                return None
+        if not step.observations or step.verdict is not Verdict.PASS:
+            return None
+        published = set(_extract_route_hosts(step.observations[0].fact))
+        return _format_list(sorted({*published, *self.hosts})) if published else None
 
 
 def list_timeouts(step: Step) -> list[str]:
     """The time limit of each wait of a step."""
-    failed = [float(match[1])] if (match := _TIMEOUT_IN_ERROR.match(step.error)) else []
-    return [
-        _format_seconds(seconds)
-        for seconds in (*(observation.within for observation in step.observations), *failed)
-        if seconds
-    ]
+    timeouts = [observation.within for observation in step.observations]
+    if failed_wait := _TIMEOUT_IN_ERROR.match(step.error):
+        timeouts.append(float(failed_wait[1]))
+    return [_format_seconds(seconds) for seconds in timeouts if seconds]
 
 
 @cache
@@ -183,7 +184,7 @@ def _list_shipped_features() -> dict[str, str]:
     return {f"{FEATURES}/{file}": file.removesuffix(".feature") for file in files}
 
 
-def _phrases_of(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
+def _get_feature_phrases(scenario: Scenario) -> Sequence[tuple[re.Pattern[str], str]]:
     feature = _list_shipped_features().get(scenario.feature_file)
     return load_phrases().get(feature, ()) if feature else ()
 
@@ -242,15 +243,15 @@ def _build_node_values(nodes: Sequence[Mapping[str, str]]) -> dict[str, str | No
     }
     for role, noun in _ROLES.items():
         role_nodes = [node for node in nodes if node.get("role") == role]
-        for nth, node in (
-            *zip(_ORDINALS, role_nodes, strict=False),
-            *(("last", node) for node in role_nodes[-1:]),
-        ):
+        nodes_by_ordinal = dict(zip(_ORDINALS, role_nodes, strict=False))
+        if role_nodes:
+            nodes_by_ordinal["last"] = role_nodes[-1]
+        for nth, node in nodes_by_ordinal.items():
             placeholders |= {f"{nth} {noun}": node["name"], f"{nth} {noun}'s address": node["address"]}
     return placeholders
 
 
-def _hosts_in(fact: Any) -> Iterator[str]:
+def _extract_route_hosts(fact: Any) -> Iterator[str]:
     for route in list_or_empty(fact):
         match route:
             case {"fields": {"hosts": list()}}:
@@ -261,7 +262,9 @@ def _hosts_in(fact: Any) -> Iterator[str]:
 
 def _format_shared_timeout(step: Step) -> str | None:
     timeouts = list_timeouts(step)
-    return timeouts[0] + " each" * (len(timeouts) > 1) if len({*timeouts}) == 1 else None
+    if len(set(timeouts)) != 1:
+        return None
+    return f"{timeouts[0]} each" if len(timeouts) > 1 else timeouts[0]
 
 
 def _format_list(items: list[str]) -> str | None:

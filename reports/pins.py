@@ -43,11 +43,9 @@ def compare(run: Run, results: Sequence[ScenarioResult]) -> tuple[list[str], lis
     missing = sorted(
         name for name, pin in run.pins.items() if _is_required(run, pin) and name not in recorded
     )
-    reasons = (
-        [f"{_format_count(missing, 'pinned scenario')} not recorded: {_format_names(missing)}."]
-        if missing
-        else []
-    )
+    reasons: list[str] = []
+    if missing:
+        reasons.append(f"{_format_count(missing, 'pinned scenario')} not recorded: {_format_names(missing)}.")
     # Earlier releases did not record `unpinned` and failed such runs. Their saved runs keep that verdict.
     if unpinned := sorted(recorded - {*run.pins, *run.unpinned}):
         reasons.append(
@@ -101,21 +99,19 @@ def is_excused(run: Run, result: ScenarioResult) -> bool:
     cluster lacks or RBAC forbids.
     """
     scenario, pin = result.scenario, run.pins.get(result.scenario.id)
-    return (
-        result.verdict is Verdict.UNSUPPORTED
-        and pin is not None
-        and (pin.expected == RUN or pin.why == NOT_RUN_YET)
-        and f"{run.selection} ".startswith(f"{_SMOKE} ")
-        and ("health" in scenario.tags or scenario.feature_file.endswith(_WEBSITES))
-    )
+    if result.verdict is not Verdict.UNSUPPORTED or pin is None:
+        return False
+    is_meant_to_run = pin.expected == RUN or pin.why == NOT_RUN_YET
+    is_smoke_run = f"{run.selection} ".startswith(f"{_SMOKE} ")
+    belongs_to_check = "health" in scenario.tags or scenario.feature_file.endswith(_WEBSITES)
+    return is_meant_to_run and is_smoke_run and belongs_to_check
 
 
 def _check_legacy_counts(run: Run, results: Sequence[ScenarioResult]) -> list[str]:
     """Check a legacy run that expects only a count per profile. Planned scenarios count only as planned."""
-    tags = [result.scenario.tags for result in results]
-    counts = Counter(
-        tag for scenario_tags in tags for tag in ((PLANNED,) if PLANNED in scenario_tags else scenario_tags)
-    )
+    counts = Counter[str]()
+    for result in results:
+        counts.update([PLANNED] if PLANNED in result.scenario.tags else result.scenario.tags)
     return [
         f"Only {counts[profile]} of the {number} pinned {profile} scenarios were recorded."
         for profile, number in run.expected.items()

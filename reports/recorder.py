@@ -40,6 +40,7 @@ _REFRESH_EVERY = 60.0
 _REFRESH_SHARE = 0.02
 """Minimum seconds between page refreshes, and the maximum fraction of run time that they may take."""
 _UNREDACTED_FIELDS = frozenset({"path", "media_type"})
+_HEADER_FIELDS = tuple(field.name for field in fields(Run) if field.name != "scenarios")
 
 
 class _CachedField(NamedTuple):
@@ -111,10 +112,8 @@ class Recorder:
         """
         with self._lock:
             run, scanned_generation = self._snapshot(), self._scanned_generation
-            encoded_scenarios, header_fields = (
-                dict(self._encoded_scenarios),
-                tuple(self._header_cache.values()),
-            )
+            encoded_scenarios = dict(self._encoded_scenarios)
+            header_fields = tuple(self._header_cache.values())
         if scanned_generation == self.redactor.generation:
             return run
         scenarios = tuple(
@@ -316,11 +315,8 @@ class Recorder:
         """The scenario without its texts: the final scan found a secret that redaction missed."""
 
         def mask_if_leaking(value: str) -> str:
-            return (
-                text.make_slug(value)
-                if self.redactor.leaks(value.encode("utf-8", "backslashreplace"))
-                else value
-            )
+            is_leaking = self.redactor.leaks(value.encode("utf-8", "backslashreplace"))
+            return text.make_slug(value) if is_leaking else value
 
         return Scenario(
             id=mask_if_leaking(scenario.id),
@@ -344,7 +340,7 @@ class Recorder:
     def _save(self) -> None:
         """Write ``run.json``, whose parts have all been redacted and scanned."""
         if self._scanned_generation != self.redactor.generation:
-            self._scan_again()
+            self._redact_new_secrets()
         run = self._require_run()
         seconds = time.monotonic() - self._started_at
         self._run = replace(run, updated=self._stamp(), seconds=seconds, weak_secrets=self.redactor.weak)
@@ -358,32 +354,25 @@ class Recorder:
     def _encode_header(self) -> Iterator[tuple[str, bytes]]:
         """Yield the name and JSON of each header field. Raises SecretFound if a field contains a secret."""
         run, generation = replace(self._require_run(), phases=tuple(self._phases)), self.redactor.generation
-        for name in (field.name for field in fields(run) if field.name != "scenarios"):
+        for name in _HEADER_FIELDS:
             value, cached = getattr(run, name), self._header_cache.get(name)
             if cached is None or cached.value != value:
                 encoded = _encode_json(codec.to_json(value))
                 secret_names = self.redactor.leaks(encoded)
+            elif cached.generation != generation:
+                encoded, secret_names = cached.encoded, self.redactor.leaks(cached.encoded, cached.generation)
             else:
-                encoded = cached.encoded
-                secret_names = (
-                    () if cached.generation == generation else self.redactor.leaks(encoded, cached.generation)
-                )
+                encoded, secret_names = cached.encoded, ()
             if secret_names:
                 raise SecretFound(store.RUN_FILE, secret_names, ["the run's own facts"])
             self._header_cache[name] = _CachedField(value, encoded, generation)
             yield name, encoded
 
-    def _scan_again(self) -> None:
+    def _redact_new_secrets(self) -> None:
         """Redact and rescan the parts of the record that may contain a newly registered secret."""
         scanned_generation, self._scanned_generation = self._scanned_generation, self.redactor.generation
         run = replace(self._require_run(), phases=tuple(self._phases))
-        if any(
-            (cached := self._header_cache.get(field.name)) is None
-            or cached.value != getattr(run, field.name)
-            or self.redactor.needs_rescan(cached.encoded, scanned_generation)
-            for field in fields(run)
-            if field.name != "scenarios"
-        ):
+        if any(self._may_hold_new_secret(run, name, scanned_generation) for name in _HEADER_FIELDS):
             self._run = self._redact(self._require_run())
             self._phases = [self._redact(phase) for phase in self._phases]
         scenarios, encoded_scenarios = self._scenarios, self._encoded_scenarios
@@ -393,6 +382,12 @@ class Recorder:
                 self._store_scenarios([scenario])
             else:
                 self._scenarios[name], self._encoded_scenarios[name] = scenario, encoded_scenarios[name]
+
+    def _may_hold_new_secret(self, run: Run, header_field: str, scanned_generation: int) -> bool:
+        cached = self._header_cache.get(header_field)
+        if cached is None or cached.value != getattr(run, header_field):
+            return True
+        return self.redactor.needs_rescan(cached.encoded, scanned_generation)
 
     def _refresh(self) -> None:
         """Update the page during a long run, so that a killed run also has a recent page."""

@@ -105,7 +105,8 @@ class EvaluatedLine:
     def compares(self) -> bool:
         """Whether several of the line's alternative scenario groups passed, so the report compares their timings."""
         holding = {part.id for part in self.parts if part.state is State.HOLDS}
-        return sum(map(holding.issuperset, self.written.roles.either if self.written.roles else ())) > 1
+        alternatives = self.written.roles.either if self.written.roles else ()
+        return sum(holding.issuperset(group) for group in alternatives) > 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,15 +164,13 @@ def evaluate_line(
     # These scenarios fail the run, so their line must not appear to hold.
     failing = {name for name, part in parts.items() if part.red or (name in pinned and _is_unsupported(part))}
     passed_supporting = {name for name in roles.supporting if parts[name].state is State.HOLDS}
-    # Without a requirement, unsupported scenarios count too, so that an untested line cannot hold.
-    counted_ids = (
-        requirements | platform_checks | failing | passed_supporting
-        if requirements
-        else failing | {*replace(roles, supporting=()).scenarios}
-    )
+    if requirements:
+        counted_ids = requirements | platform_checks | failing | passed_supporting
+    else:  # unsupported scenarios count too, so that an untested line cannot hold
+        counted_ids = failing | set(replace(roles, supporting=()).scenarios)
     ordered = sorted(
         (replace(part, counts=name in counted_ids) for name, part in parts.items()),
-        key=lambda part: (not part.counts, _rank(part)),
+        key=lambda part: (not part.counts, list(State).index(part.state)),
     )
     return EvaluatedLine(written, ordered[0].state if counted_ids else State.NOT_COVERED, tuple(ordered))
 
@@ -219,21 +218,21 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
         "counts": {state.value: number for state, number in count_by_state(evaluated_lines).items()},
         "tested_against": count_holding(evaluated_lines),
         "beyond": list(run.roadmap.beyond),
-        "lines": [
-            {
-                "section": evaluated.written.section,
-                "text": evaluated.written.text,
-                "note": evaluated.written.note,
-                "state": evaluated.state.value,
-                "summary": evaluated.summary,
-                "scenarios": list(evaluated.written.scenarios),
-                "tested_against": evaluated.provenance.basis.value if evaluated.provenance else None,
-                "stand_ins": [stand_in.name for stand_in in evaluated.provenance.substitutes]
-                if evaluated.provenance
-                else [],
-            }
-            for evaluated in evaluated_lines
-        ],
+        "lines": [_encode_line(line) for line in evaluated_lines],
+    }
+
+
+def _encode_line(line: EvaluatedLine) -> dict[str, Any]:
+    provenance = line.provenance
+    return {
+        "section": line.written.section,
+        "text": line.written.text,
+        "note": line.written.note,
+        "state": line.state.value,
+        "summary": line.summary,
+        "scenarios": list(line.written.scenarios),
+        "tested_against": provenance.basis.value if provenance else None,
+        "stand_ins": [substitute.name for substitute in provenance.substitutes] if provenance else [],
     }
 
 
@@ -244,10 +243,6 @@ def _iter_requirements(roles: Roles, parts: Mapping[str, LineScenario]) -> Itera
         roles.either, key=lambda names: min(_PROGRESS[parts[name].state] for name in names), default=()
     )
     yield from (name for name in roles.where_supported if not _is_unsupported(parts[name]))
-
-
-def _rank(part: LineScenario) -> int:
-    return list(State).index(part.state)
 
 
 def _is_unsupported(part: LineScenario) -> bool:

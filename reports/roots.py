@@ -1,9 +1,12 @@
-"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure."""
+"""Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
+
+Scenarios are first grouped by their diagnosis. Groups that describe the same failure, such as one broken certificate
+or login, are then merged.
+"""
 
 from __future__ import annotations
 
 import shlex
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, cast
@@ -52,9 +55,9 @@ class RootCause:
     @property
     def certainty(self) -> str:
         """``confirmed``, ``suspect``, or ``unknown`` without a cause."""
-        return (
-            UNKNOWN if self.incident is None else SUSPECT if self.cause and self.cause.suspect else CONFIRMED
-        )
+        if self.incident is None:
+            return UNKNOWN
+        return SUSPECT if self.cause and self.cause.suspect else CONFIRMED
 
     @property
     def advice_label(self) -> str:
@@ -127,7 +130,8 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
         for key, group in groups.items()
     )
     merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls)
-    merged = _merge_explained(_merge_node_failures(merged, same_failure.get_node_names(run)), _explains_blame)
+    merged = _merge_node_failures(merged, same_failure.get_node_names(run))
+    merged = _merge_explained(merged, _explains_blame)
     if by_fault:
         merged = _merge_login_failures(merged, _same_login.LoginMatcher(run.settings))
     working_hosts = _working_hosts.list_working_hosts(result.scenario for result in judged.results)
@@ -137,15 +141,14 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
 def _without_working_hosts(root: RootCause, working_hosts: frozenset[str]) -> RootCause:
     if root.cause is None:
         return root
-    scenarios = (result.scenario for result in root.results)
-    return replace(root, cause=_working_hosts.drop_working_hosts(root.cause, scenarios, working_hosts))
+    cause = _working_hosts.drop_working_hosts(root.cause, _list_scenarios(root), working_hosts)
+    return replace(root, cause=cause)
 
 
 def _explains_tls(root: RootCause, other: RootCause) -> bool:
     if root.cause is None or (other.cause is None and other.incident):
         return False
-    scenarios = [result.scenario for result in other.results]
-    return same_failure.follows_from_tls(root.cause, other.cause, scenarios)
+    return same_failure.follows_from_tls(root.cause, other.cause, _list_scenarios(other))
 
 
 def _explains_blame(root: RootCause, other: RootCause) -> bool:
@@ -167,10 +170,8 @@ def _merge_explained(
         other = slots[index]
         for position, root in enumerate(slots):
             if other and root and position != index and explains(root, other):
-                slots[max(position, index)], slots[min(position, index)] = (
-                    None,
-                    _with_consequences(root, other),
-                )
+                slots[min(position, index)] = _with_consequences(root, other)
+                slots[max(position, index)] = None
                 break
     return [root for root in slots if root]
 
@@ -191,28 +192,32 @@ def _merge_login_failures(
     root_causes: Sequence[RootCause], matcher: _same_login.LoginMatcher
 ) -> list[RootCause]:
     """Merge an application's login failures into the most informative one, and list the others as its effects."""
-    logins = [
-        (rank, index, root.cause, [result.scenario for result in root.results])
-        for index, root in enumerate(root_causes)
-        if root.cause and (rank := _same_login.rank_login_failure(root.cause)) is not None
-    ]
+    ranked_logins: list[tuple[int, int, Cause]] = []
+    for index, root in enumerate(root_causes):
+        if root.cause and (rank := _same_login.rank_login_failure(root.cause)) is not None:
+            ranked_logins.append((rank, index, root.cause))
     merged = dict(enumerate(root_causes))
-    independent_failures: list[tuple[int, Cause, list[Scenario]]] = []  # the int is a key of `merged`
-    for _, index, cause, scenarios in sorted(logins, key=lambda login: login[:2]):
-        explaining_indexes = [
-            failure[0]
-            for failure in independent_failures
-            if matcher.explains(failure[1], failure[2], cause, scenarios)
+    independent_causes: dict[int, Cause] = {}
+    for _, index, cause in sorted(ranked_logins):
+        scenarios = _list_scenarios(root_causes[index])
+        candidates = [
+            other_index
+            for other_index, other_cause in independent_causes.items()
+            if matcher.explains(other_cause, _list_scenarios(root_causes[other_index]), cause, scenarios)
         ]
-        if len(explaining_indexes) != 1:  # two candidates are ambiguous
-            independent_failures.append((index, cause, scenarios))
+        if len(candidates) != 1:  # two candidates are ambiguous
+            independent_causes[index] = cause
             continue
-        root = _with_consequences(merged[explaining_indexes[0]], merged.pop(index))
+        root = _with_consequences(merged[candidates[0]], merged.pop(index))
         if root.cause:
             effects = (*root.cause.effects, f"{cause.object} ({format_reason(cause.reason)})")
             root = replace(root, cause=replace(root.cause, effects=tuple(dict.fromkeys(effects))))
-        merged[explaining_indexes[0]] = root
+        merged[candidates[0]] = root
     return [*merged.values()]
+
+
+def _list_scenarios(root: RootCause) -> list[Scenario]:
+    return [result.scenario for result in root.results]
 
 
 def _merge_node_failures(root_causes: Sequence[RootCause], nodes: frozenset[str]) -> list[RootCause]:
@@ -220,7 +225,8 @@ def _merge_node_failures(root_causes: Sequence[RootCause], nodes: frozenset[str]
     roots_by_failure: dict[object, dict[str, RootCause]] = {}
     for root in root_causes:
         if node_and_key := same_failure.get_node_failure_key(root.cause):
-            roots_by_failure.setdefault(node_and_key[1], {})[node_and_key[0]] = root
+            node, failure = node_and_key
+            roots_by_failure.setdefault(failure, {})[node] = root
     merged = list(root_causes)
     for by_node in roots_by_failure.values():
         if len(nodes) > 1 and nodes <= by_node.keys():
@@ -281,14 +287,12 @@ def _group_by_diagnosis(
 
 def find_unrelated_problems(judged: RunEvaluation, root_causes: Iterable[RootCause]) -> tuple[Cause, ...]:
     """Return the problems that were seen during failures but explain none of them."""
-    causes = (cause for result in judged.results if result.red for cause in result.scenario.diagnosis)
-    # Also exclude causes that were merged into another root.
-    explained_objects = {
-        cause.object
-        for cause in (*causes, *(root.cause for root in root_causes))
-        if cause and not cause.blamed
-    }
-    others = (cause for result in judged.results if result.red for cause in result.scenario.also_broken)
+    failed = [result.scenario for result in judged.results if result.red]
+    # The diagnoses also contain the causes that were merged into another root.
+    causes = [cause for scenario in failed for cause in scenario.diagnosis]
+    causes += [root.cause for root in root_causes if root.cause]
+    explained_objects = {cause.object for cause in causes if not cause.blamed}
+    others = (cause for scenario in failed for cause in scenario.also_broken)
     return tuple({cause.object: cause for cause in others if cause.object not in explained_objects}.values())
 
 
@@ -327,14 +331,14 @@ def _describe_host(host: str) -> str:
 
 def list_run_reasons(judged: RunEvaluation, root_causes: Iterable[RootCause]) -> tuple[str, ...]:
     """Return the run-level failure reasons, except failed clean-ups that are already shown under a root."""
-    counted = Counter(
+    already_shown = {
         text.ensure_full_stop(describe_clean_up_failure(result.scenario))
         for root in root_causes
         for result in root.results
         # Leftover test data needs manual clean-up, whatever the root cause is.
         if result.scenario.clean_up and "Data may be left behind" not in result.scenario.clean_up
-    )
-    return tuple(reason for reason in judged.run_reasons if not counted[reason])
+    }
+    return tuple(reason for reason in judged.run_reasons if reason not in already_shown)
 
 
 def describe_clean_up_failure(scenario: Scenario) -> str:
@@ -357,13 +361,12 @@ def _build_root(
         # A known issue's remediation may restore or delete data, so never suggest it for a mere suspect.
         remediation = cause.remediation or ("" if cause.suspect else incident.cure)
         incident = replace(incident, cause=cause.headline, cure=remediation)
-    title = (
-        (incident.cause or slug)
-        if incident
-        else step_failures.describe_failure(first)
-        if len(key) == 1
-        else text.ensure_full_stop(key[0])
-    )
+    if incident:
+        title = incident.cause or slug
+    elif len(key) == 1:
+        title = step_failures.describe_failure(first)
+    else:
+        title = text.ensure_full_stop(key[0])
     return RootCause(
         title=title,
         incident=incident,
@@ -385,23 +388,19 @@ def _make_group_key(result: ScenarioResult) -> tuple[str, ...]:
         return _CAUSE, slug
     if result.verdict is Verdict.FAIL:
         return (result.scenario.id,)
-    obstacle = next(
-        (details for step in result.scenario.steps if (details := _parse_cannot_observe(step.fact))), None
-    )
-    return (
-        (f"No observation was possible from {obstacle[0]}: {obstacle[1]}", "")
-        if obstacle
-        else (result.reason,)
-    )
+    for step in result.scenario.steps:
+        if obstacle := _describe_cannot_observe(step.fact):
+            return obstacle, ""
+    return (result.reason,)
 
 
-def _parse_cannot_observe(fact: Any) -> tuple[str, str] | None:
-    """Return where a request was sent from and why it was impossible, if `fact` is a stored `CannotObserve`."""
+def _describe_cannot_observe(fact: Any) -> str:
+    """Say where a request was sent from and why it was impossible; "" unless `fact` is a stored `CannotObserve`."""
     fields = cast("Mapping[str, Any]", fact).get("fields") if isinstance(fact, Mapping) else None
     if not isinstance(fields, Mapping) or "because" not in fields or "vantage" not in fields:
-        return None
+        return ""
     details = cast("Mapping[str, Any]", fields)
-    return str(details["vantage"]), str(details["because"])
+    return f"No observation was possible from {details['vantage']}: {details['because']}"
 
 
 def _build_rerun_command(run: Run, scenario: Scenario) -> str:
@@ -411,8 +410,7 @@ def _build_rerun_command(run: Run, scenario: Scenario) -> str:
         return run.command  # `clusterspec run` with the same inventory would reach production
     if run.target == "repository":
         return shlex.join(["clusterspec", "decisions"])
-    inventory = () if run.target == "lab" or not run.inventory else (f"--inventory={run.inventory}",)
-    profile = [] if "conformance" in scenario.tags or not inventory else ["--profile=all"]
-    return shlex.join(
-        ["clusterspec", *(() if inventory else ("lab",)), "run", *inventory, *profile, scenario.id]
-    )
+    if run.target == "lab" or not run.inventory:
+        return shlex.join(["clusterspec", "lab", "run", scenario.id])
+    profile = [] if "conformance" in scenario.tags else ["--profile=all"]
+    return shlex.join(["clusterspec", "run", f"--inventory={run.inventory}", *profile, scenario.id])

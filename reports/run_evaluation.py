@@ -178,19 +178,17 @@ def evaluate_scenario(scenario: Scenario) -> ScenarioResult:
         reason = "It is planned, and it passes." if passes else reason or "It is not built yet."
     step = _failed_step.find_failed_step(scenario)
     if verdict is not Verdict.PASS and not reason:
-        reason = _reason_of(step, verdict)
+        reason = _derive_reason(step, verdict)
     if step is None or verdict not in RED:
         return ScenarioResult(scenario, verdict, text.ensure_full_stop(reason), passes)
+    vantages = (observation.vantage for observation in reversed(step.observations) if observation.vantage)
     return ScenarioResult(
         scenario,
         verdict,
         text.ensure_full_stop(reason),
         expected=step.expected or step.text,
         observed=step.observed or text.first_line(step.error),
-        vantage=step.vantage
-        or next(
-            (observation.vantage for observation in reversed(step.observations) if observation.vantage), ""
-        ),
+        vantage=step.vantage or next(vantages, ""),
     )
 
 
@@ -213,20 +211,20 @@ def _find_contradiction(scenario: Scenario) -> str:
             if step.verdict is not Verdict.PASS:
                 return f"The scenario was recorded as passed, but the step “{step.text}” is {step.verdict.value}."
         tags = {_strip_at_sign(tag) for tag in scenario.tags}
-        if "readonly" in tags and (
-            write_permissions := api_permissions.list_beyond_readonly(scenario.rights, tags)
-        ):
-            return (
-                f"It has the tag @readonly, but needed permission to {text.join_with_and(write_permissions)}."
-            )
+        if "readonly" in tags and (writes := api_permissions.list_beyond_readonly(scenario.rights, tags)):
+            return f"It has the tag @readonly, but needed permission to {text.join_with_and(writes)}."
     if scenario.verdict is Verdict.PLANNED and not is_planned(scenario.tags):
         return "The scenario was recorded as planned, but does not have the tag @planned."
-    if scenario.verdict is Verdict.UNSUPPORTED and not scenario.reason and not _capabilities(scenario):
+    if (
+        scenario.verdict is Verdict.UNSUPPORTED
+        and not scenario.reason
+        and not _list_required_capabilities(scenario)
+    ):
         return "The scenario was recorded as unsupported, but without a missing capability."
     return ""
 
 
-def _reason_of(step: Step | None, verdict: Verdict) -> str:
+def _derive_reason(step: Step | None, verdict: Verdict) -> str:
     if verdict is Verdict.UNSUPPORTED:
         return "The target lacks a capability that the scenario needs."
     if step is None:
@@ -245,11 +243,10 @@ def _check_run(
             reasons.append(
                 text.ensure_full_stop(f"The unit {phase.unit} of {phase.layer} did not become ready{detail}")
             )
+    accepted = [result.scenario for result in results if result.known and is_accepted(result.scenario)]
     if not results:
         reasons.append("The run is empty: no scenario was recorded.")
-    elif not counts[Verdict.PASS] and not any(
-        result.known and is_accepted(result.scenario) for result in results
-    ):
+    elif not counts[Verdict.PASS] and not accepted:
         reasons.append(NOTHING_PASSED)
     reasons += [
         f"The scenario {name} was recorded {times} times; a rerun is not a verdict."
@@ -258,9 +255,8 @@ def _check_run(
     ]
     pin_mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
     notes += [
-        f"{result.scenario.id} fails only because of accepted findings: it is neither green nor red."
-        for result in results
-        if result.known and is_accepted(result.scenario)
+        f"{scenario.id} fails only because of accepted findings: it is neither green nor red."
+        for scenario in accepted
     ]
     notes += (*run.notes, *_report_unmatched_acceptances(run))
     if run.faults:
@@ -333,34 +329,32 @@ def _summarize_counts(
     expected = passed + sum(counts[verdict] for verdict in RED)
     if not expected:
         return run_reasons[0] if run_reasons else "No scenario was expected to pass."
-    neutral = [
-        f"{total:,} {singular if total == 1 else plural}"
-        for total, singular, plural in (
-            (known_failures, "is known to fail", "are known to fail"),
-            (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
-            (counts[Verdict.PLANNED], "is planned", "are planned"),
-        )
-        if total
-    ]
-    if passed == expected and neutral:
-        opening = f"{text.pluralize(passed, 'scenario')} {'passes' if passed == 1 else 'pass'}"
-    elif passed == expected:
-        singular_noun, plural_noun = (
-            ("selected scenario", "selected scenarios") if left_out else ("only scenario", "scenarios")
-        )
-        opening = f"The {singular_noun} passes" if passed == 1 else f"All {passed:,} {plural_noun} pass"
+    red = _format_counts(
+        (counts[Verdict.FAIL], "fails", "fail"),
+        (counts[Verdict.UNKNOWN], "could not be observed", "could not be observed"),
+        (counts[Verdict.NOT_RUN], "was not run", "were not run"),
+    )
+    neutral = _format_counts(
+        (known_failures, "is known to fail", "are known to fail"),
+        (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
+        (counts[Verdict.PLANNED], "is planned", "are planned"),
+    )
+    verb = "passes" if passed == 1 else "pass"
+    if red:
+        opening = f"{passed:,} of {text.pluralize(expected, 'scenario')} {verb}"
+    elif neutral:
+        opening = f"{text.pluralize(passed, 'scenario')} {verb}"
+    elif passed == 1:
+        opening = "The selected scenario passes" if left_out else "The only scenario passes"
     else:
-        opening = (
-            f"{passed:,} of {text.pluralize(expected, 'scenario')} {'passes' if passed == 1 else 'pass'}"
-        )
-    fails, unknown, not_run = counts[Verdict.FAIL], counts[Verdict.UNKNOWN], counts[Verdict.NOT_RUN]
-    parts = [opening]
-    parts += [f"{fails:,} {'fails' if fails == 1 else 'fail'}"] if fails else []
-    parts += [f"{unknown:,} could not be observed"] if unknown else []
-    parts += [f"{not_run:,} {'was' if not_run == 1 else 'were'} not run"] if not_run else []
-    if run_reasons and len(parts) == 1:
-        parts = [f"{opening}, but the run is red"]
-    return f"{'; '.join((*parts, *neutral))}."
+        opening = f"All {passed:,} selected scenarios pass" if left_out else f"All {passed:,} scenarios pass"
+    if run_reasons and not red:
+        opening += ", but the run is red"
+    return f"{'; '.join((opening, *red, *neutral))}."
+
+
+def _format_counts(*counts: tuple[int, str, str]) -> list[str]:
+    return [f"{count:,} {singular if count == 1 else plural}" for count, singular, plural in counts if count]
 
 
 def _group_failures(results: Sequence[ScenarioResult], history: Sequence[PastRun]) -> tuple[Failure, ...]:
@@ -393,23 +387,22 @@ def _collect_known_causes(run: Run, results: Sequence[ScenarioResult]) -> tuple[
     catalogue = {incident.slug: incident for incident in run.incidents}
     confirmed: dict[str, list[Scenario]] = {}
     candidates: dict[str, list[Scenario]] = {}
-    for result in results:
-        if result.verdict in RED:
-            for cause in result.scenario.causes:
-                confirmed.setdefault(cause, []).append(result.scenario)
-            blamed = {cause.reason for cause in result.scenario.diagnosis if cause.blamed}
-            for tag in result.scenario.incidents if blamed.issuperset(result.scenario.causes) else ():
-                candidates.setdefault(tag, []).append(result.scenario)
-    primary_cause_counts = Counter(
-        cause for result in results if result.verdict in RED for cause in result.scenario.causes[:1]
-    )
+    primary_counts = Counter[str]()
+    for scenario in (result.scenario for result in results if result.verdict in RED):
+        primary_counts.update(scenario.causes[:1])
+        for slug in scenario.causes:
+            confirmed.setdefault(slug, []).append(scenario)
+        blamed = {cause.reason for cause in scenario.diagnosis if cause.blamed}
+        if blamed.issuperset(scenario.causes):
+            for slug in scenario.incidents:
+                candidates.setdefault(slug, []).append(scenario)
+    unconfirmed = {slug: scenarios for slug, scenarios in candidates.items() if slug not in confirmed}
+    slugs = sorted(confirmed, key=lambda slug: (-primary_counts[slug], -len(confirmed[slug])))
+    slugs += sorted(unconfirmed, key=lambda slug: -len(unconfirmed[slug]))
+    scenarios_by_slug = confirmed | unconfirmed
     return tuple(
-        KnownCause(catalogue.get(slug) or Incident(slug), certain, tuple(scenarios))
-        for certain, by_slug in ((True, confirmed), (False, candidates))
-        for slug, scenarios in sorted(
-            by_slug.items(), key=lambda item: (-primary_cause_counts[item[0]], -len(item[1]))
-        )
-        if certain or slug not in confirmed
+        KnownCause(catalogue.get(slug) or Incident(slug), slug in confirmed, tuple(scenarios_by_slug[slug]))
+        for slug in slugs
     )
 
 
@@ -417,12 +410,12 @@ def _group_unsupported(results: Sequence[ScenarioResult]) -> dict[str, tuple[str
     by_capability: dict[str, list[str]] = {}
     for result in results:
         if result.verdict is Verdict.UNSUPPORTED:
-            for capability in _capabilities(result.scenario) or (result.reason,):
+            for capability in _list_required_capabilities(result.scenario) or (result.reason,):
                 by_capability.setdefault(capability, []).append(result.scenario.name)
     return {capability: tuple(names) for capability, names in sorted(by_capability.items())}
 
 
-def _capabilities(scenario: Scenario) -> tuple[str, ...]:
+def _list_required_capabilities(scenario: Scenario) -> tuple[str, ...]:
     tag_names = (_strip_at_sign(tag) for tag in scenario.tags)
     return tuple(
         tag.removeprefix(REQUIRES_TAG_PREFIX) for tag in tag_names if tag.startswith(REQUIRES_TAG_PREFIX)

@@ -12,6 +12,7 @@ import hashlib
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -100,18 +101,7 @@ def _notifications(
 def iter_violations(run: Run) -> Iterator[Violation]:
     """All findings, each once, by file and line."""
     unique = {finding: None for scenario in run.scenarios for finding in scenario.findings}
-    return iter(
-        sorted(
-            unique,
-            key=lambda violation: (
-                violation.file,
-                violation.line,
-                violation.rule,
-                violation.object,
-                violation.found,
-            ),
-        )
-    )
+    return iter(sorted(unique, key=attrgetter("file", "line", "rule", "object", "found")))
 
 
 def _encode_rule(decision: Decision) -> dict[str, Any]:

@@ -28,12 +28,10 @@ _EXAMPLES = 5
 
 def limit_size(document: Mapping[str, Any]) -> JsonObject:
     """Return a document that takes at most `MAX_BYTES` as compact JSON. Its key ``omitted`` counts what is missing."""
-    grouped = {
-        key: _group_findings(cast("list[Any]", value))
-        if key in _FINDING_LISTS and isinstance(value, list)
-        else value
-        for key, value in document.items()
-    }
+    grouped = dict(document)
+    for key in _FINDING_LISTS:
+        if isinstance(document.get(key), list):
+            grouped[key] = _group_findings(document[key])
     limited: JsonObject = grouped
     for max_items, max_characters in _LIMITS:
         if len(json.dumps(limited, separators=(",", ":"), default=str)) <= MAX_BYTES:

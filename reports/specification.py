@@ -118,10 +118,5 @@ def _build_lines(scenario: Scenario, values: PhraseFiller) -> Iterator[Specified
         is_after_when = is_after_when or keyword == "When"
         if sentence := values.step(scenario, step):
             states_limit = any(" within " in f" {words.text}" for words in sentence)
-            yield SpecifiedStep(
-                step,
-                sentence,
-                phrases.list_timeouts(step)
-                if is_after_when and keyword == "Then" and not states_limit
-                else (),
-            )
+            shows_limits = is_after_when and keyword == "Then" and not states_limit
+            yield SpecifiedStep(step, sentence, phrases.list_timeouts(step) if shows_limits else ())

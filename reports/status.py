@@ -43,7 +43,7 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
     return pages.load_template(PAGE).render(
         cluster=_get_public_name(run),
         runs=runs,
-        chapters=_chapters(runs),
+        chapters=_list_category_statuses(runs),
         style=pages.read_static_file("shared.css"),
     )
 
@@ -51,11 +51,14 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
 def render_badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """The badge: the name of the cluster, and how many scenarios pass."""
     runs = _list_finished_runs(run, judged)
-    name, label = _get_public_name(run), _format_badge_label(runs[-1]) if runs else "not tested yet"
+    name, label, colour = _get_public_name(run), "not tested yet", "#59626d"
+    if runs:
+        label = _format_badge_label(runs[-1])
+        colour = "#1b6e46" if runs[-1].green else "#b3261e"
     return pages.load_template(BADGE).render(
         name=name,
         said=label,
-        colour="#59626d" if not runs else "#1b6e46" if runs[-1].green else "#b3261e",
+        colour=colour,
         left=round(len(name) * _LETTER_WIDTH) + 12,
         right=round(len(label) * _LETTER_WIDTH) + 12,
     )
@@ -68,7 +71,7 @@ def _list_finished_runs(run: Run, judged: RunEvaluation) -> Sequence[PastRun]:
     return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.MAX_RUNS :]
 
 
-def _chapters(runs: Sequence[PastRun]) -> list[CategoryStatus]:
+def _list_category_statuses(runs: Sequence[PastRun]) -> list[CategoryStatus]:
     """Return the categories that the latest run tested, in display order."""
     strips = charts.draw_category_strips(runs)
     latest = charts.find_worst_verdicts(runs[-1]) if runs else {}

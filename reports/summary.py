@@ -37,19 +37,8 @@ def format_cause_line(root: RootCause) -> str:
     advice = root.incident.cure if root.incident else ""
     remediation = advice and f"{root.advice_label}: {text.ensure_full_stop(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
-    return " ".join(
-        filter(
-            None,
-            (
-                *failures,
-                describe_outage([root]),
-                text.ensure_full_stop(f"{_truncate(root.title)}{count_suffix}"),
-                change,
-                revert,
-                remediation,
-            ),
-        )
-    )
+    title = text.ensure_full_stop(f"{_truncate(root.title)}{count_suffix}")
+    return " ".join(filter(None, (*failures, describe_outage([root]), title, change, revert, remediation)))
 
 
 def format_remarks(run_digest: Digest) -> Iterator[str]:
@@ -97,18 +86,11 @@ def _format_heading(root: RootCause) -> str:
 def _list_details(root: RootCause) -> Iterator[tuple[str, str]]:
     if cause := root.cause:
         yield "down", ", ".join(cause.affects)
-        yield (
-            "path",
-            " > ".join(
-                f"{dependency.name}{_LABEL_BY_STATE.get(dependency.state, '')}"
-                for dependency in cause.path
-                if cause.path[1:]
-            ),
-        )
+        if len(cause.path) > 1:
+            yield "path", " > ".join(f"{hop.name}{_LABEL_BY_STATE.get(hop.state, '')}" for hop in cause.path)
         # Skip evidence that only repeats the message.
-        for quote in [
-            candidate for candidate in cause.evidence if not candidate.endswith(cause.message or "\n")
-        ][:_MAX_QUOTES]:
+        quotes = [quote for quote in cause.evidence if not quote.endswith(cause.message or "\n")]
+        for quote in quotes[:_MAX_QUOTES]:
             first, *rest = quote.splitlines() or [""]
             yield from (("evidence", line) for line in (first, *rest[-_MAX_QUOTES:]))
         yield "changed", cause.change

@@ -37,16 +37,13 @@ def format_comparison(
         return [f"{names[scenario_id]}  [{scenario_id}]" for scenario_id in ids]
 
     broke = changes.find_flipped(then.verdicts, now.verdicts, green=False)
+    causes = {scenario_id: now.causes.get(scenario_id, "") for scenario_id in broke}
     findings = changes.compare_run_findings(then, now)
     parts = {
         "New findings": [*map(str, findings.new)],
         "Resolved findings": [*map(str, findings.mended)],
         "Findings that only one run checked for": [*map(str, findings.unknown)],
-        "Broke": [
-            *_format_by_cause(
-                {scenario_id: now.causes.get(scenario_id, "") for scenario_id in broke}, names, incidents
-            )
-        ],
+        "Broke": [*_format_by_cause(causes, names, incidents)],
         "Recovered": format_names(changes.find_flipped(then.verdicts, now.verdicts, green=True)),
         "New scenarios": format_names(
             scenario_id for scenario_id in now.verdicts if scenario_id not in then.verdicts
@@ -62,14 +59,13 @@ def format_comparison(
             *_list_slowdowns(then.durations, now.durations, names),
         ],
     }
-    sections = [
-        "\n".join([title, *(f"  {line}" for line in lines)]) for title, lines in parts.items() if lines
+    sections = ["\n  ".join([title, *lines]) for title, lines in parts.items() if lines] or [
+        "Nothing differs."
     ]
-    still_there = (
-        ["\n  ".join(["Still there", *map(str, findings.still_there)])] if findings.still_there else []
-    )
+    if findings.still_there:
+        sections.append("\n  ".join(["Still there", *map(str, findings.still_there)]))
     heading = f"{_format_run_heading('then', then)}\n{_format_run_heading('now', now)}"
-    return "\n\n".join([heading, *(sections or ["Nothing differs."]), *still_there])
+    return "\n\n".join([heading, *sections])
 
 
 def _format_by_cause(
@@ -125,27 +121,21 @@ def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
     now = relevant_runs[0].verdicts[scenario]
     if now in RED:
         since = trends.describe_failure_streak(scenario, relevant_runs[1:])
+    elif last := next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), ""):
+        since = f"Last failed on {text.format_display_time(last)}."
     else:
-        last = next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), "")
-        since = (
-            f"Last failed on {text.format_display_time(last)}."
-            if last
-            else f"Never red in {len(relevant_runs)} runs."
-        )
+        since = f"Never red in {len(relevant_runs)} runs."
     return f"{now.value}. {since} {trends.classify_scenario_trend(scenario, reversed(relevant_runs))}".strip()
 
 
 def _format_history(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     """Yield a scenario's verdicts as lines of symbols, oldest first, each line with its start date."""
-    recent_runs = [run for run in runs if scenario in run.verdicts][: _RUNS_PER_LINE * _MAX_HISTORY_LINES][
-        ::-1
-    ]
+    relevant_runs = [run for run in runs if scenario in run.verdicts]
+    recent_runs = list(reversed(relevant_runs[: _RUNS_PER_LINE * _MAX_HISTORY_LINES]))
     for start in range(0, len(recent_runs), _RUNS_PER_LINE):
         line = recent_runs[start : start + _RUNS_PER_LINE]
-        yield (
-            f"  {text.format_display_time(line[0].started)[:10]}  "
-            f"{''.join(_SYMBOL_BY_VERDICT[run.verdicts[scenario]] for run in line)}"
-        )
+        symbols = "".join(_SYMBOL_BY_VERDICT[run.verdicts[scenario]] for run in line)
+        yield f"  {text.format_display_time(line[0].started)[:10]}  {symbols}"
     used = dict.fromkeys(run.verdicts[scenario] for run in recent_runs)
     yield f"  {', '.join(f'{_SYMBOL_BY_VERDICT[verdict]} {verdict.value}' for verdict in used)}"
 
@@ -184,21 +174,15 @@ def _describe_findings(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:
     findings_per_run = [
         [finding for finding in run.findings if scenario in finding.scenarios] for run in relevant_runs
     ]
-    if findings_per_run and len(findings_per_run[0]) > 1:
-        yield "Findings"
-        for finding in findings_per_run[0]:
-            count = next(
-                (
-                    number
-                    for number, run_findings in enumerate(findings_per_run)
-                    if not is_among(finding, run_findings)
-                ),
-                len(findings_per_run),
-            )
-            yield (
-                f"  {finding}: {text.pluralize(count, 'run')}, since "
-                f"{text.format_display_time(relevant_runs[count - 1].started)}"
-            )
+    if not findings_per_run or len(findings_per_run[0]) <= 1:
+        return
+    yield "Findings"
+    for finding in findings_per_run[0]:
+        streak = 0
+        while streak < len(findings_per_run) and is_among(finding, findings_per_run[streak]):
+            streak += 1
+        since = text.format_display_time(relevant_runs[streak - 1].started)
+        yield f"  {finding}: {text.pluralize(streak, 'run')}, since {since}"
 
 
 def _count_causes(scenario: str, runs: Sequence[PastRun]) -> Iterator[str]:

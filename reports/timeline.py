@@ -104,27 +104,22 @@ def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
     layers: dict[str, dict[str, list[Phase]]] = {}
     for phase in sorted(phases, key=lambda phase: (phase.layer, begin[id(phase)], phase.unit)):
         layers.setdefault(phase.layer, {}).setdefault(phase.unit, []).append(phase)
-    bands = tuple(
-        Band(
-            layer,
-            tuple(
-                Lane(
-                    unit, tuple(_lay_out_bar(phase, begin[id(phase)], axis_seconds) for phase in unit_phases)
-                )
-                for unit, unit_phases in units.items()
-            ),
-            _span(
-                [(begin[id(phase)], phase.seconds) for unit_phases in units.values() for phase in unit_phases]
-            ),
-        )
-        for layer, units in layers.items()
-    )
+    bands: list[Band] = []
+    for layer, units in layers.items():
+        lanes: list[Lane] = []
+        for unit, unit_phases in units.items():
+            bars = (_lay_out_bar(phase, begin[id(phase)], axis_seconds) for phase in unit_phases)
+            lanes.append(Lane(unit, tuple(bars)))
+        layer_phases = [phase for unit_phases in units.values() for phase in unit_phases]
+        layer_begin = min(begin[id(phase)] for phase in layer_phases)
+        layer_end = max(begin[id(phase)] + phase.seconds for phase in layer_phases)
+        bands.append(Band(layer, tuple(lanes), layer_end - layer_begin))
     return BuildChart(
         name=name,
         started=min((phase.started for phase in phases if phase.started), default=""),
         seconds=total,
         work=sum(phase.seconds for phase in phases),
-        bands=bands,
+        bands=tuple(bands),
         ticks=_choose_ticks(axis_seconds),
         slowest=max(phases, key=lambda phase: phase.seconds),
         failed=tuple(phase for phase in phases if phase.outcome in _FAILED),
@@ -135,7 +130,11 @@ def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
 
 def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
     left, width = 100 * begin / axis_seconds, 100 * phase.seconds / axis_seconds
-    kind = "failed" if phase.outcome in _FAILED else "idle" if phase.outcome in _IDLE else "ready"
+    kind = "ready"
+    if phase.outcome in _FAILED:
+        kind = "failed"
+    elif phase.outcome in _IDLE:
+        kind = "idle"
     seconds = text.format_duration(phase.seconds)
     end = left + width
     # Without room on the right, the label is on the left of the bar, or inside one that fills the lane.
@@ -151,10 +150,6 @@ def _lay_out_bar(phase: Phase, begin: float, axis_seconds: float) -> Bar:
         inside=inside,
         phase=phase,
     )
-
-
-def _span(parts: list[tuple[float, float]]) -> float:
-    return max(begin + seconds for begin, seconds in parts) - min(begin for begin, _ in parts)
 
 
 def _choose_ticks(axis_seconds: float) -> tuple[Tick, ...]:

@@ -48,22 +48,18 @@ def classify_trend(reds: Sequence[bool]) -> FailureTrend:
     if len(reds) < RECENT_RUNS:
         return FailureTrend()
     recent, before = reds[-RECENT_RUNS:], reds[-RECENT_RUNS - EARLIER_RUNS : -RECENT_RUNS]
-    counts = sum(recent), len(recent), sum(before), len(before)  # reds, runs, earlier reds, earlier runs
-    p_value = compute_fisher_p_value(counts[0], counts[1] - counts[0], counts[2], counts[3] - counts[2])
-    has_increased = counts[0] * len(before) > counts[2] * len(recent)
-    all_flags = (*before, *recent)
-    failure_streaks = sum(
-        failed and not failed_before
-        for failed_before, failed in zip((False, *all_flags), all_flags, strict=False)
+    failures, failures_before = sum(recent), sum(before)
+    p_value = compute_fisher_p_value(
+        failures, len(recent) - failures, failures_before, len(before) - failures_before
     )
-    kind = (
-        REGRESSED
-        if has_increased and p_value < SIGNIFICANCE_LEVEL
-        else FLAPPING
-        if failure_streaks > 1 and counts[0]
-        else ""
-    )
-    return FailureTrend(kind, *counts, p_value)
+    has_increased = failures * len(before) > failures_before * len(recent)
+    failure_streaks = sum(failed for failed, _ in itertools.groupby((*before, *recent)))
+    kind = ""
+    if has_increased and p_value < SIGNIFICANCE_LEVEL:
+        kind = REGRESSED
+    elif failure_streaks > 1 and failures:
+        kind = FLAPPING
+    return FailureTrend(kind, failures, len(recent), failures_before, len(before), p_value)
 
 
 def compute_fisher_p_value(red: int, green: int, red_before: int, green_before: int) -> float:
@@ -74,9 +70,8 @@ def compute_fisher_p_value(red: int, green: int, red_before: int, green_before: 
         return math.comb(reds, count) * math.comb(total - reds, runs - count)
 
     possible = range(max(0, runs + reds - total), min(runs, reds) + 1)
-    return sum(combinations for combinations in map(ways, possible) if combinations <= ways(red)) / math.comb(
-        total, runs
-    )
+    as_uneven = sum(ways(count) for count in possible if ways(count) <= ways(red))
+    return as_uneven / math.comb(total, runs)
 
 
 def classify_scenario_trend(

@@ -18,7 +18,7 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import _pictures, attachments
 from clusterspec.reports import chapters as names
 from clusterspec.reports.charts import ScenarioHistory, VerdictStrip
-from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Verdict
+from clusterspec.reports.model import RED, Attachment, Observation, Run, Scenario, Step, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
 _NOT_COVERED = "Not covered:"
@@ -174,9 +174,12 @@ class AttachmentReader:
             return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
         self._remaining_bytes -= needed
         if len(content) > _MAX_VALUE_LENGTH:
-            self._references_by_hash[digest] = f"“{name}” above" + (
-                f", {attachment.path}" if attachment.path else ""
-            )
+            path_suffix = f", {attachment.path}" if attachment.path else ""
+            self._references_by_hash[digest] = f"“{name}” above{path_suffix}"
+        return self._embed(attachment, content, size)
+
+    def _embed(self, attachment: Attachment, content: bytes, size: str) -> AttachmentView:
+        name, note = attachment.name, attachment.note
         if attachment.media_type in _IMAGES:
             if attachments.is_text(attachment.media_type):
                 content = self._redactor.text(text.decode_utf8(content)[0]).encode()
@@ -211,28 +214,20 @@ def build_category_views(
     for result in judged.results:
         features = by_category.setdefault(names.normalize_name(result.scenario.chapter), {})
         features.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(result)
-    return tuple(
-        CategoryView(
-            anchor=get_category_anchor(key),
-            title=names.title(key),
-            strip=strips.get(key),
-            features=tuple(
-                _build_feature_view(
-                    key,
-                    feature_results,
-                    reader,
-                    stories,
-                    expand_all=expand_all,
-                    expand_failures=reds <= _RED_OPEN_UP_TO,
-                )
-                for feature_results in by_category[key].values()
-            ),
-            counts=_count_verdicts(
-                result for feature_results in by_category[key].values() for result in feature_results
-            ),
+    categories: list[CategoryView] = []
+    for key in sorted(by_category, key=names.get_sort_key):
+        groups = by_category[key].values()
+        feature_views = tuple(
+            _build_feature_view(
+                key, results, reader, stories, expand_all=expand_all, expand_failures=reds <= _RED_OPEN_UP_TO
+            )
+            for results in groups
         )
-        for key in sorted(by_category, key=names.get_sort_key)
-    )
+        counts = _count_verdicts(result for results in groups for result in results)
+        categories.append(
+            CategoryView(get_category_anchor(key), names.title(key), strips.get(key), feature_views, counts)
+        )
+    return tuple(categories)
 
 
 def get_category_title(scenario: Scenario) -> str:
@@ -316,7 +311,7 @@ def _build_scenario_view(
     *,
     expand_failures: bool,
 ) -> ScenarioView:
-    scenario, pictures = result.scenario, reader._pictures  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    scenario = result.scenario
     # A scenario that was not run has only a reason, shown above.
     is_expanded = expand_failures and result.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
     return ScenarioView(
@@ -324,38 +319,7 @@ def _build_scenario_view(
         result=result,
         story=history,
         took=text.format_duration(scenario.seconds) if scenario.seconds else "",
-        steps=tuple(
-            StepView(
-                keyword=step.keyword.strip(),
-                text=step.text,
-                verdict=step.verdict,
-                vantage=step.vantage,
-                took=text.format_duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
-                error=""
-                if result.observed and step.error.startswith(result.observed)
-                else text.truncate_middle(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
-                table=step.table,
-                docstring=step.docstring,
-                observations=tuple(
-                    _build_observation_view(observation, scenario.started, step.vantage)
-                    for observation in step.observations
-                ),
-                evidence=tuple(
-                    reader.show(attachment)
-                    for attachment in step.attachments
-                    if attachment.path not in pictures
-                ),
-                picture=next(
-                    (
-                        pictures[attachment.path]
-                        for attachment in reversed(step.attachments)
-                        if attachment.path in pictures
-                    ),
-                    "",
-                ),
-            )
-            for step in scenario.steps
-        ),
+        steps=tuple(_build_step_view(step, result, reader) for step in scenario.steps),
         observations=tuple(
             _build_observation_view(observation, scenario.started, "")
             for observation in scenario.observations
@@ -365,15 +329,34 @@ def _build_scenario_view(
     )
 
 
+def _build_step_view(step: Step, result: ScenarioResult, reader: AttachmentReader) -> StepView:
+    pictures = reader._pictures  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    screenshots = [pictures[file.path] for file in step.attachments if file.path in pictures]
+    repeats_observed = result.observed and step.error.startswith(result.observed)
+    return StepView(
+        keyword=step.keyword.strip(),
+        text=step.text,
+        verdict=step.verdict,
+        vantage=step.vantage,
+        took=text.format_duration(step.seconds) if step.seconds >= 0.01 else "",  # noqa: PLR2004 - shorter ones are noise
+        error="" if repeats_observed else text.truncate_middle(step.error.strip("\n"), _MAX_TEXT_LENGTH)[0],
+        table=step.table,
+        docstring=step.docstring,
+        observations=tuple(
+            _build_observation_view(observation, result.scenario.started, step.vantage)
+            for observation in step.observations
+        ),
+        evidence=tuple(reader.show(file) for file in step.attachments if file.path not in pictures),
+        picture=screenshots[-1] if screenshots else "",
+    )
+
+
 def _build_observation_view(observation: Observation, started: str, vantage: str) -> ObservationView:
     begin, at = text.parse_utc_time(started), text.parse_utc_time(observation.at)
     offset = f"+{text.format_duration(max(0.0, (at - begin).total_seconds()))}" if begin and at else ""
     value = text.truncate_middle(observation.value, _MAX_VALUE_LENGTH)[0]
-    waited = (
-        f"after {text.format_duration(observation.waited)}"
-        if observation.waited or observation.within
-        else ""
-    )
+    has_waited = observation.waited or observation.within
+    waited = f"after {text.format_duration(observation.waited)}" if has_waited else ""
     limit = f" of {text.format_duration(observation.within)}" if observation.within else ""
     other_vantage = observation.vantage if observation.vantage != vantage else ""
     return ObservationView(offset, observation.what, value, other_vantage, waited + limit)

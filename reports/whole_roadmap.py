@@ -220,30 +220,37 @@ def build_json_document(whole: CombinedRoadmap) -> dict[str, Any]:
                 "text": row.written.text,
                 "state": row.state,
                 "tested_against": row.provenance.basis.value if row.provenance else None,
-                "places": [
-                    {
-                        "place": outcome.place,
-                        "state": outcome.state,
-                        "tested_against": outcome.line.provenance.basis.value
-                        if outcome.line.provenance
-                        else None,
-                        "commits": list(outcome.commits),
-                        "runs": [source.run.id for source in outcome.sources],
-                        "stand_ins": [substitute.name for substitute in outcome.stand_ins],
-                    }
-                    for outcome in row.outcomes
-                ],
+                "places": [_encode_outcome(outcome) for outcome in row.outcomes],
             }
             for row in whole.rows
         ],
     }
 
 
-def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[Outcome]:
-    """Yield a line's outcome in one place, if the roadmap saved with that place's runs has the line or it is red.
+def _encode_outcome(outcome: Outcome) -> dict[str, Any]:
+    return {
+        "place": outcome.place,
+        "state": outcome.state,
+        "tested_against": outcome.line.provenance.basis.value if outcome.line.provenance else None,
+        "commits": list(outcome.commits),
+        "runs": [source.run.id for source in outcome.sources],
+        "stand_ins": [substitute.name for substitute in outcome.stand_ins],
+    }
 
-    The place's own definition is used, because its runs may be older. The newest one counts only if it is red.
-    """
+
+def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[Outcome]:
+    """Yield a line's outcome in one place, if the roadmap saved with that place's runs has the line or it is red."""
+    if line := _choose_evaluation(newest, place):
+        sources = _newest_first(place.sources[part.id] for part in line.parts if part.counts and part.result)
+        written = replace(line.written, parts=newest.parts, products=newest.products)
+        environment = Environment.from_runs([source.run for source in sources])
+        traced = roadmap.add_provenance(replace(line, written=written), environment)
+        substitutes = traced.provenance.substitutes if traced.provenance else ()
+        yield Outcome(place.name, traced, tuple(sources), substitutes)
+
+
+def _choose_evaluation(newest: RoadmapLine, place: ClusterResults) -> EvaluatedLine | None:
+    """Evaluate the place's own definition of a line, as its runs may be older. The newest counts only if it is red."""
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def evaluate(written: RoadmapLine) -> EvaluatedLine:
@@ -254,17 +261,13 @@ def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[O
         for candidate in (place.roadmap.lines if place.roadmap else ())
         if (candidate.section, candidate.text) == (newest.section, newest.text)
     ]
-    red = [candidate for candidate in (*local_lines, evaluate(newest)) if candidate.red]
+    for line in (*local_lines, evaluate(newest)):
+        if line.red:
+            return line
+    if len(local_lines) == 1:
+        return local_lines[0]
     # If two lines have the same text, do not show one line's result for the other.
-    unchanged = [candidate for candidate in local_lines if candidate.written == newest]
-    for line in (red or unchanged or (local_lines if len(local_lines) == 1 else []))[:1]:
-        sources = _newest_first(place.sources[part.id] for part in line.parts if part.counts and part.result)
-        written = replace(line.written, parts=newest.parts, products=newest.products)
-        environment = Environment.from_runs([source.run for source in sources])
-        traced = roadmap.add_provenance(replace(line, written=written), environment)
-        yield Outcome(
-            place.name, traced, tuple(sources), traced.provenance.substitutes if traced.provenance else ()
-        )
+    return next((line for line in local_lines if line.written == newest), None)
 
 
 def _newest_first(sources: Iterable[SourceRun]) -> list[SourceRun]:
