@@ -346,7 +346,7 @@ class _Writer:
         is_whole = self.uncut or cause.reason == CHANGED_REASON
         message, log_lines = split_message(cause, str if is_whole else shorten_message)
         if style.verbose:
-            message, log_lines = cause.message, ()
+            message, log_lines = cause.message, list[str]()
         yield from style.paragraph(message)
         for line in log_lines:
             yield from style.paragraph(line, first="  | ", further="  |   ")

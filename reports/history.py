@@ -77,7 +77,7 @@ def query_index(out: Path, question: Callable[[History], T], *, before: str = _A
             LookupError,
             TypeError,
             ValueError,
-        ):  # corrupt; the next run rebuilds it
+        ):  # corrupt: the next run rebuilds it
             with contextlib.suppress(OSError):
                 file.unlink()
     return _run_query(History(out, ":memory:"), question, before)

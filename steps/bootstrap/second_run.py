@@ -28,7 +28,6 @@ from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
 from clusterspec.steps.vocabulary.subjects import (
     CLUSTER,
     first_mismatch_ref,
-    first_name_ref,
     first_object_ref,
 )
 from clusterspec.steps.wiring import Bootstrap, ListNodeServices, ListTerminating, Provider, Wait
@@ -130,17 +129,14 @@ def no_service_was_restarted(before: Platform, services_on: ListNodeServices, re
         assert after == before.services, describe_mismatch(
             "node services changed during the second bootstrap", after, before.services
         )
-    with blaming(
-        SECOND_BOOTSTRAP_CHANGES,
-        first_name_ref(
-            "Node", (name for name in after if _find_restarted_services(before, name, after[name]))
-        ),
-    ):
-        assert (
-            restarted := {
-                name: _find_restarted_services(before, name, services) for name, services in after.items()
-            }
-        ) == (expected := {name: [] for name in after}), describe_mismatch(
+    _require_no_restarts(before, after)
+
+
+def _require_no_restarts(before: Platform, after: Mapping[str, tuple[NodeService, ...]]) -> None:
+    restarted = {name: _find_restarted_services(before, name, services) for name, services in after.items()}
+    expected: dict[str, list[str]] = {name: [] for name in after}
+    with blaming(SECOND_BOOTSTRAP_CHANGES, first_mismatch_ref("Node", restarted, expected)):
+        assert restarted == expected, describe_mismatch(
             "the second bootstrap restarted node services", restarted, expected
         )
 

@@ -193,14 +193,15 @@ def _find_unpublished(
     ownership_records = [
         ownership for ownership in published.ownership_records(records) if ownership.owner == owner_id
     ]
-    return {
-        str(host): f"addresses {format_value(addresses)}, {'an' if has_owner else 'no'} ownership TXT record"
-        for host in hosts
-        for addresses in [zone.get_record_values(records, host.name, "A")]
+    unpublished: dict[str, str] = {}
+    for host in hosts:
+        addresses = zone.get_record_values(records, host.name, "A")
         # If several Ingresses have this host, the record names only one of them.
-        for has_owner in [any(ownership.is_for(host.name) for ownership in ownership_records)]
-        if addresses != (address,) or not (has_owner or host.name == _get_apex(records))
-    }
+        has_owner = any(ownership.is_for(host.name) for ownership in ownership_records)
+        if addresses != (address,) or not (has_owner or host.name == _get_apex(records)):
+            article = "an" if has_owner else "no"
+            unpublished[str(host)] = f"addresses {format_value(addresses)}, {article} ownership TXT record"
+    return unpublished
 
 
 def _get_apex(records: frozenset[Record]) -> str:

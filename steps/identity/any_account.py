@@ -62,20 +62,17 @@ def _get_or_create_account(
     """Return the inventory's test account, or create one through the provider's admin API."""
     plain_inventory = to_plain_inventory(inventory)
     provider = signin.provider_of(plain_inventory.sign_in, plain_inventory.identity)
-    if plain_inventory.sign_in and plain_inventory.sign_in.account:
-        if signin.TEST_ACCOUNT not in plain_inventory.credentials:
-            journey: Journey = request.getfixturevalue("journey")
-            user = journey.load_account(plain_inventory.sign_in.account)
-            seed = user.totp_seed.reveal() if user.totp_seed else ""
-            return Account(
-                provider, user.username, user.password.reveal(), totp_seed=seed, is_allowed=user.allows
-            )
-        return Account(
-            provider, plain_inventory.sign_in.account, SecretFile(credential(signin.TEST_ACCOUNT)).reveal()
-        )
-    people: SsoUsers = request.getfixturevalue("people")
-    person = people.make()
-    return Account(provider, person.username, person.password.reveal())
+    name = plain_inventory.sign_in.account if plain_inventory.sign_in else None
+    if not name:
+        people: SsoUsers = request.getfixturevalue("people")
+        person = people.make()
+        return Account(provider, person.username, person.password.reveal())
+    if signin.TEST_ACCOUNT in plain_inventory.credentials:
+        return Account(provider, name, SecretFile(credential(signin.TEST_ACCOUNT)).reveal())
+    journey: Journey = request.getfixturevalue("journey")
+    user = journey.load_account(name)
+    seed = user.totp_seed.reveal() if user.totp_seed else ""
+    return Account(provider, user.username, user.password.reveal(), totp_seed=seed, is_allowed=user.allows)
 
 
 @when(

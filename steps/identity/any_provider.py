@@ -89,13 +89,13 @@ def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginR
 
 
 def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
-    if not (followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))):
-        other_providers = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
-        other_providers_reason = (
-            f"logins lead only to {', '.join(other_providers)}; set sign_in.issuer to a provider that may "
-            "be tested"
+    has_something_to_check = followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))
+    if not has_something_to_check:
+        others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
+        reason = (
+            f"logins lead only to {', '.join(others)}; set sign_in.issuer to a provider that may be tested"
         )
-        followed.logins.end_without_logins(other_providers_reason if other_providers else NO_LOGIN)
+        followed.logins.end_without_logins(reason if others else NO_LOGIN)
     for website, reply in followed.replies:
         record(f"the answer to the login of {website.entrance.host}", str(reply), website.stranger.vantage)
     return followed
@@ -166,9 +166,8 @@ def _discover_providers(logins: Logins) -> list[Provider]:
     if logins.websites and not logins.is_reached:
         return []
     client_ids = [party.client_id for party in logins.inventory.relying_parties.values()]
-    issuer_urls = {issuers.substitute_client_id(logins.issuer, client_id) for client_id in client_ids} | {
-        logins.issuer
-    }
+    issuer_urls = {issuers.substitute_client_id(logins.issuer, client_id) for client_id in client_ids}
+    issuer_urls.add(logins.issuer)
     provider_host_clients = (
         website.stranger for website in logins.websites if website.entrance.host == logins.provider
     )
@@ -181,7 +180,8 @@ def _discover_providers(logins: Logins) -> list[Provider]:
     for website in logins.clients:
         if not any(provider.serves(website.entrance) for provider in providers.values()):
             provider = issuers.find_provider(website.stranger, website.entrance, logins.issuer)
-            providers |= {provider.issuer: provider} if provider and provider.issuer not in providers else {}
+            if provider:
+                providers.setdefault(provider.issuer, provider)
     return list(providers.values())
 
 
@@ -242,12 +242,8 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
         str(result) for _, result in redirects if isinstance(result, ForeignRedirect) and result.undecided
     ]
     if len(inconclusive) == len(redirects):
-        logins.end_without_logins(
-            next(
-                iter(inconclusive),
-                "no login redirects to the authorization endpoint of an identity provider in the cluster",
-            )
-        )
+        no_login = "no login redirects to the authorization endpoint of an identity provider in the cluster"
+        logins.end_without_logins(inconclusive[0] if inconclusive else no_login)
     return redirects
 
 

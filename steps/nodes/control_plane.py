@@ -148,38 +148,33 @@ def _build_urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
 def only_the_operator_is_authorized(
     eventually: Wait, workstation: Vantage, target: Target, requested: AnonymousRequest, status: int, ok: int
 ) -> None:
-    anonymous_statuses = {
-        name: answer.status if isinstance(answer, Response) else answer
-        for name, answer in requested.answers.items()
-    }
-    with blaming(
-        ACCESS_DIFFERS,
-        first_mismatch_ref(
-            requested.kind,
-            anonymous_statuses,
-            _get_expected_statuses(anonymous_statuses, status, target.inventory),
-        ),
-    ):
-        assert anonymous_statuses == _get_expected_statuses(anonymous_statuses, status, target.inventory), (
-            describe_mismatch(
-                f"HTTP status of anonymous requests for {requested.path}",
-                anonymous_statuses,
-                _get_expected_statuses(anonymous_statuses, status, target.inventory),
-            )
-        )
+    _require_rejections(requested, status, target.inventory)
+    expected_statuses = dict.fromkeys(requested.answers, ok)
     with blaming_last_poll(
         ACCESS_DIFFERS,
-        lambda statuses: first_mismatch_ref(requested.kind, statuses, dict.fromkeys(anonymous_statuses, ok)),
+        lambda statuses: first_mismatch_ref(requested.kind, statuses, expected_statuses),
     ):
         eventually(
             lambda: map_concurrently(
                 lambda name: _request_as_operator(workstation, target.kubeconfig, requested, name),
-                anonymous_statuses,
+                requested.answers,
             ),
-            lambda statuses: statuses == dict.fromkeys(anonymous_statuses, ok),
+            lambda statuses: statuses == expected_statuses,
             expected=f"{requested.endpoint} returns {ok} for the operator's request for {requested.path}",
             timeouts="service_answers",
             vantage=workstation.name,
+        )
+
+
+def _require_rejections(requested: AnonymousRequest, status: int, inventory: Inventory) -> None:
+    statuses = {
+        name: answer.status if isinstance(answer, Response) else answer
+        for name, answer in requested.answers.items()
+    }
+    expected = _get_expected_statuses(statuses, status, inventory)
+    with blaming(ACCESS_DIFFERS, first_mismatch_ref(requested.kind, statuses, expected)):
+        assert statuses == expected, describe_mismatch(
+            f"HTTP status of anonymous requests for {requested.path}", statuses, expected
         )
 
 

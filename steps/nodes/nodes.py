@@ -335,9 +335,9 @@ def _is_in_pod_network(cidrs: tuple[str, ...], inventory: Planned) -> bool:
 def _find_overlaps(cidrs: Mapping[str, tuple[str, ...]]) -> list[tuple[tuple[str, str], ...]]:
     node_cidrs = [(name, cidr) for name, ranges in cidrs.items() for cidr in ranges]
     return [
-        pair
-        for pair in combinations(node_cidrs, 2)
-        if IPv4Network(pair[0][1]).overlaps(IPv4Network(pair[1][1]))
+        ((name, cidr), (other_name, other_cidr))
+        for (name, cidr), (other_name, other_cidr) in combinations(node_cidrs, 2)
+        if IPv4Network(cidr).overlaps(IPv4Network(other_cidr))
     ]
 
 

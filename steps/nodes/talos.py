@@ -299,36 +299,25 @@ def _check_node_recovered(api: Api, rebooted: Rebooted) -> list[Finding]:
     """Return why a node has not recovered yet. Uses the boot ID, since a quick reboot never shows as NotReady."""
     node = rebooted.node
     if boots.boot_id(api, node.name) == rebooted.boot:
-        return [
-            Finding.of(
-                NO_NEW_BOOT,
-                _get_node_ref(node),
-                "the kubelet has not reported a new boot since the reboot was requested",
-            )
-        ]
+        message = "the kubelet has not reported a new boot since the reboot was requested"
+        return [Finding.of(NO_NEW_BOOT, _get_node_ref(node), message)]
     matching_nodes = [reported for reported in kubernetes.nodes(api) if reported.name == node.name]
-    if (addresses := [address for reported in matching_nodes for address in reported.ipv4]) != [
-        str(node.address)
-    ]:
+    addresses = [address for reported in matching_nodes for address in reported.ipv4]
+    if addresses != [str(node.address)]:
         message = (
             f"after the reboot, the node has {', '.join(addresses) or 'no address'}; expected {node.address}"
         )
         return [Finding.of(NODE_ADDRESS_CHANGED, _get_node_ref(node), message)]
+    not_ready = [reported.reason for reported in matching_nodes if not reported.ready]
     # Also wait for fresh pod statuses. Otherwise the next scenario would see dead pods that still appear Ready.
-    pending = [
-        reported.reason for reported in matching_nodes if not reported.ready
-    ] or stale_status.find_stale_status(api, node.name, rebooted.asked)
-    return (
-        [Finding.of(NODE_UNHEALTHY, _get_node_ref(node), "; ".join(pending), reason="NotReady")]
-        if pending
-        else []
-    )
+    if pending := not_ready or stale_status.find_stale_status(api, node.name, rebooted.asked):
+        return [Finding.of(NODE_UNHEALTHY, _get_node_ref(node), "; ".join(pending), reason="NotReady")]
+    return []
 
 
 def _check_talos_running(workstation: Vantage, node: Node, talosconfig: Path | None) -> list[Finding]:
-    if unreachable := list(
-        _check_reachable(node, talos_api.version(workstation, str(node.address), talosconfig))
-    ):
+    version = talos_api.version(workstation, str(node.address), talosconfig)
+    if unreachable := list(_check_reachable(node, version)):
         return unreachable
     machine = talos_api.get_machine_status(workstation, str(node.address), talosconfig)
     return [*_check_stage(node, machine), *_check_conditions(node, machine)]

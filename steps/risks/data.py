@@ -51,13 +51,10 @@ def claims_are_mounted(
 def _read_mounts(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNodes) -> list[mounts.Mounted]:
     mounts_by_node = mounts.list_pvc_mounts(api)
     vantages = {node: at_node(node) for node in mounts_by_node if node not in offline_nodes}
-    return [
-        *chain(
-            *map_concurrently(
-                lambda node: mounts.read_mounts(vantages[node], mounts_by_node[node]), vantages, most=4
-            ).values()
-        )
-    ]
+    mounted = map_concurrently(
+        lambda node: mounts.read_mounts(vantages[node], mounts_by_node[node]), vantages, most=4
+    )
+    return list(chain(*mounted.values()))
 
 
 @then("no LVM thin pool and no Longhorn disk is nearly full")

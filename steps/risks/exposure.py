@@ -30,22 +30,19 @@ def applications_are_closed(
 ) -> None:
     hosts = {name: host_of(party.login_start) for name, party in inventory.relying_parties.items()}
     record("the applications", hosts, internet)
-    no_findings(
-        unaccepted(
-            _collect_findings(
-                lambda name: APPLICATIONS[name].open_to(
-                    Visitor(
-                        Ref("Application", "", name),
-                        hosts[name],
-                        internet,
-                        inventory.public_roots,
-                        partial(products.password_of, name),
-                    )
-                ),
-                hosts,
-            )
+    no_findings(unaccepted(_check_applications(hosts, inventory, internet, products)))
+
+
+def _check_applications(
+    hosts: dict[str, str], inventory: Planned, internet: Vantage, admin_apis: AdminApis
+) -> list[Finding]:
+    def check(name: str) -> Iterable[Finding]:
+        ref, get_password = Ref("Application", "", name), partial(admin_apis.password_of, name)
+        return APPLICATIONS[name].open_to(
+            Visitor(ref, hosts[name], internet, inventory.public_roots, get_password)
         )
-    )
+
+    return _collect_findings(check, hosts)
 
 
 def _collect_findings(check: Callable[[str], Iterable[Finding]], names: Iterable[str]) -> list[Finding]:

@@ -90,10 +90,8 @@ def registries(
 ) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
     can_use_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
-    vantages = (
-        workstation,
-        *(at_node(node.name) for node in (inventory.pod_nodes[:1] if can_use_node else ())),
-    )
+    fallback_nodes = inventory.pod_nodes[:1] if can_use_node else ()
+    vantages = (workstation, *(at_node(node.name) for node in fallback_nodes))
     domain_suffix = f".{target.inventory.cluster.domain}"
     return images.Registries(
         vantages, lambda host: inventory.public_roots if f".{host}".endswith(domain_suffix) else None
@@ -174,13 +172,8 @@ def values_are_tried(
     unaccepted: DropAccepted,
 ) -> None:
     values = some("value that a container reads", list(changes.read_startup_values(api, next_pods)))
-    no_findings(
-        unaccepted(
-            changes.find_untested_changes(
-                values, remembered(str, partial(changes.get_startup_fingerprints, values)), at_node
-            )
-        )
-    )
+    fingerprints = remembered(str, partial(changes.get_startup_fingerprints, values))
+    no_findings(unaccepted(changes.find_untested_changes(values, fingerprints, at_node)))
 
 
 @then("every database accepts the password in its Secret")

@@ -185,10 +185,11 @@ def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
                 f"{_get_target_name(secret)}: {difference}"
                 for difference in _find_differences(target, vault_secret, source, secret)
             ]
-            if differences and not _predates_last_refresh(vault_secret, secret):
+            is_conclusive = _predates_last_refresh(vault_secret, secret)
+            if differences and not is_conclusive:
                 inconclusive.add(_get_target_name(secret))
             # A secret that Vault does not return always counts as a difference.
-            if _predates_last_refresh(vault_secret, secret) or not isinstance(vault_secret, KvSecret):
+            if is_conclusive or not isinstance(vault_secret, KvSecret):
                 differing += differences
     names = frozenset(map(_get_target_name, store_by_secret))
     return Comparison(names - inconclusive, tuple(differing), names)
@@ -209,15 +210,16 @@ def _find_differences(
     """Yield the names of the keys that differ from Vault, never a value."""
     if not isinstance(stored, KvSecret):
         yield f"{source.path} in Vault: {stored or 'does not exist'}"
-    elif source.property in stored.digests or "." not in source.property:  # else a path into a nested value
+        return
+    if "." in source.property and source.property not in stored.digests:  # a path into a nested value
+        return
+    if source.key:
         expected = {source.key: stored.digests.get(source.property, "")}
-        if not source.key:  # All properties are copied, except those that another source sets by key.
-            explicit_keys = {other.key for other in secret.sources}
-            expected = {key: digest for key, digest in stored.digests.items() if key not in explicit_keys}
-        actual = target.digests if target else {}
-        yield from (
-            f"{key} differs from {source.path}" for key in expected if actual.get(key) != expected[key]
-        )
+    else:  # All properties are copied, except those that another source sets by key.
+        explicit_keys = {other.key for other in secret.sources}
+        expected = {key: digest for key, digest in stored.digests.items() if key not in explicit_keys}
+    actual = target.digests if target else {}
+    yield from (f"{key} differs from {source.path}" for key in expected if actual.get(key) != expected[key])
 
 
 @given("an ExternalSecret for a path that Vault does not have")

@@ -150,13 +150,15 @@ def kill_leader(vault_pods: Pods, kill_pod: KillPod, writer: Writer) -> StateBef
 
 @when("the pod of a standby server is killed", target_fixture="disturbed")
 def kill_standby(vault_pods: Pods, kill_pod: KillPod) -> StateBeforeFault:
-    kill_pod((disturbed := vault_pods.choose(leads=False)).pod.namespace, disturbed.pod.name)
+    disturbed = vault_pods.choose(leads=False)
+    kill_pod(disturbed.pod.namespace, disturbed.pod.name)
     return disturbed
 
 
 @when("an administrator seals the leader", target_fixture="disturbed")
 def seal_leader(vault_pods: Pods, seal_vault: SealVault) -> StateBeforeFault:
-    seal_vault((disturbed := vault_pods.choose(leads=True)).pod.name)
+    disturbed = vault_pods.choose(leads=True)
+    seal_vault(disturbed.pod.name)
     return disturbed
 
 
@@ -217,15 +219,15 @@ def unseals_itself(
                 vault_pods.pod(disturbed.pod.name),
                 read_server_states(administered_vault)[disturbed.pod.name],
             ),
-            lambda state: (
-                state[0].started not in (None, disturbed.pod.started)
-                and state[0].ready
-                and isinstance(state[1], Member)
-                and state[1].unsealed
-            ),
+            lambda state: _is_unsealed_replacement(*state, old_pod=disturbed.pod),
             expected=f"pod {disturbed.pod.name} is recreated, Ready and unsealed",
             timeouts="vault",
         )
+
+
+def _is_unsealed_replacement(pod: Pod, server: object, *, old_pod: Pod) -> bool:
+    is_new = pod.started not in (None, old_pod.started)
+    return is_new and pod.ready and isinstance(server, Member) and server.unsealed
 
 
 @then("that server is sealed or no longer the leader, and no other server is sealed")

@@ -119,43 +119,36 @@ def follow_logins(
         required_urls = plain_inventory.sign_in.websites if plain_inventory.sign_in else ()
         login_urls = [party.login_start for party in plain_inventory.relying_parties.values()]
         urls = list(dict.fromkeys((*required_urls, *list_start_urls(hosts), *login_urls)))
-        inventory_hosts = (
-            signin.provider_of(plain_inventory.sign_in, plain_inventory.identity),
-            *map(host_of, urls),
-        )
-        public_client, workstation_client = _create_anonymous_clients(
-            website_visitor, (*hosts, *inventory_hosts)
-        )
+        provider = signin.provider_of(plain_inventory.sign_in, plain_inventory.identity)
+        allowed_hosts = (*hosts, provider, *map(host_of, urls))
+        public_client, workstation_client = _create_anonymous_clients(website_visitor, allowed_hosts)
 
         def visit(url: str) -> Website:
             host = published.find_host(hosts, host_of(url))
             path = host.path_for(urlsplit(url).path or "/") if host else None
             client = workstation_client if host and host.internal else public_client
             entrance = client.entrance(url)
+            is_unreachable = isinstance(entrance.answer, NetworkFailure) and not entrance.login
             # Retry from the workstation, because the website may be reachable only on the internal network.
-            if (
-                isinstance(entrance.answer, NetworkFailure)
-                and not entrance.login
-                and client != workstation_client
-            ):
+            if is_unreachable and client != workstation_client:
                 client, entrance = workstation_client, workstation_client.entrance(url)
-            return Website(
-                entrance,
-                client,
-                path.route if path else Ref("Website", "", host_of(url)),
-                url in required_urls,
-            )
+            subject = path.route if path else Ref("Website", "", host_of(url))
+            return Website(entrance, client, subject, promised=url in required_urls)
 
         websites = list(map_concurrently(visit, urls, most=MAX_CONCURRENT_VISITS).values())
-        for vantage_name in dict.fromkeys(website.stranger.vantage.name for website in websites):
-            descriptions = [
-                str(website.entrance) for website in websites if website.stranger.vantage.name == vantage_name
-            ]
-            substitute_note = " instead of the public internet" if website_visitor.internet is None else ""
-            record("where each login leads", descriptions, f"{vantage_name}{substitute_note}")
+        _record_visits(websites, website_visitor, record)
         return Logins(websites, public_client, plain_inventory, unsupported)
 
     return follow
+
+
+def _record_visits(websites: Sequence[Website], visitor: WebsiteClient, record: Recorder) -> None:
+    by_vantage: dict[str, list[str]] = {}
+    for website in websites:
+        by_vantage.setdefault(website.stranger.vantage.name, []).append(str(website.entrance))
+    note = " instead of the public internet" if visitor.internet is None else ""
+    for vantage_name, descriptions in by_vantage.items():
+        record("where each login leads", descriptions, f"{vantage_name}{note}")
 
 
 def _create_anonymous_clients(visitor: WebsiteClient, hosts: Iterable[str]) -> tuple[Stranger, Stranger]:

@@ -100,17 +100,18 @@ class Flux:
         """
         downloads: list[Download] = []
         for source in sources:
-            downloads.append(flux.try_artifact_download(self.api, source))
-            if downloads[-1].blocked:
-                releases = flux.list_helm_releases(self.api) if self.planned.helm else ()
-                return [
-                    Download(
-                        f"{resource.kind} {resource.key}",
-                        resource.said if resource.trouble == NO_ARTIFACT else "",
-                    )
-                    for resource in (*self.kustomizations(), *releases)
-                ]
+            download = flux.try_artifact_download(self.api, source)
+            if download.blocked:
+                return self._infer_downloads()
+            downloads.append(download)
         return downloads
+
+    def _infer_downloads(self) -> list[Download]:
+        releases = flux.list_helm_releases(self.api) if self.planned.helm else ()
+        return [
+            Download(f"{item.kind} {item.key}", item.said if item.trouble == NO_ARTIFACT else "")
+            for item in (*self.kustomizations(), *releases)
+        ]
 
     def beside_git(self) -> Holdings:
         """Return the differences between the cluster and Git, except those that the inventory allows."""
@@ -148,7 +149,9 @@ class ScratchFlux:
         if url:
             self.scratch.apply("flux_source.yaml", name=name, **template_values)
         elif login != LOGIN:
-            self.scratch.apply("flux_login.yaml", name=login, data=self._unknown_login(platform_source))
+            self.scratch.apply(
+                "flux_login.yaml", name=login, data=self._make_invalid_credentials(platform_source)
+            )
             self.scratch.apply("flux_source.yaml", name=name, login=login, **template_values)
         elif flux_settings.isolates_namespaces(self.platform.api, planned.namespace):
             raise LeftOut("Flux that lets a Kustomization use the source of another namespace")
@@ -180,21 +183,18 @@ class ScratchFlux:
         after a failed one. `domain` is substituted for `${domain}`.
         """
         namespace, source = self.place(source)
-        template_values = {
-            "name": name,
-            "source": source,
-            "source_namespace": namespace,
-            "path": path,
-            "needs": needs,
-        }
-        template_values["domain"] = domain
-        durations = {
-            "interval": _format_duration(INTERVAL),
-            "timeout": _format_duration(timeout),
-            "retry": _format_duration(retry),
-        }
         self.scratch.apply(
-            "flux_kustomization.yaml", namespace=self.scratch.namespace, **template_values, **durations
+            "flux_kustomization.yaml",
+            namespace=self.scratch.namespace,
+            name=name,
+            source=source,
+            source_namespace=namespace,
+            path=path,
+            needs=needs,
+            domain=domain,
+            interval=_format_duration(INTERVAL),
+            timeout=_format_duration(timeout),
+            retry=_format_duration(retry),
         )
 
     def place(self, source: str) -> tuple[str, str]:
@@ -213,18 +213,14 @@ class ScratchFlux:
         The reasons are defined in `probes.gitops.flux_troubles`.
         """
         if kind == "Kustomization":
-            resources = filter_by_name(
-                flux.list_kustomizations(self.platform.api, TEST_OBJECTS_SELECTOR),
-                self.scratch.namespace,
-                name,
-            )
+            kustomizations = flux.list_kustomizations(self.platform.api, TEST_OBJECTS_SELECTOR)
+            resources = filter_by_name(kustomizations, self.scratch.namespace, name)
         else:
-            resources = filter_by_name(
-                flux.list_sources(self.platform.api, TEST_OBJECTS_SELECTOR), *self.place(name)
-            )
+            sources = flux.list_sources(self.platform.api, TEST_OBJECTS_SELECTOR)
+            resources = filter_by_name(sources, *self.place(name))
         return tuple(resource.trouble for resource in resources if not resource.ready)
 
-    def _unknown_login(self, source: Source) -> Mapping[str, str]:
+    def _make_invalid_credentials(self, source: Source) -> Mapping[str, str]:
         """Return Secret data with Git credentials that the server will reject."""
         if source.url.startswith("http"):
             if not flux_settings.get_auth_settings(self.platform.api, source):

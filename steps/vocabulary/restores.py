@@ -211,11 +211,8 @@ def has_files(
 
     Then the copy has the files of the original, also those that its backup excludes, except "/data/thumbnails, *.log".
     """
-    no_findings(
-        _record_comparison(
-            drill, record, comparisons.compare_files(drill, _build_scope(sentence, excepted, strict))
-        )
-    )
+    comparison = comparisons.compare_files(drill, _build_scope(sentence, excepted, strict))
+    no_findings(_record_comparison(drill, record, comparison))
 
 
 @then(
@@ -239,13 +236,10 @@ def has_rows(
     Then the copy has the rows of the original in the SQLite file "/data/wiki.db".
     """
     scope = _build_scope(sentence, excepted, strict)
-    no_findings(
-        _record_comparison(
-            drill,
-            record,
-            comparisons.compare_rows(drill, scope, sentence.text(database or ""), sentence.text(file or "")),
-        )
+    comparison = comparisons.compare_rows(
+        drill, scope, sentence.text(database or ""), sentence.text(file or "")
     )
+    no_findings(_record_comparison(drill, record, comparison))
 
 
 @then(
@@ -266,11 +260,8 @@ def serves_repositories(
     Then the copy serves every repository of the original with its last commit, with the password "git" of "root".
     """
     headers = _build_auth_header(sentence, credential, scheme, secret, user)
-    no_findings(
-        _record_comparison(
-            drill, record, comparisons.compare_repositories(drill, _build_scope(sentence, excepted), headers)
-        )
-    )
+    comparison = comparisons.compare_repositories(drill, _build_scope(sentence, excepted), headers)
+    no_findings(_record_comparison(drill, record, comparison))
 
 
 @then(
@@ -296,8 +287,5 @@ def page_lists(
     Then the page "/api/notes" of the copy lists every "id" of the original, dated by "added", with the token "notes".
     """
     headers = _build_auth_header(sentence, credential, scheme, secret, user)
-    no_findings(
-        _record_comparison(
-            drill, record, comparisons.compare_items(drill, sentence.text(path), name, date, headers)
-        )
-    )
+    comparison = comparisons.compare_items(drill, sentence.text(path), name, date, headers)
+    no_findings(_record_comparison(drill, record, comparison))

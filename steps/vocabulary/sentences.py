@@ -127,20 +127,20 @@ class Sentence:
 
 def get_inventory_value(inventory: Inventory, key: str) -> str:
     """Return the value of a dotted key as text. Raises as `Sentence.text`."""
-    values, table = flatten_inventory(to_plain_inventory(inventory)), key.rpartition(".")[0]
-    values = {f"users.{name}.username": name for name in inventory.users} | dict(values)
+    plain_inventory = to_plain_inventory(inventory)
+    values = {f"users.{name}.username": name for name in inventory.users}
+    values.update(flatten_inventory(plain_inventory))
     if key in values:
         return values[key]
-    if not key.startswith("extra.") and (
-        missing := needs.explain_first_unmet(to_plain_inventory(inventory), [key])
-    ):
+    if not key.startswith("extra.") and (missing := needs.explain_first_unmet(plain_inventory, [key])):
         raise LeftOut(missing.removeprefix("the inventory has no "))
-    if not (table_keys := [other for other in values if other.startswith(f"{table}.")]):
+    table = key.rpartition(".")[0]
+    table_keys = [other for other in values if other.startswith(f"{table}.")]
+    if not table_keys:
         raise LeftOut(f"[{table}]")
     suggestions = difflib.get_close_matches(key, table_keys, n=1)
-    raise LookupError(
-        f"the inventory has no key {key}{f'; did you mean {suggestions[0]}?' if suggestions else ''}"
-    )
+    hint = f"; did you mean {suggestions[0]}?" if suggestions else ""
+    raise LookupError(f"the inventory has no key {key}{hint}")
 
 
 def _lowercase_host(authority: str) -> str:

@@ -81,23 +81,26 @@ class Websites:
             for name, service in inventory.services.items()
             if service.host and name in services_with_pages
         }
-        pages |= dict.fromkeys(texts, "/") | {
-            str(service.host): service.path for service in services if service.path
-        }
+        pages |= dict.fromkeys(texts, "/")
+        pages |= {str(service.host): service.path for service in services if service.path}
         return cls(ingresses, frozenset(str(service.host) for service in services), texts, pages)
 
     def path(self, host: str) -> str:
         """Return the path to request for a host: its configured page, "/" if that is routed, or a routed prefix."""
+        if host in self.pages:
+            return self.pages[host]
         ingresses = self._ingresses_of(host)
         host_patterns = {host, f"*.{host.partition('.')[2]}"}
         # `rootless` lists the hosts for which an Ingress does not route "/".
-        if host in self.pages or any(host_patterns.isdisjoint(ingress.rootless) for ingress in ingresses):
-            return self.pages.get(host, "/")
-        paths = [path.partition("/") for ingress in ingresses for path in ingress.paths]
-        # If the path is a regular expression, use its literal prefix.
-        return next(
-            (f"/{re.split(r'[(*?+$^|[]', rest)[0]}" for name, _, rest in paths if name in host_patterns), "/"
-        )
+        if any(host_patterns.isdisjoint(ingress.rootless) for ingress in ingresses):
+            return "/"
+        for ingress in ingresses:
+            for host_and_path in ingress.paths:
+                name, _, path = host_and_path.partition("/")
+                if name in host_patterns:
+                    # If the path is a regular expression, use its literal prefix.
+                    return "/" + re.split(r"[(*?+$^|[]", path)[0]
+        return "/"
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -188,7 +191,7 @@ class MakeWebsites:
         self, scratch: Scratch, start_greeters: StartEchoPods, inventory: Planned, acme: Acme
     ) -> None:
         self._scratch, self._start, self._inventory, self._acme = scratch, start_greeters, inventory, acme
-        self._greeters: list[EchoPods] = []
+        self._echo_pods: EchoPods | None = None
 
     def name(self, label: str) -> str:
         """Return an unused host of the cluster's domain."""
@@ -196,10 +199,10 @@ class MakeWebsites:
 
     def __call__(self, label: str, *, host: str = "", secret: str = "", asks: bool = False) -> ScratchWebsite:
         """Create a website. `secret` names its TLS Secret, and `asks` requests the certificate from cert-manager."""
-        if not self._greeters:
-            self._greeters.append(self._start([self._inventory.workers[0].name]))
+        if self._echo_pods is None:
+            self._echo_pods = self._start([self._inventory.workers[0].name])
         site = ScratchWebsite(
-            label, self._scratch.namespace, host or self.name(label), secret, self._greeters[0]
+            label, self._scratch.namespace, host or self.name(label), secret, self._echo_pods
         )
         self._scratch.apply(
             "website.yaml",

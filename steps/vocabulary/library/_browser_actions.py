@@ -194,10 +194,8 @@ def click_optional_element(
     within: str | None,
 ) -> None:
     """Click an element if it appears within 2 seconds after the page has loaded, or the time after `within`."""
-    window, texts = (
-        browser_sessions.get_session(user).window,
-        [_expand_name(journey, text) for text in (name, near)],
-    )
+    window = browser_sessions.get_session(user).window
+    texts = [_expand_name(journey, text) for text in (name, near)]
     if _interactions.wait_briefly(
         window,
         lambda: elements.find_elements(window.page, "button or link", *texts, is_selector=bool(by_selector)),

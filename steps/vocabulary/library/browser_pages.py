@@ -228,12 +228,10 @@ def check_text_shown(
             return f"the page shows that text, but saving it failed with {failed_write}"
         if is_shown():
             return ""
-        is_echo = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR and elements.shows_text(
-            session.window.page, text
-        )
-        return "that text is only in a progress or error message; " * is_echo + page_checks.describe_text(
-            screen
-        )
+        is_working = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
+        if is_working and elements.shows_text(session.window.page, text):
+            return f"that text is only in a progress or error message; {page_checks.describe_text(screen)}"
+        return page_checks.describe_text(screen)
 
     browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within, is_met=is_shown)
 

@@ -95,16 +95,14 @@ class BrowserSessions:
         may_sign_out: bool,
     ) -> None:
         self._may_sign_out = may_sign_out
-        self._users_by_opened_url: dict[str, set[str]] = {}
-        """The users who loaded each URL without an error status, keyed by the URL after redirects."""
-        self._journey, self._windows, self._eventually, self._timeouts = (
-            journey,
-            windows,
-            eventually,
-            timeouts,
-        )
+        self._journey = journey
+        self._windows = windows
+        self._eventually = eventually
+        self._timeouts = timeouts
         self._sessions: dict[str, BrowserSession] = {}
         self._tokens: dict[Window, PageTokens] = {}
+        self._users_by_opened_url: dict[str, set[str]] = {}
+        """The users who loaded each URL without an error status, keyed by the URL after redirects."""
         self._users_by_shown_url: dict[str, set[str]] = {}
         """The users who were still at a URL that they had opened when they opened the next one."""
 
@@ -116,19 +114,16 @@ class BrowserSessions:
     def get_session(self, user: str | None, url: str = "") -> BrowserSession:
         """Return a user's session. With a `url`, the anonymous user gets a window on first use."""
         name = self._journey.act_as(user).name
-        if name not in self._sessions:
-            if name or not url:
-                advice = (
-                    f'begin with `"{name}" is signed in to "URL"`, which also answers an HTTP Basic prompt'
-                )
-                raise ValueError(
-                    f'no earlier step has signed "{name}" in; {advice}'
-                    if name
-                    else "no earlier step has opened a page"
-                )
-            window = self._windows.open("anonymous", self._journey.sentence.vantage(None))
-            self._register_session(BrowserSession(window, url, url))
-            self._journey.current.base_url = self._journey.current.base_url or urljoin(url, "/")
+        if name in self._sessions:
+            return self._sessions[name]
+        if name:
+            advice = f'begin with `"{name}" is signed in to "URL"`, which also answers an HTTP Basic prompt'
+            raise ValueError(f'no earlier step has signed "{name}" in; {advice}')
+        if not url:
+            raise ValueError("no earlier step has opened a page")
+        window = self._windows.open("anonymous", self._journey.sentence.vantage(None))
+        self._register_session(BrowserSession(window, url, url))
+        self._journey.current.base_url = self._journey.current.base_url or urljoin(url, "/")
         return self._sessions[name]
 
     def _register_session(self, session: BrowserSession) -> None:
@@ -233,19 +228,11 @@ class BrowserSessions:
 
     def open_url(self, session: BrowserSession, url: str) -> None:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
-        self._note_shown_page(self._journey.current.name, session)
+        if _is_at(session, session.opened_url):
+            self._users_by_shown_url.setdefault(session.opened_url, set()).add(self._journey.current.name)
         window, session.opened_url = session.window, url
-        actual: PageCheck | NetworkFailure
         window.activity.begin_action()
-        try:
-            window.page.goto(url, wait_until="domcontentloaded")
-            actual = PageCheck(format_url(window.page.url), window.status)
-        except BrowserError as error:
-            # Chromium reports an error status without a body as a failed navigation.
-            has_status = "ERR_HTTP_RESPONSE_CODE_FAILURE" in str(error) or "ERR_INVALID_AUTH" in str(error)
-            actual = (
-                PageCheck(strip_query(url), window.status) if has_status else window.visitor.failure(error)
-            )
+        actual = _navigate(window, url)
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
         base_url = self._journey.current.base_url.rstrip("/")
         base_path = urlsplit(base_url).path
@@ -268,10 +255,6 @@ class BrowserSessions:
             still_there = {name for name, session in self._sessions.items() if _is_at(session, url)}
             users = users & (self._users_by_shown_url.get(url, set()) | still_there)
         return any(user != self._journey.current.name for user in users)
-
-    def _note_shown_page(self, user: str, session: BrowserSession) -> None:
-        if _is_at(session, session.opened_url):
-            self._users_by_shown_url.setdefault(session.opened_url, set()).add(user)
 
     def wait_until(
         self,
@@ -368,6 +351,16 @@ class BrowserSessions:
             yield search.match.locator
             if self._journey.is_cleaning_up:  # the window may close right after this action
                 wait_for_websockets(session.window)
+
+
+def _navigate(window: Window, url: str) -> PageCheck | NetworkFailure:
+    try:
+        window.page.goto(url, wait_until="domcontentloaded")
+        return PageCheck(format_url(window.page.url), window.status)
+    except BrowserError as error:
+        # Chromium reports an error status without a body as a failed navigation.
+        has_status = "ERR_HTTP_RESPONSE_CODE_FAILURE" in str(error) or "ERR_INVALID_AUTH" in str(error)
+        return PageCheck(strip_query(url), window.status) if has_status else window.visitor.failure(error)
 
 
 def _format_location(session: BrowserSession) -> str:

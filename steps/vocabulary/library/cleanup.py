@@ -74,10 +74,8 @@ class DeferredStep(NamedTuple):
     @property
     def is_repeatable(self) -> bool:
         """Whether running the step twice has the same effect as running it once."""
-        return self.parser.declaration.effect is Effect.READS or self.arguments.get("method") in {
-            "DELETE",
-            "GET",
-        }
+        only_reads = self.parser.declaration.effect is Effect.READS
+        return only_reads or self.arguments.get("method") in {"DELETE", "GET"}
 
     def run(self, get_fixture: Callable[[str], object]) -> None:
         """Call the step's function."""
@@ -121,7 +119,10 @@ class CleanupBlock:
             if failures and not are_independent:
                 if record:
                     record.skip()
-            elif not self._run_step(step, record, failures) and not (failures or are_independent):
+                continue
+            has_succeeded = self._run_step(step, record, failures)
+            lacks_saved_value = not has_succeeded and not failures
+            if lacks_saved_value and not are_independent:
                 break
         if failures:
             raise CleanupFailed("\n".join(failures))

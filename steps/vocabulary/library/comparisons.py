@@ -1,4 +1,8 @@
-"""The comparisons that library steps share, such as `is "ok"`, `contains "admin"` and `is at least 3`."""
+"""The comparisons that library steps share, such as `is "ok"`, `contains "admin"` and `is at least 3`.
+
+A step's pattern captures the text with `COMPARISON`, `parse_comparison` splits it into a verb and an operand, and
+`Comparison.holds` applies it to a value.
+"""
 
 from __future__ import annotations
 
@@ -74,13 +78,16 @@ class Comparison:
         if (elements := self._list_compared_elements(actual)) is not None:
             if not elements:
                 return self.verb == "does not match"
-            return (any if self.verb == "matches" else all)(map(self.holds, elements))
+            results = map(self.holds, elements)
+            return any(results) if self.verb == "matches" else all(results)
         if self.verb in _BOUNDS:
             number = _parse_number(actual)
             return number is not None and _BOUNDS[self.verb](number, Decimal(self.operand or ""))
         if self.verb in _NEGATIONS:
-            return not (self._test(_NEGATIONS[self.verb], actual) or self._fails_when_decoded(actual))
-        return self._test(self.verb, actual)
+            return not (
+                self._apply_positive_verb(_NEGATIONS[self.verb], actual) or self._fails_when_decoded(actual)
+            )
+        return self._apply_positive_verb(self.verb, actual)
 
     def _fails_when_decoded(self, actual: object) -> bool:
         if self.operand is None:
@@ -99,13 +106,12 @@ class Comparison:
     def _list_compared_elements(self, actual: object) -> Collection[object] | None:
         """Return the elements of a list that is compared with one value, so that ["a"] fails `is not "a"`."""
         is_single_value = self.verb in {"is", "is not"} and not _is_json_list(self.operand or "")
-        if (is_single_value or self.verb in {*_BOUNDS, "matches", "does not match"}) and isinstance(
-            actual, list | tuple
-        ):
+        is_per_element = is_single_value or self.verb in {*_BOUNDS, "matches", "does not match"}
+        if is_per_element and isinstance(actual, list | tuple):
             return cast("Collection[object]", actual)
         return None
 
-    def _test(self, verb: str, actual: object) -> bool:
+    def _apply_positive_verb(self, verb: str, actual: object) -> bool:
         """Apply a positive verb. For a list or a mapping, `contains` requires an equal element or key."""
         text, operand = _normalize(actual), _normalize(self.operand or "")
         if verb == "is empty":

@@ -42,6 +42,7 @@ _CSRF_HEADER = re.compile(r"[cx]srf|anti.?forgery|authenticity|crumb|request.?(?
 _NON_USER_HEADER = re.compile(r"cookie|proxy-authorization|cf-access-client-\w+")
 """Headers whose secret is the session itself, or is meant for a proxy."""
 _CONTENT_HEADERS = frozenset({"accept", "accept-language", "content-type"})
+_DENIALS = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN})
 _MAX_REDIRECTS = 10
 _TIMEOUT_SECONDS = 30.0
 _MIN_SESSION_COOKIE_LENGTH = 16
@@ -143,11 +144,13 @@ class HttpClient:
         return Malformed(f"more than {_MAX_REDIRECTS} redirects")
 
     def _lacks_login(self, request: Request) -> bool:
-        if not (actor := request.actor) or not actor.name or (request.body and request.body.passwords):
+        actor = request.actor
+        if not actor or not actor.name or (request.body and request.body.passwords):
             return False
-        return not (
+        has_login = (
             actor.get_cookie_header or actor.name in self.basic_accounts or self.has_cookies(actor.name)
         )
+        return not has_login
 
     def _sends_cookies(self, actor: Actor | None) -> bool:
         """Return whether a user's requests carry cookies.
@@ -212,11 +215,14 @@ class HttpClient:
             for cookie in received:
                 jar.set_cookie(cookie)
         self._requested_urls.add(unquote(request.url))
+        self._redact_session_cookies(jar)
+        return response
+
+    def _redact_session_cookies(self, jar: RequestsCookieJar) -> None:
         for cookie in jar:
             value = cookie.value or ""
             if len(value) >= _MIN_SESSION_COOKIE_LENGTH and not self._is_return_address(value):
                 sent.announce_secret(f"cookie {cookie.name}", value)
-        return response
 
     def _is_return_address(self, cookie_value: str) -> bool:
         """Return whether a cookie only holds a requested URL, to which the user returns after a login."""
@@ -289,17 +295,12 @@ def _send_unless_refused(
     if not (request.body and request.body.passwords) or any(map(is_secret_name, headers)):
         return send()
     # The probe only recognizes credentials in headers, and this is a login with the password in its body.
-    with refusals.track_attempt(
-        refusals.Credential(str(request), "\n".join(request.body.passwords))
-    ) as attempt:
+    credential = refusals.Credential(str(request), "\n".join(request.body.passwords))
+    with refusals.track_attempt(credential) as attempt:
         if attempt.earlier:
             raise not_sent
         response = send()
-        if (
-            isinstance(response, Response)
-            and response.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
-            and not is_csrf_rejection(response)
-        ):
+        if isinstance(response, Response) and response.status in _DENIALS and not is_csrf_rejection(response):
             attempt.refusal = refusals.Refusal(response.status)
         attempt.accepted = isinstance(response, Response) and response.status < HTTPStatus.BAD_REQUEST
         return response
@@ -307,9 +308,8 @@ def _send_unless_refused(
 
 def _build_redirect(request: Request, response: Response) -> Request | None:
     """Return the request that a redirect asks for, or None if the response is final."""
-    if not (
-        request.follows_redirects and response.status in http.REDIRECTS and "location" in response.headers
-    ):
+    is_redirect = response.status in http.REDIRECTS and "location" in response.headers
+    if not (request.follows_redirects and is_redirect):
         return None
     try:
         url = urljoin(request.url, response.headers["location"])
@@ -320,9 +320,8 @@ def _build_redirect(request: Request, response: Response) -> Request | None:
         return None
     if request.method in READING_METHODS and (is_same_origin or not request.body):
         return replace(request, url=url)
-    if response.status == HTTPStatus.SEE_OTHER or (
-        request.method == "POST" and response.status in {HTTPStatus.MOVED_PERMANENTLY, HTTPStatus.FOUND}
-    ):
+    is_moved = response.status in {HTTPStatus.MOVED_PERMANENTLY, HTTPStatus.FOUND}
+    if response.status == HTTPStatus.SEE_OTHER or (is_moved and request.method == "POST"):
         return replace(request, url=url, method="GET", body=None)
     # Any other redirect would repeat a write, or take the body to another server.
     return None

@@ -90,13 +90,13 @@ class _Part:
 
 
 def _parse_part(kind: str, selector: str | None, lookup: placeholders.Lookup) -> _Part:
-    if bool(selector) == (kind in {"status", "body"}):
+    needs_selector = kind not in {"status", "body"}
+    if bool(selector) != needs_selector:
         raise ValueError(f"`the response {kind}` {'takes no' if selector else 'needs an'} argument in quotes")
     if kind == "field":
         return _Part(kind, placeholders.expand_jmespath(selector or "", lookup))
-    return _Part(
-        kind, placeholders.expand_text(selector or "", lookup, str if kind == "header" else re.escape)
-    )
+    escape = str if kind == "header" else re.escape
+    return _Part(kind, placeholders.expand_text(selector or "", lookup, escape))
 
 
 def _validate_part(arguments: Arguments) -> None:
@@ -253,10 +253,8 @@ def check_response(
     2xx status, or an earlier check of the status, so that an error page does not pass it. A CSRF rejection passes only
     in a [scenario about CSRF](your-scenarios.md#csrf-rejections).
     """
-    part, condition = (
-        _parse_part(response_part, selector, journey.get_value),
-        journey.parse_comparison(comparison),
-    )
+    part = _parse_part(response_part, selector, journey.get_value)
+    condition = journey.parse_comparison(comparison)
     request = journey_http.last.request
     expected = f"{part} of {request} {condition}"
     if (check := _evaluate(journey, journey_http.last, part, condition)).passed:

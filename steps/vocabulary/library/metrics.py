@@ -76,7 +76,8 @@ def _evaluate_result(result: QueryResult, query: str, bound: Comparison) -> Eval
     """Evaluate the samples. For a partial result (`gap`), raise CannotObserve unless the failure is certain."""
     evaluation = evaluate_samples(result.samples, bound)
     # A failing series of a plain selector is certain. A computed value, such as `count(up)`, depends on missing data.
-    if result.gap and (evaluation.is_met or not result.samples or not _SELECTOR.fullmatch(query)):
+    has_failing_series = result.samples and not evaluation.is_met
+    if result.gap and not (has_failing_series and _SELECTOR.fullmatch(query)):
         raise result.gap
     notes = [*result.warnings, *([result.gap.because] if result.gap else ())]
     return Evaluation(evaluation.is_met, "; ".join([evaluation.description, *notes]))

@@ -267,4 +267,5 @@ def _has_records(answer: dns.Answer, record_type: str, expected: Comparison) -> 
         return is_final and expected.holds(None)
     if "contain" in expected.verb and record_type not in record_data.TEXT_TYPES:
         return expected.holds(records)
-    return (any if expected.verb in {"contains", "matches"} else all)(map(expected.holds, records))
+    results = map(expected.holds, records)
+    return any(results) if expected.verb in {"contains", "matches"} else all(results)

@@ -157,10 +157,8 @@ def check_sysctl(
     within: str | None,
 ) -> None:
     """Compare a kernel parameter. Like every node step, it fails if no node is selected."""
-    key, expected = (
-        _parse_argument("sysctl", journey.expand_text(sysctl)),
-        journey.parse_comparison(comparison),
-    )
+    key = _parse_argument("sysctl", journey.expand_text(sysctl))
+    expected = journey.parse_comparison(comparison)
     node_checker.require(
         f"the sysctl {key} {expected}",
         lambda system: _compare(expected, system.read_sysctl(key)),

@@ -92,11 +92,10 @@ def check_field(
     The data of a Secret is decoded for the comparison, and never shown. Neither is a value whose name ends in a word
     such as `token` or `password`.
     """
-    ref, expected = (
-        _parse_ref(kind, journey.expand_text(name)),
-        journey.parse_comparison(comparison or "exists"),
-    )
-    expression, kinds = placeholders.expand_jmespath(field, journey.get_value), list[Served]()
+    ref = _parse_ref(kind, journey.expand_text(name))
+    expected = journey.parse_comparison(comparison or "exists")
+    expression = placeholders.expand_jmespath(field, journey.get_value)
+    kinds: list[Served] = []  # cached across polls
 
     def observe() -> Evaluation:
         kinds[:] = kinds or resources.find_served_kinds(api, kind)
