@@ -40,64 +40,57 @@ from clusterspec.text import join_with_and
 def backups(snapshot: Snapshot) -> Iterator[Backup]:
     """Yield the CronJobs that are annotated as backups, or whose names or mounts suggest a backup."""
     for ref, cron_job in snapshot.of("CronJob").items():
-        read_only_volumes, writable_volumes = _split_volumes(cron_job)
-        host_or_nfs_volumes = [volume for volume in writable_volumes if volume.keys() & {"hostPath", "nfs"}]
         annotation = mapping_or_empty(cron_job, "metadata", "annotations").get(BACKS_UP_ANNOTATION)
         if isinstance(annotation, str) and not is_redacted(annotation):
-            data, confirmation_hint = _resolve_annotation(snapshot, ref, annotation), ""
-            source_refs = {
-                *data,
-                *(pvc for database in data for pvc in postgres.list_pvcs(snapshot, database)),
-            }
-            destinations = [
-                pvc for pvc in _list_pvcs(ref, writable_volumes) if data and pvc not in source_refs
-            ]
+            data = _resolve_annotation(snapshot, ref, annotation)
+            destinations, hint = _list_other_writable_pvcs(snapshot, ref, data), ""
         else:
-            sources, destinations = _split_sources_and_destinations(
-                snapshot, ref, read_only_volumes, writable_volumes
-            )
-            has_source_and_destination = any(
-                source in _list_pvcs(ref, read_only_volumes) for source in sources
-            ) and (destinations or host_or_nfs_volumes)
-            if not (has_source_and_destination or is_named_as_backup(snapshot, ref)):
-                continue
-            # Guess the data: the source PVCs or else the dumped database, plus the read-only inline volumes.
-            # If there is none, use the writable inline volumes that are not named like a destination.
-            data = [
-                *dict.fromkeys(
-                    (
-                        *(sources or _find_dumped_data(snapshot, ref, cron_job)),
-                        *inline_copies.find_mounted(snapshot, ref, read_only_volumes),
-                    )
-                )
-            ] or [
-                volume
-                for volume in inline_copies.find_mounted(snapshot, ref, writable_volumes)
-                if not jobs.has_backup_name(volume.name)
-            ]
-            confirmation_hint = _suggest_annotation(ref, data)
-        if data or destinations:
-            yield Backup(
-                "CronJob",
-                ref,
-                tuple(data),
-                is_named=True,
-                schedules=(text_at(cron_job, "spec.schedule"),),
-                zone=text_at(cron_job, "spec.timeZone"),
-                is_suspended=is_suspended(cron_job),
-                last_success=time_at(cron_job, "status.lastSuccessfulTime"),
-                runs=tuple(_list_active_runs(snapshot, ref)),
-                needs=tuple(Needed(pvc, "destination", ref) for pvc in destinations),
-                writes_to_node=any(
-                    "hostPath" in volume for volume in _exclude_sources(ref, host_or_nfs_volumes, data)
-                ),
-                copied=tuple(
-                    replace(record, doubt=confirmation_hint or record.doubt)
-                    for source in data
-                    for record in _collect_evidence(snapshot, ref, source)
-                ),
-                guess=confirmation_hint,
-            )
+            data, destinations = _guess_data_and_destinations(snapshot, ref)
+            hint = _suggest_annotation(ref, data)
+        if not (data or destinations):
+            continue
+        _, writable = _split_volumes(cron_job)
+        host_paths = [volume for volume in writable if "hostPath" in volume]
+        evidence = [record for source in data for record in _collect_evidence(snapshot, ref, source)]
+        yield Backup(
+            "CronJob",
+            ref,
+            tuple(data),
+            is_named=True,
+            schedules=(text_at(cron_job, "spec.schedule"),),
+            zone=text_at(cron_job, "spec.timeZone"),
+            is_suspended=is_suspended(cron_job),
+            last_success=time_at(cron_job, "status.lastSuccessfulTime"),
+            runs=tuple(_list_active_runs(snapshot, ref)),
+            needs=tuple(Needed(pvc, "destination", ref) for pvc in destinations),
+            writes_to_node=bool(_exclude_sources(ref, host_paths, data)),
+            copied=tuple(replace(record, doubt=hint or record.doubt) for record in evidence),
+            guess=hint,
+        )
+
+
+def _list_other_writable_pvcs(snapshot: Snapshot, ref: Ref, data: Sequence[Ref]) -> list[Ref]:
+    _, writable = _split_volumes(snapshot.get(ref))
+    sources = {*data, *(pvc for database in data for pvc in postgres.list_pvcs(snapshot, database))}
+    return [pvc for pvc in _list_pvcs(ref, writable) if pvc not in sources] if data else []
+
+
+def _guess_data_and_destinations(snapshot: Snapshot, ref: Ref) -> tuple[list[Ref], list[Ref]]:
+    """Infer both from an unannotated CronJob's mounts. Both are empty if it does not look like a backup."""
+    cron_job = snapshot.get(ref)
+    read_only, writable = _split_volumes(cron_job)
+    read_only_pvcs, writable_pvcs = _list_pvcs(ref, read_only), _list_pvcs(ref, writable)
+    source_pvcs = read_only_pvcs or [pvc for pvc in writable_pvcs if _holds_application_data(snapshot, pvc)]
+    destinations = [pvc for pvc in writable_pvcs if pvc not in source_pvcs]
+    has_destination = destinations or any(volume.keys() & {"hostPath", "nfs"} for volume in writable)
+    if not (read_only_pvcs and has_destination) and not is_named_as_backup(snapshot, ref):
+        return [], []
+    sources = source_pvcs or _find_dumped_data(snapshot, ref, cron_job)
+    data = [*sources, *inline_copies.find_mounted(snapshot, ref, read_only)]
+    if not data:
+        inline = inline_copies.find_mounted(snapshot, ref, writable)
+        data = [volume for volume in inline if not jobs.has_backup_name(volume.name)]
+    return [*dict.fromkeys(data)], destinations
 
 
 def is_named_as_backup(snapshot: Snapshot, ref: Ref) -> bool:
@@ -182,11 +175,11 @@ def _collect_evidence(snapshot: Snapshot, ref: Ref, data: Ref) -> Iterator[Copie
             or get_creation_time(job)
         )
         latest_completion = max(latest_completion, completion_time)
-        if (
-            _mounts_data(ref, job, data)
-            if is_mounted
-            else extract_hostnames(job) == extract_hostnames(cron_job)
-        ):
+        if is_mounted:
+            has_same_source = _mounts_data(ref, job, data)
+        else:
+            has_same_source = extract_hostnames(job) == extract_hostnames(cron_job)
+        if has_same_source:
             part, node_doubt = _describe_coverage(snapshot, ref, job_ref, data) if is_mounted else ("", "")
             yield Copied(
                 data, job_ref, get_creation_time(job), completion_time, part=part, doubt=doubt or node_doubt
@@ -283,25 +276,9 @@ def _list_pvcs(ref: Ref, volumes: Sequence[JsonObject]) -> list[Ref]:
     return [Ref(PVC_KIND, ref.namespace, name) for name in names if name]
 
 
-def _split_sources_and_destinations(
-    snapshot: Snapshot,
-    ref: Ref,
-    read_only_volumes: Sequence[JsonObject],
-    writable_volumes: Sequence[JsonObject],
-) -> tuple[list[Ref], list[Ref]]:
-    """Split a CronJob's PVCs into backup sources and destinations.
-
-    A writable PVC is a source only if an application also mounts it and its name does not suggest a backup.
-    """
-    pvc_users = snapshot.derived(PvcUsers).workloads
-    writable = _list_pvcs(ref, writable_volumes)
-    sources = _list_pvcs(ref, read_only_volumes) or [
-        pvc
-        for pvc in writable
-        if any(workload.kind != "CronJob" for workload in pvc_users.get(pvc, ()))
-        and not jobs.has_backup_name(pvc.name)
-    ]
-    return sources, [pvc for pvc in writable if pvc not in sources]
+def _holds_application_data(snapshot: Snapshot, pvc: Ref) -> bool:
+    users = snapshot.derived(PvcUsers).workloads.get(pvc, ())
+    return any(workload.kind != "CronJob" for workload in users) and not jobs.has_backup_name(pvc.name)
 
 
 def _find_dumped_data(snapshot: Snapshot, ref: Ref, cron_job: JsonObject) -> list[Ref]:
@@ -366,9 +343,6 @@ def _get_image_names(manifest: JsonObject) -> set[str]:
 def _list_active_runs(snapshot: Snapshot, ref: Ref) -> Iterator[Run]:
     """Yield a CronJob's active Jobs. The `jobs` module checks finished Jobs."""
     for job in snapshot.derived(PodIndex).owned.get(ref, ()):
-        if mapping_or_empty(snapshot.get(job), "status").get("active"):
-            yield Run(
-                job,
-                "running",
-                time_at(snapshot.get(job), "status.startTime") or get_creation_time(snapshot.get(job)),
-            )
+        item = snapshot.get(job)
+        if mapping_or_empty(item, "status").get("active"):
+            yield Run(job, "running", time_at(item, "status.startTime") or get_creation_time(item))

@@ -118,11 +118,9 @@ class _Index:
 def _matches_current_pvc(snapshot: Snapshot, copied: Copied) -> bool:
     """Whether the evidence is for the current PVC rather than an earlier one with the same name."""
     item = snapshot.get(copied.data)
-    return (
-        copied.uid == uid_of(item)
-        if copied.uid and uid_of(item)
-        else get_creation_time(item) <= copied.started
-    )
+    if copied.uid and uid_of(item):
+        return copied.uid == uid_of(item)
+    return get_creation_time(item) <= copied.started
 
 
 def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ...]) -> Data:
@@ -163,16 +161,17 @@ def _build_data(snapshot: Snapshot, index: _Index, ref: Ref, pvcs: tuple[Ref, ..
         )
     advice_by_writer = index.written.get(ref, {})
     guesses = (*(backup.guess for backup in backups.values()), *advice_by_writer.values())
+    objects_only = {backup.plan: backup for backup in configured_backups if backup.only_objects}
     return Data(
         ref,
         pvcs,
-        tuple(backups.values()),
-        tuple({backup.plan: backup for backup in configured_backups if backup.only_objects}.values()),
-        tuple(plan for plan, guess in advice_by_writer.items() if not guess),
-        next(iter(doubts), ""),
-        copies,
-        expired,
-        next(filter(None, guesses), ""),
+        backups=tuple(backups.values()),
+        objects_only=tuple(objects_only.values()),
+        destination_of=tuple(plan for plan, guess in advice_by_writer.items() if not guess),
+        doubt=doubts[0] if doubts else "",
+        copies=copies,
+        expired=expired,
+        guess=next(filter(None, guesses), ""),
     )
 
 
@@ -229,11 +228,9 @@ def _explain_missing_plans(snapshot: Snapshot) -> list[str]:
         return [
             f"only the namespace {snapshot.namespace} was read, but Velero and Longhorn use their own namespaces"
         ]
-    return (
-        []
-        if _has_backup_kinds(snapshot)
-        else ["the file contains no CronJobs and no resources of a backup tool"]
-    )
+    if not _has_backup_kinds(snapshot):
+        return ["the file contains no CronJobs and no resources of a backup tool"]
+    return []
 
 
 def _has_backup_kinds(snapshot: Snapshot) -> bool:

@@ -8,7 +8,7 @@ Throughout this module, `claim` is the recreated PVC and `former` is the Persist
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
@@ -43,21 +43,15 @@ class _Measurement(NamedTuple):
 
 def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
     """Describe the evidence of data loss: a small measured size, or else the lack of a restore; "" if there is none."""
-    measurements = (
-        *_read_velero_sizes(snapshot, uid_of(snapshot.get(claim))),
-        *_read_volsync_sizes(snapshot, claim),
-    )
-    last = max(measurements, key=lambda measurement: measurement.at, default=None)
+    velero_sizes = _read_velero_sizes(snapshot, uid_of(snapshot.get(claim)))
+    last = _find_latest((*velero_sizes, *_read_volsync_sizes(snapshot, claim)))
     if last is None or last.total_bytes is None:
         return _explain_never_restored(snapshot, claim, former)
-    former_measurements = _read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid"))
-    previous_bytes = max(
-        former_measurements, key=lambda measurement: measurement.at, default=_Measurement("", claim, None)
-    ).total_bytes
+    previous = _find_latest(_read_velero_sizes(snapshot, text_at(former, "spec.claimRef.uid")))
+    previous_bytes = previous.total_bytes if previous else None
     capacity_bytes = parse_quantity(text_at(former, "spec.capacity.storage") or "0")
-    is_small = last.total_bytes * _SHRUNK_FACTOR < (
-        capacity_bytes if previous_bytes is None else previous_bytes
-    )
+    expected_bytes = capacity_bytes if previous_bytes is None else previous_bytes
+    is_small = last.total_bytes * _SHRUNK_FACTOR < expected_bytes
     # A measurement is conclusive only if no pod was created afterwards, because that pod may have restored data.
     if not any(get_creation_time(pod) > last.at for pod in _list_writers(snapshot, claim, "Pod")):
         if previous_bytes is None and not last.total_bytes:
@@ -68,6 +62,10 @@ def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> st
                 f"{format_size(previous_bytes)}"
             )
     return _explain_never_restored(snapshot, claim, former) if is_small else ""
+
+
+def _find_latest(measurements: Iterable[_Measurement]) -> _Measurement | None:
+    return max(measurements, key=lambda measurement: measurement.at, default=None)
 
 
 def is_same_place(volume: JsonObject, former: JsonObject) -> bool:
@@ -113,11 +111,8 @@ def _explain_never_restored(snapshot: Snapshot, claim: Ref, former: JsonObject) 
         if get_creation_time(job) >= get_creation_time(snapshot.get(claim))
     ]
     replication_destinations = get_by_kind(snapshot, ("volsync.backube", "ReplicationDestination"))
-    if (
-        not (pods and are_original_pods)
-        or jobs
-        or any(ref.namespace == claim.namespace for ref in replication_destinations)
-    ):
+    has_volsync_restore = any(ref.namespace == claim.namespace for ref in replication_destinations)
+    if not pods or not are_original_pods or jobs or has_volsync_restore:
         return ""
     return "the new volume was provisioned empty, and only its application has mounted it since"
 
@@ -144,7 +139,8 @@ def _list_writers(snapshot: Snapshot, claim: Ref, kind: str) -> list[JsonObject]
         pod = get_pod_template(item)
         if claim in list_pvcs(claim.namespace, mapping_or_empty(pod, "spec")):
             mounts = list_pvc_mounts(pod, claim.name, "initContainers", "containers")
-            writers += [] if mounts and all(mount.get("readOnly") for mount in mounts) else [item]
+            if not mounts or not all(mount.get("readOnly") for mount in mounts):
+                writers.append(item)
     return writers
 
 

@@ -65,26 +65,23 @@ def describe_coverage(snapshot: Snapshot, cron_job: Ref, job: Ref, data: Ref) ->
     visible = list_visible_parts(cron_job, snapshot.get(job), data)
     part = ""
     if not any(contains(ref, data) for ref in visible):
-        part = (
-            f"the folder {join_with_and(sorted({ref.name.removeprefix(f'{data.name}/') for ref in visible}))}"
-        )
+        folders = {ref.name.removeprefix(f"{data.name}/") for ref in visible}
+        part = f"the folder {join_with_and(sorted(folders))}"
     data_nodes = inline_volumes.find_all(snapshot).get(data, inline_volumes.Usage()).nodes
-    if not data_nodes:
-        return part, ""
-    pods = (
-        get_pod_template(snapshot.get(ref)) for ref in (job, *snapshot.derived(PodIndex).owned.get(job, ()))
-    )
-    job_nodes = {inline_volumes.read_node_name(pod) for pod in pods} - {""} or {
-        node.name
-        for node in find_selected_nodes(
-            snapshot, mapping_or_empty(get_pod_template(snapshot.get(job)), "spec")
-        )
-    }
-    if not job_nodes <= data_nodes:
-        return part, (
-            f"the data is on {join_with_and(sorted(data_nodes))}, but {job} may have read that path on another node"
-        )
-    return part or (f"the files from 1 of {len(data_nodes)} nodes" if len(data_nodes) > 1 else ""), ""
+    if data_nodes and not _list_possible_nodes(snapshot, job) <= data_nodes:
+        nodes = join_with_and(sorted(data_nodes))
+        return part, f"the data is on {nodes}, but {job} may have read that path on another node"
+    if not part and len(data_nodes) > 1:
+        part = f"the files from 1 of {len(data_nodes)} nodes"
+    return part, ""
+
+
+def _list_possible_nodes(snapshot: Snapshot, job: Ref) -> set[str]:
+    """Return the nodes that a Job or its pods are bound to, or else all nodes that it selects."""
+    refs = (job, *snapshot.derived(PodIndex).owned.get(job, ()))
+    bound = {inline_volumes.read_node_name(get_pod_template(snapshot.get(ref))) for ref in refs} - {""}
+    spec = mapping_or_empty(get_pod_template(snapshot.get(job)), "spec")
+    return bound or {node.name for node in find_selected_nodes(snapshot, spec)}
 
 
 def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:
@@ -104,12 +101,10 @@ def find_uploaded(snapshot: Snapshot, upload: JsonObject) -> list[Ref]:
         return []
     # Older snapshots lack spec.volume. The kubelet's directory has the volume's name too.
     directory = text_at(upload, "status.path").removesuffix("/mount").rpartition("/")[2]
-    return [
-        ref
-        for volume in filter_mappings(
-            mapping_or_empty(get_pod_template(snapshot.get(pod_or_controller)), "spec").get("volumes")
-        )
-        if volume.get("name") in {text_at(upload, "spec.volume"), directory} and "hostPath" not in volume
-        for ref in inline_volumes.find_all(snapshot)
-        if contains(identify_volume(snapshot.derived(PodIndex).top(pod_or_controller), volume), ref)
-    ]
+    spec = mapping_or_empty(get_pod_template(snapshot.get(pod_or_controller)), "spec")
+    uploaded: list[Ref] = []
+    for volume in filter_mappings(spec.get("volumes")):
+        if volume.get("name") in {text_at(upload, "spec.volume"), directory} and "hostPath" not in volume:
+            source = identify_volume(snapshot.derived(PodIndex).top(pod_or_controller), volume)
+            uploaded += (ref for ref in inline_volumes.find_all(snapshot) if contains(source, ref))
+    return uploaded

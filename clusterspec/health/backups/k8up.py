@@ -41,11 +41,9 @@ from clusterspec.text import pluralize
 
 _GROUP = "k8up.io"
 _BACKUP = (_GROUP, "Backup")
-_BACKUP_ANNOTATION, _RESTIC_ARGS_ANNOTATION, _COMMAND_ANNOTATION = (
-    "k8up.io/backup",
-    "k8up.io/backup-restic-args",
-    "k8up.io/backupcommand",
-)
+_BACKUP_ANNOTATION = "k8up.io/backup"
+_RESTIC_ARGS_ANNOTATION = "k8up.io/backup-restic-args"
+_COMMAND_ANNOTATION = "k8up.io/backupcommand"
 _BACKENDS = ("spec.backup.backend", "spec.backend")
 _FILTERED_PART = "the files that pass its restic filters"
 _GO_TRUE = frozenset({"1", "t", "T", "true", "TRUE", "True"})
@@ -84,12 +82,9 @@ def _select_pvcs(snapshot: Snapshot, namespace: str, spec: JsonObject) -> Iterat
             )
         else:
             is_selected = annotation in _GO_TRUE
-        is_bound = mapping_or_empty(pvc, "status").get("phase") == "Bound"
-        if (
-            is_selected
-            and is_bound
-            and any(selector_matches(selector, labels_of(pvc)) for selector in selectors)
-        ):
+        if not is_selected or mapping_or_empty(pvc, "status").get("phase") != "Bound":
+            continue
+        if any(selector_matches(selector, labels_of(pvc)) for selector in selectors):
             yield ref
 
 
@@ -137,16 +132,7 @@ def _add_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
         replace(record, doubt=doubts.get(record.data) or _check_password(snapshot, record.run, record))
         for record in evidence
     ]
-    pvcs_in_last_run = {record.data for record in evidence if record.run == last_run.object}
-    missing_pvcs = [
-        pvc
-        for pvc in _select_pvcs(
-            snapshot, last_run.object.namespace, mapping_or_empty(snapshot.get(last_run.object), "spec")
-        )
-        if pvc in backup.data
-        and pvc not in pvcs_in_last_run
-        and get_creation_time(snapshot.get(pvc)) <= last_run.started
-    ]
+    missing_pvcs = _list_missing_pvcs(snapshot, backup, last_run, evidence)
     message = text_at(snapshot.get(last_run.object), "status.conditions[Completed].message")
     # A missing PVC counts as skipped only if the run shows what it included. Otherwise its evidence is uncertain.
     left_out: list[LeftOut] = []
@@ -176,6 +162,17 @@ def _add_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     )
 
 
+def _list_missing_pvcs(snapshot: Snapshot, backup: Backup, run: Run, evidence: list[Copied]) -> list[Ref]:
+    """Return the plan's PVCs that existed and were selected when the run started, but have no evidence from it."""
+    included = {record.data for record in evidence if record.run == run.object}
+    spec = mapping_or_empty(snapshot.get(run.object), "spec")
+    return [
+        pvc
+        for pvc in _select_pvcs(snapshot, run.object.namespace, spec)
+        if pvc in backup.data and pvc not in included and get_creation_time(snapshot.get(pvc)) <= run.started
+    ]
+
+
 def _check_password(snapshot: Snapshot, plan: Ref, record: Copied) -> str:
     """Return a warning if the repository password of a Backup or Schedule may have changed."""
     name, key = (
@@ -193,27 +190,22 @@ def _add_snapshot_evidence(snapshot: Snapshot, backup: Backup) -> Backup:
     existing_runs = list_runs(
         snapshot, (ref for ref in get_by_kind(snapshot, _BACKUP) if ref.namespace == namespace)
     )
-    is_local = any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS)
+    local_backend_warning = ""
+    if any(values_at(schedule, f"{backend}.local") for backend in _BACKENDS):
+        local_backend_warning = (
+            f"{backup.plan} writes to a local directory, and no Job shows whether that directory is "
+            "persistent"
+        )
     evidence: list[Copied] = []
     for ref, item in snapshot.derived(_index_snapshots).get(namespace, {}).items():
         date = time_at(item, "spec.date")
         # A Snapshot taken outside every remaining run is assumed to come from one of the Schedule's deleted Backups.
-        if date >= get_creation_time(schedule) and not any(
-            run.started <= date <= (run.ended or date) for run in existing_runs
-        ):
-            for record in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
-                local_backend_warning = (
-                    f"{backup.plan} writes to a local directory, and no Job shows whether that directory is "
-                    "persistent"
-                )
-                evidence.append(
-                    replace(
-                        record,
-                        doubt=local_backend_warning
-                        if is_local
-                        else _check_password(snapshot, backup.plan, record),
-                    )
-                )
+        is_from_existing_run = any(run.started <= date <= (run.ended or date) for run in existing_runs)
+        if date < get_creation_time(schedule) or is_from_existing_run:
+            continue
+        for record in _read_snapshot_evidence(snapshot, Run(ref, "succeeded", date, date), item):
+            doubt = local_backend_warning or _check_password(snapshot, backup.plan, record)
+            evidence.append(replace(record, doubt=doubt))
     last_success_time = max((backup.last_success or "", *(record.ended for record in evidence)))
     return replace(backup, copied=(*backup.copied, *evidence), last_success=last_success_time)
 
@@ -260,12 +252,10 @@ def _index_logs(snapshot: Snapshot) -> dict[Ref, list[Log]]:
 
 def _was_annotated_before(pvc: JsonObject, run: Run) -> bool:
     """Whether a PVC was bound and annotated before the run. Removing an annotation leaves no timestamp."""
-    writes = [get_last_write_time(pvc, field) for field in ("metadata.annotations", "spec.volumeName")]
-    return (
-        _get_annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
-        and bool(writes[0])
-        and max(writes) < run.started
-    )
+    annotated = get_last_write_time(pvc, "metadata.annotations")
+    bound = get_last_write_time(pvc, "spec.volumeName")
+    is_opted_in = _get_annotations(pvc).get(_BACKUP_ANNOTATION) in _GO_TRUE
+    return is_opted_in and bool(annotated) and max(annotated, bound) < run.started
 
 
 def _list_source_pvcs(snapshot: Snapshot, run: Run, job: JsonObject) -> list[str]:

@@ -212,16 +212,13 @@ class PvcUsers:
             for ref, item in snapshot.of(kind).items():
                 if kind == "Pod" and not is_alive(item):
                     continue
-                for pvc in (
-                    *list_pvcs(ref.namespace, mapping_or_empty(get_pod_template(item), "spec")),
-                    *_list_template_pvcs(snapshot, ref),
-                ):
+                workload = find_workload(ref)
+                mounted = list_pvcs(ref.namespace, mapping_or_empty(get_pod_template(item), "spec"))
+                for pvc in (*mounted, *_list_template_pvcs(snapshot, ref)):
                     if kind == "Pod":
                         self.pods[pvc].append(ref)
-                    if find_workload(ref).kind != "Job" and not is_made_by_a_tool(
-                        snapshot, find_workload(ref)
-                    ):
-                        self.workloads[pvc][find_workload(ref)] = None
+                    if workload.kind != "Job" and not is_made_by_a_tool(snapshot, workload):
+                        self.workloads[pvc][workload] = None
 
     def claims(self, workload: Ref) -> list[Ref]:
         """Return the PVCs that a workload mounts."""

@@ -9,7 +9,7 @@ from dataclasses import replace
 from clusterspec.durations import extract_timedelta
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import cron_jobs, k8up, longhorn, postgres, velero
-from clusterspec.health.backups.model import PVC_KIND, Backup, Copied
+from clusterspec.health.backups.model import PVC_KIND, Backup, Copied, Needed
 from clusterspec.health.backups.objects import (
     build_backup,
     expand_dependency,
@@ -111,15 +111,6 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
             if not mapping_or_empty(item, "spec", "schedule").get("suspend")
         ]
         timing = [mapping_or_empty(item, "spec", "schedule") for item in active or policy_schedules.values()]
-        kind, name = (
-            text_at(policy, "spec.repository.kind") or "Repository",
-            text_at(policy, "spec.repository.name"),
-        )
-        repository_namespace = (
-            ""
-            if kind == "ClusterRepository"
-            else text_at(policy, "spec.repository.namespace") or ref.namespace
-        )
         yield replace(
             backup,
             copied=tuple(_read_status_evidence(snapshot, backup, "spec.sources")),
@@ -128,15 +119,21 @@ def _read_kopiur(snapshot: Snapshot) -> Iterator[Backup]:
             jitter_seconds=max(
                 (extract_timedelta(schedule.get("jitter")).total_seconds() for schedule in timing), default=0
             ),
-            needs=tuple(
-                expand_dependency(
-                    snapshot, ref, resolve_ref(snapshot, (_KOPIUR, kind), repository_namespace, name)
-                )
-            )
-            if name
-            else (),
+            needs=_list_kopiur_dependencies(snapshot, ref, policy),
             helpers=tuple(policy_schedules),
         )
+
+
+def _list_kopiur_dependencies(snapshot: Snapshot, ref: Ref, policy: JsonObject) -> tuple[Needed, ...]:
+    name = text_at(policy, "spec.repository.name")
+    if not name:
+        return ()
+    kind = text_at(policy, "spec.repository.kind") or "Repository"
+    namespace = text_at(policy, "spec.repository.namespace") or ref.namespace
+    repository = resolve_ref(
+        snapshot, (_KOPIUR, kind), "" if kind == "ClusterRepository" else namespace, name
+    )
+    return tuple(expand_dependency(snapshot, ref, repository))
 
 
 def _get_policy_key(ref: Ref, item: JsonObject) -> tuple[str, str]:

@@ -114,18 +114,7 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
     reported = {finding.object for finding in others if finding.level == "problem" and not finding.young}
     reported |= {finding.object for finding in others if finding.rule is OVERDUE}
     for backup in plans.backups(snapshot):
-        # The general rules check the Jobs and the references of a CronJob.
-        if not (backup.is_suspended or backup.is_one_run or backup.plan.kind == "CronJob"):
-            missing_findings = [
-                *_check_source(snapshot, backup),
-                *_check_destination(snapshot, backup, reported),
-            ]
-            # A missing source or destination is reported instead of the missed runs and expired backups that it causes.
-            yield from missing_findings or _check_runs(snapshot, backup, reported)
-            yield from () if missing_findings else _check_retention(snapshot, backup)
-        elif backup.plan.kind == "CronJob" and not backup.guess:
-            yield from _check_annotation(snapshot, backup)
-            yield from () if backup.plan in reported else first_backup.check_deadline(snapshot, backup)
+        yield from _check_plan(snapshot, backup, reported)
     left_out = defaultdict[Ref, list[tuple[Backup, LeftOut]]](list)
     for backup in plans.backups(snapshot):
         for omission in backup.left_out if backup.schedules and not backup.is_suspended else ():
@@ -136,6 +125,23 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
         yield from [*_check_removed_backup(snapshot, dataset)] or _check_required_age(snapshot, dataset)
     yield from _check_unmatched_patterns(snapshot)
     yield from k8up.find_incomplete_backups(snapshot, plans.backups(snapshot))
+
+
+def _check_plan(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
+    if backup.plan.kind == "CronJob":  # the general rules check its Jobs and references
+        if not backup.guess:
+            yield from _check_annotation(snapshot, backup)
+            if backup.plan not in reported:
+                yield from first_backup.check_deadline(snapshot, backup)
+        return
+    if backup.is_suspended or backup.is_one_run:
+        return
+    # A missing source or destination is reported instead of the missed runs and expired backups that it causes.
+    if missing := [*_check_source(snapshot, backup), *_check_destination(snapshot, backup, reported)]:
+        yield from missing
+    else:
+        yield from _check_runs(snapshot, backup, reported)
+        yield from _check_retention(snapshot, backup)
 
 
 def concerns_a_backup(snapshot: Snapshot, finding: Finding) -> bool:
@@ -194,11 +200,8 @@ def _check_annotation(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
 
 def _check_retention(snapshot: Snapshot, backup: Backup) -> Iterator[Finding]:
     retention = backup.retention_seconds
-    gap = (
-        max((longest_gap_seconds(snapshot, schedule) for schedule in backup.schedules), default=0)
-        if retention
-        else 0
-    )
+    schedules = backup.schedules if retention else ()
+    gap = max((longest_gap_seconds(snapshot, schedule) for schedule in schedules), default=0)
     if retention < gap:
         message = f"backups expire after {format_duration(retention)}, but runs are up to {format_duration(gap)} apart"
         yield Finding.of(BACKUP_EXPIRES, backup.plan, message, latent=True, permanent=True)

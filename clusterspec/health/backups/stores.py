@@ -1,4 +1,7 @@
-"""Determines where a backup is stored: on the same node, in the cluster, or outside it."""
+"""Determines where a backup is stored: on the same node, in the cluster, or outside it.
+
+The addresses in the backup's configuration are resolved to nodes and Services, and the Services to their servers' PVCs.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
+from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import own_addresses, tools
@@ -60,6 +64,12 @@ class Store:
         return self.is_snapshot or self.is_on_node or bool(self.claims or self.nodes or self.services)
 
 
+class _Endpoint(NamedTuple):
+    host: str
+    port: int
+    client_namespace: str
+
+
 def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = None) -> Store:
     """Return the destination of the completed run that `copied` records, or else of the next run."""
     if copied and copied.store:
@@ -70,32 +80,32 @@ def locate_store(snapshot: Snapshot, backup: Backup, copied: Copied | None = Non
         databases = [ref for ref in backup.data if ref.kind != PVC_KIND and backup.plan.kind != "CronJob"]
         needs = (*backup.needs, *(need for ref in databases for need in list_dependencies(snapshot, ref)))
         config_objects = [backup.plan, *databases, *(need.target for need in needs)]
-    # Read the addresses in the configuration, resolve them to cluster objects, then find the PVCs behind those.
-    annotated_hosts = _extract_hosts(
-        mapping_or_empty(snapshot.get(backup.plan), "metadata", "annotations").get(BACKS_UP_TO_ANNOTATION)
-    )
-    endpoints = [  # (host, port, namespace in which to resolve the host)
-        (*host, ref.namespace)
-        for ref in config_objects
-        for host in _list_destination_hosts(snapshot, ref, backup)
-    ]
-    endpoints += ((*host, backup.plan.namespace) for host in annotated_hosts)
-    targets = [*dict.fromkeys(target for host in endpoints for target in _resolve_endpoint(snapshot, *host))]
+    endpoints = [*_list_endpoints(snapshot, backup, config_objects)]
+    hosts = tuple(dict.fromkeys(endpoint.host for endpoint in endpoints))
+    targets = dict.fromkeys(ref for endpoint in endpoints for ref in _resolve_endpoint(snapshot, endpoint))
     services = [target for target in targets if target.kind != "Node"]
-    pvcs = (
-        *(ref for ref in config_objects if ref.kind == PVC_KIND),
-        *(pvc for service in services for pvc in _list_server_pvcs(snapshot, service)),
-    )
-    is_external = any("." in host and not host.startswith("127.") for host, _, _ in endpoints)
+    pvcs = [ref for ref in config_objects if ref.kind == PVC_KIND]
+    pvcs += (pvc for service in services for pvc in _list_server_pvcs(snapshot, service))
+    is_in_cluster = targets or pvcs or backup.writes_to_node
+    has_external_host = any("." in host and not host.startswith("127.") for host in hosts)
     return Store(
         is_on_node=backup.writes_to_node and not pvcs,
         claims=tuple(dict.fromkeys(pvcs)),
         nodes=tuple(target for target in targets if target.kind == "Node"),
         services=tuple(services),
-        is_elsewhere=not (targets or pvcs or backup.writes_to_node)
-        and (is_external or any(_is_in_a_cloud(snapshot.get(ref)) for ref in config_objects)),
-        hosts=tuple(dict.fromkeys(host for host, _, _ in endpoints)),
+        is_elsewhere=not is_in_cluster
+        and (has_external_host or any(_is_in_a_cloud(snapshot.get(ref)) for ref in config_objects)),
+        hosts=hosts,
     )
+
+
+def _list_endpoints(snapshot: Snapshot, backup: Backup, config_objects: list[Ref]) -> Iterator[_Endpoint]:
+    for ref in config_objects:
+        for host, port in _list_destination_hosts(snapshot, ref, backup):
+            yield _Endpoint(host, port, ref.namespace)
+    annotations = mapping_or_empty(snapshot.get(backup.plan), "metadata", "annotations")
+    for host, port in _extract_hosts(annotations.get(BACKS_UP_TO_ANNOTATION)):
+        yield _Endpoint(host, port, backup.plan.namespace)
 
 
 def _extract_hosts(value: object) -> Sequence[tuple[str, int]]:
@@ -120,17 +130,13 @@ def _list_destination_hosts(snapshot: Snapshot, ref: Ref, backup: Backup) -> Ite
         for host in extract_hostnames(item):
             for service in _resolve_host(snapshot, host, ref.namespace):
                 pvcs = _list_server_pvcs(snapshot, service)
-                if (
-                    pvcs
-                    and set(pvcs).isdisjoint(backup.data)
-                    and not _belongs_to_source(snapshot, pvcs, backup)
-                ):
+                if pvcs and not any(_is_source(snapshot, pvc, backup) for pvc in pvcs):
                     yield host, 0
 
 
-def _belongs_to_source(snapshot: Snapshot, pvcs: list[Ref], backup: Backup) -> bool:
-    """Whether the PVCs belong to an operator-managed database that the backup dumps."""
-    return any(get_owner(snapshot, pvc) in backup.data for pvc in pvcs)
+def _is_source(snapshot: Snapshot, pvc: Ref, backup: Backup) -> bool:
+    """Whether the backup reads this PVC, or dumps the operator-managed database that owns it."""
+    return pvc in backup.data or get_owner(snapshot, pvc) in backup.data
 
 
 def _is_in_a_cloud(item: JsonObject) -> bool:
@@ -145,19 +151,17 @@ def _is_in_a_cloud(item: JsonObject) -> bool:
     )
 
 
-def _resolve_endpoint(snapshot: Snapshot, host: str, port: int, namespace: str) -> list[Ref]:
+def _resolve_endpoint(snapshot: Snapshot, endpoint: _Endpoint) -> list[Ref]:
     """Return the objects behind a host and port, resolving NodePorts and shared Service addresses."""
-    targets = _resolve_host(snapshot, host, namespace)
-    is_node = any(target.kind == "Node" for target in targets)
-    services_on_port = [
-        service
-        for service in (snapshot.of("Service") if is_node else targets)
-        for entry in filter_mappings(mapping_or_empty(snapshot.get(service), "spec").get("ports"))
-        if (service in targets and entry.get("port") == port) or (is_node and entry.get("nodePort") == port)
-    ]
-    return services_on_port or (
-        [target for target in targets if target.kind == "Node"] if is_node else targets
-    )
+    targets = _resolve_host(snapshot, endpoint.host, endpoint.client_namespace)
+    nodes = [target for target in targets if target.kind == "Node"]
+    services_on_port: list[Ref] = []
+    for service in snapshot.of("Service") if nodes else targets:
+        for port in filter_mappings(mapping_or_empty(snapshot.get(service), "spec").get("ports")):
+            is_service_port = service in targets and port.get("port") == endpoint.port
+            if is_service_port or (nodes and port.get("nodePort") == endpoint.port):
+                services_on_port.append(service)
+    return services_on_port or nodes or targets
 
 
 def _resolve_host(snapshot: Snapshot, host: str, namespace: str) -> list[Ref]:

@@ -140,13 +140,35 @@ def format_headline(table_rows: Sequence[Row]) -> str:
 
 
 def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
-    item = snapshot.get(dataset.ref)
-    summaries = tuple(
+    ref, item = dataset.ref, snapshot.get(dataset.ref)
+    summaries = [
         _summarize_backup(snapshot, dataset, backup) for backup in _select_displayed_backups(dataset)
+    ]
+    findings = _select_row_findings(snapshot, dataset)
+    usage = inline_volumes.find_all(snapshot).get(ref)
+    users = sorted(usage.writers) if usage else snapshot.derived(PvcUsers).workloads.get(ref, {})
+    backup_plans = {*dataset.destination_of, *(backup.plan for backup in dataset.backups)}
+    last_restore, restore_failures = _summarize_restore_tests(snapshot, ref)
+    notes = [_describe_inline_volume(ref, usage)] if usage else []
+    return Row(
+        ref.kind,
+        ref.namespace,
+        ref.name,
+        applications=tuple(f"{user.kind} {user.name}" for user in users if user not in backup_plans),
+        size=text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
+        replicas=_count_replicas(snapshot, dataset),
+        state=_derive_state(snapshot, dataset, summaries, _select_problems(dataset, findings)),
+        backups=tuple(summaries),
+        findings=tuple(f"{finding.object}: {finding.reason}" for finding in findings),
+        notes=(*notes, *_list_notes(dataset), *restore_failures),
+        last_proven_restore=last_restore,
     )
+
+
+def _select_row_findings(snapshot: Snapshot, dataset: Data) -> list[Finding]:
+    """Return the findings about the data itself, or about the objects of its recurring backups."""
     plan_objects = {ref for backup in dataset.backups if not backup.is_one_run for ref in backup.objects}
-    # Select the findings about the data itself, or about the objects of its recurring backups.
-    row_findings = [
+    return [
         finding
         for finding in snapshot.derived(_list_backup_findings)
         if (finding.check == "backups" and dataset.ref in {finding.object, *finding.related})
@@ -154,52 +176,31 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
         or not plan_objects.isdisjoint((finding.object, *finding.needed_by))
         or (finding.check == "backups" and not plan_objects.isdisjoint(finding.related))
     ]
+
+
+def _select_problems(dataset: Data, findings: Sequence[Finding]) -> list[Finding]:
     # If a failed run backed up this data completely, its failure concerns other data.
-    unrelated_failures = {
+    unrelated = {
         run.object
         for backup, evidence in dataset.whole_copies
         for run in backup.runs
         if run.state == "failed" and run.object == evidence.run
     }
-    problems = [
-        finding
-        for finding in row_findings
-        if finding.level == "problem" and finding.object not in unrelated_failures
-    ]
-    usage = inline_volumes.find_all(snapshot).get(dataset.ref)
-    users = sorted(usage.writers) if usage else snapshot.derived(PvcUsers).workloads.get(dataset.ref, {})
-    backup_plans = {*dataset.destination_of, *(backup.plan for backup in dataset.backups)}
-    restore_tests = [
-        restore_test for restore_test in snapshot.expectations.drills if str(dataset.ref) in restore_test.data
-    ]
+    return [finding for finding in findings if finding.level == "problem" and finding.object not in unrelated]
+
+
+def _summarize_restore_tests(snapshot: Snapshot, ref: Ref) -> tuple[Restore | None, list[str]]:
+    """Return the last restore test that passed, and a note for each one that has failed since."""
+    tests = [test for test in snapshot.expectations.drills if str(ref) in test.data]
     # Ignore restore tests of an earlier PVC with the same name.
-    passed = [
-        restore_test
-        for restore_test in restore_tests
-        if restore_test.passed and restore_test.passed >= get_creation_time(item)
+    passed = [test for test in tests if test.passed and test.passed >= get_creation_time(snapshot.get(ref))]
+    last = max(passed, key=lambda test: test.passed, default=None)
+    failures = [
+        f"restore test {test.scenario} failed at {test.tried}"
+        for test in tests
+        if test.verdict == Verdict.FAIL.value and (last is None or test.tried >= last.passed)
     ]
-    last_pass = max(passed, key=lambda restore_test: restore_test.passed, default=None)
-    failed = (
-        f"restore test {restore_test.scenario} failed at {restore_test.tried}"
-        for restore_test in restore_tests
-        if restore_test.verdict == Verdict.FAIL.value
-        and restore_test.tried >= (last_pass.passed if last_pass else "")
-    )
-    return Row(
-        dataset.ref.kind,
-        dataset.ref.namespace,
-        dataset.ref.name,
-        tuple(f"{user.kind} {user.name}" for user in users if user not in backup_plans),
-        text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
-        _count_replicas(snapshot, dataset),
-        _derive_state(
-            dataset, summaries, problems, has_manual_first_run=_has_manual_first_run(snapshot, dataset)
-        ),
-        summaries,
-        tuple(f"{finding.object}: {finding.reason}" for finding in row_findings),
-        (*([_describe_inline_volume(dataset.ref, usage)] if usage else []), *_list_notes(dataset), *failed),
-        Restore(last_pass.passed, last_pass.seconds, last_pass.scenario) if last_pass else None,
-    )
+    return Restore(last.passed, last.seconds, last.scenario) if last else None, failures
 
 
 def _describe_inline_volume(ref: Ref, usage: inline_volumes.Usage) -> str:
@@ -255,22 +256,21 @@ def _has_manual_first_run(snapshot: Snapshot, dataset: Data) -> bool:
 
 
 def _derive_state(
-    dataset: Data, summaries: Sequence[Copy], problems: Sequence[Finding], *, has_manual_first_run: bool
+    snapshot: Snapshot, dataset: Data, summaries: Sequence[Copy], problems: Sequence[Finding]
 ) -> State:
     # Every instance of a database has all the data, so the data is lost only if all PVCs are lost.
-    if dataset.claims and {
-        finding.object for finding in problems if finding.rule in _DATA_LOSS_RULES
-    }.issuperset(dataset.claims):
+    lost_pvcs = {finding.object for finding in problems if finding.rule in _DATA_LOSS_RULES}
+    if dataset.claims and lost_pvcs.issuperset(dataset.claims):
         return "lost"
     if problems and summaries:
         return "failing"
     active = [summary for summary in summaries if summary.schedule and not summary.suspended]
     complete = [summary for summary in summaries if summary.last_success and not summary.part]
+    has_unknown_result = any(summary.last_success is None for summary in active)
     states: dict[State, object] = {  # the first state that applies wins
-        "backed up": has_manual_first_run or any(summary in active for summary in complete),
-        "unknown": dataset.guess
-        or any(summary.last_success is None for summary in active)
-        or (dataset.doubt and not active),
+        "backed up": _has_manual_first_run(snapshot, dataset)
+        or any(summary in active for summary in complete),
+        "unknown": dataset.guess or has_unknown_result or (dataset.doubt and not active),
         "in part": any(summary.part for summary in active),  # only some files are backed up
         "not yet": active,
         "suspended": any(summary.suspended for summary in summaries),
@@ -315,21 +315,19 @@ def _classify_location(snapshot: Snapshot, dataset: Data, store: stores.Store) -
     if store.claims and set(store.claims) <= set(dataset.claims):
         return "same volume", ""
     usage = inline_volumes.find_all(snapshot).get(dataset.ref)
-    node = (
-        min(usage.nodes)
-        if usage and len(usage.nodes) == 1
-        else _find_single_storage_node(snapshot, dataset.claims)
-    )
-    if node and (
-        store.is_on_node
-        or node
-        in {
-            _find_single_storage_node(snapshot, store.claims),
-            *(store_node.name for store_node in store.nodes),
-        }
-    ):
+    if usage and len(usage.nodes) == 1:
+        (node,) = usage.nodes
+    else:
+        node = _find_single_storage_node(snapshot, dataset.claims)
+    if node and (store.is_on_node or node in _list_store_nodes(snapshot, store)):
         return "same node", node
-    return "this cluster" if store.is_in_cluster else "elsewhere" if store.is_elsewhere else "", ""
+    if store.is_in_cluster:
+        return "this cluster", ""
+    return "elsewhere" if store.is_elsewhere else "", ""
+
+
+def _list_store_nodes(snapshot: Snapshot, store: stores.Store) -> list[str]:
+    return [_find_single_storage_node(snapshot, store.claims), *(node.name for node in store.nodes)]
 
 
 def _count_replicas(snapshot: Snapshot, dataset: Data) -> int | None:
@@ -347,8 +345,6 @@ def _count_replicas(snapshot: Snapshot, dataset: Data) -> int | None:
         ]
     else:
         counts = [1] if _find_single_storage_node(snapshot, dataset.claims) else []
-    return (
-        counts[0]
-        if counts and isinstance(counts[0], int) and counts.count(counts[0]) == len(counts)
-        else None
-    )
+    if counts and isinstance(counts[0], int) and all(count == counts[0] for count in counts):
+        return counts[0]
+    return None

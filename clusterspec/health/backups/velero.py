@@ -111,33 +111,25 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
     }
     ever_uploaded = {record.data for record in evidence}
     last_backup = snapshot.get(last_run.object) if last_run else {}
+    last_spec = mapping_or_empty(last_backup, "spec")
     # The server has written its own defaults into the spec of the run.
-    settings = {
-        key: value
-        for key, value in mapping_or_empty(last_backup, "spec").items()
-        if key in _SERVER_DEFAULT_FIELDS
-    } | spec
+    settings = {key: value for key, value in last_spec.items() if key in _SERVER_DEFAULT_FIELDS} | spec
     pvcs_by_method = defaultdict[Method, list[Ref]](list)
     left_out: list[LeftOut] = []
     for pvc in snapshot.of(PVC_KIND):
-        is_selected = selection.is_selected(snapshot, spec, pvc)
+        is_selected, was_uploaded = selection.is_selected(snapshot, spec, pvc), pvc in last_uploaded
         if is_selected:
-            pvcs_by_method[
-                "files" if pvc in last_uploaded else _determine_method(snapshot, settings, pvc, last_backup)
-            ].append(pvc)
-        if last_run is None or pvc in last_uploaded or not _had_a_volume(snapshot, pvc, last_run):
+            method = "files" if was_uploaded else _determine_method(snapshot, settings, pvc, last_backup)
+            pvcs_by_method[method].append(pvc)
+        if last_run is None or was_uploaded or not _was_in_scope(snapshot, last_run, pvc):
             continue
-        # The last run has no upload of this PVC. It is left out if both that run's spec and the current spec need one.
-        if selection.is_selected(snapshot, mapping_or_empty(last_backup, "spec"), pvc):
-            evidence += _infer_uncertain_evidence(snapshot, last_run, pvc)
-            if is_selected and selection.uses_fs_backup(snapshot, settings, pvc):
-                left_out += _explain_skipped_pvc(snapshot, last_run, pvc, ever_uploaded)
-            elif (
-                is_selected
-                and pvc in ever_uploaded
-                and _expects_data_mover(snapshot, settings, last_run, pvc)
-            ):
-                left_out.append(_report_missing_upload(last_run, pvc))
+        evidence += _infer_uncertain_evidence(snapshot, last_run, pvc)
+        if not is_selected:
+            continue
+        if selection.uses_fs_backup(snapshot, settings, pvc):
+            left_out += _explain_skipped_pvc(snapshot, last_run, pvc, ever_uploaded)
+        elif pvc in ever_uploaded and _expects_data_mover(snapshot, settings, last_run, pvc):
+            left_out.append(_report_missing_upload(last_run, pvc))
     pvcs_by_method["files"] += sorted(ref for ref in last_uploaded if ref.kind == INLINE_VOLUME)
     backup = replace(backup, method=_SNAPSHOT_METHOD if settings.get("snapshotMoveData") else "")
     yield replace(
@@ -154,12 +146,14 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
         )
 
 
-def _had_a_volume(snapshot: Snapshot, pvc: Ref, run: Run) -> bool:
-    """Whether a PVC had a volume when the run started. A pending PVC has no data."""
+def _was_in_scope(snapshot: Snapshot, run: Run, pvc: Ref) -> bool:
+    """Whether a run selected a PVC that had a volume when the run started. A pending PVC has no data."""
     item, volume = snapshot.get(pvc), snapshot.get(get_bound_pv(snapshot, pvc))
     is_provisioned = "pv.kubernetes.io/provisioned-by" in mapping_or_empty(volume, "metadata", "annotations")
     since = max(get_creation_time(item), get_creation_time(volume) if is_provisioned else "")
-    return text_at(item, "status.phase") != "Pending" and since <= run.started
+    had_volume = text_at(item, "status.phase") != "Pending" and since <= run.started
+    spec = mapping_or_empty(snapshot.get(run.object), "spec")
+    return had_volume and selection.is_selected(snapshot, spec, pvc)
 
 
 def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc: Ref) -> bool:
@@ -271,9 +265,8 @@ def _read_partial_run_evidence(snapshot: Snapshot, run: Run) -> Iterator[Copied]
 def _get_run_key(snapshot: Snapshot, upload: Ref) -> tuple[str, str]:
     """Return the namespace and name of an upload's Backup. Prefer the owner: labels truncate long names."""
     parent = get_owner(snapshot, upload)
-    return upload.namespace, parent.name if parent else labels_of(snapshot.get(upload)).get(
-        "velero.io/backup-name", ""
-    )
+    label = labels_of(snapshot.get(upload)).get("velero.io/backup-name", "")
+    return upload.namespace, parent.name if parent else label
 
 
 def _count_failed_uploads(snapshot: Snapshot) -> Counter[tuple[str, str]]:
@@ -292,11 +285,12 @@ def _index_uploads(snapshot: Snapshot) -> dict[tuple[str, str], list[tuple[Ref, 
     for kind in _UPLOADS:
         for run in list_runs(snapshot, get_by_kind(snapshot, (_GROUP, kind))):
             item = snapshot.get(run.object)
-            source_pvc = Ref(PVC_KIND, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
-            uid = labels_of(item).get("velero.io/pvc-uid")
-            if pvc := by_uid.get(uid) if uid else source_pvc:
-                uploads_by_run[_get_run_key(snapshot, run.object)].append((pvc, item))
-            for volume in () if uid else inline_copies.find_uploaded(snapshot, item):
+            if uid := labels_of(item).get("velero.io/pvc-uid"):
+                volumes = [by_uid[uid]] if uid in by_uid else []
+            else:
+                pvc = Ref(PVC_KIND, text_at(item, "spec.sourceNamespace"), text_at(item, "spec.sourcePVC"))
+                volumes = [pvc, *inline_copies.find_uploaded(snapshot, item)]
+            for volume in volumes:
                 uploads_by_run[_get_run_key(snapshot, run.object)].append((volume, item))
     return uploads_by_run
 
@@ -348,12 +342,8 @@ def _explain_skipped_pvc(
         yield LeftOut(pvc, run.object, f"no running pod mounts it, and {only_running}", remediation)
     elif not any(_is_mounted(pod, pvc) for pod in pods):
         reason = "Velero skips a volume that no container of its pod mounts"
-        yield LeftOut(
-            pvc,
-            run.object,
-            reason,
-            "Mount the volume in a regular container, not only in an init container.",
-        )
+        remediation = "Mount the volume in a regular container, not only in an init container."
+        yield LeftOut(pvc, run.object, reason, remediation)
     elif all(get_creation_time(pod) <= run.started < time_at(pod, "status.startTime") for pod in pods):
         yield LeftOut(pvc, run.object, f"its pod was Pending, and {only_running}", "Run the backup again.")
     elif pvc in in_earlier_runs:
@@ -362,12 +352,8 @@ def _explain_skipped_pvc(
 
 def _report_missing_upload(run: Run, pvc: Ref) -> LeftOut:
     logs = f"velero --namespace={run.object.namespace} backup logs {run.object.name}"
-    return LeftOut(
-        pvc,
-        run.object,
-        "earlier runs uploaded the volume, but this run did not",
-        f"Check the backup log: `{logs}`",
-    )
+    reason = "earlier runs uploaded the volume, but this run did not"
+    return LeftOut(pvc, run.object, reason, f"Check the backup log: `{logs}`")
 
 
 def _is_mounted(pod: JsonObject, pvc: Ref) -> bool:
