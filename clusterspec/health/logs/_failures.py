@@ -71,13 +71,15 @@ def _quote_excerpts(log: ContainerLog, *, has_exited: bool) -> list[Evidence]:
 def _list_failing_neighbors(log: ContainerLog) -> list[ContainerLog]:
     """Return the logs of an unready pod's other containers that contain errors, unready containers first."""
     snapshot, pod = log.snapshot, log.snapshot.get(log.pod)
-    logs = (
-        ContainerLog(snapshot, log.workload, log.pod, status["name"], snapshot.log(log.pod, status["name"]))
-        if status.get("ready") or not status.get("restartCount")
-        else read_final_log(snapshot, log.workload, log.pod, status)
-        for status in sorted(list_container_statuses(pod), key=lambda status: bool(status.get("ready")))
-        if status["name"] != log.container and not is_ready(pod)
-    )
-    return [other for other in logs if any(map(lines.reports_failure, other.text.splitlines()))][
-        :_MAX_NEIGHBORS
-    ]
+    neighbors: list[ContainerLog] = []
+    for status in sorted(list_container_statuses(pod), key=lambda status: bool(status.get("ready"))):
+        name = status["name"]
+        if name == log.container or is_ready(pod):
+            continue
+        if status.get("restartCount") and not status.get("ready"):
+            neighbor = read_final_log(snapshot, log.workload, log.pod, status)
+        else:
+            neighbor = ContainerLog(snapshot, log.workload, log.pod, name, snapshot.log(log.pod, name))
+        if any(map(lines.reports_failure, neighbor.text.splitlines())):
+            neighbors.append(neighbor)
+    return neighbors[:_MAX_NEIGHBORS]

@@ -130,39 +130,36 @@ class ContainerLog:
         """
         snapshot, error_log = self.snapshot, replace(self, text=self.last_errors())
         key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
-        possible_causes, called = (
-            list(messages.find_unreachable_services(snapshot, error_log.text, self.pod.namespace)),
-            self.list_called_services(),
-        )
-        backend_unavailable = server_fails or messages.NO_CONNECTION.search(key_line)
-        # Suspect the Services in the container's settings if it hangs, or if the log does not name the backend.
-        if hangs or (not possible_causes and backend_unavailable and not self._names_external_host(key_line)):
-            possible_causes += (service for service in called if hangs or service in snapshot.objects)
-        level: Level = "warning" if symptom.young else symptom.level
-        proven_findings = [*error_log.find_rbac_denials(level), *error_log.find_full_pvcs(level)]
-        for quote in replace(self, text=error_log.text or key_line).quote_tail():
-            proven_findings += values.find_blamed_variables(snapshot, self.pod, self.container, quote)
-            if not rights.FORBIDDEN_PATTERN.search(quote.text):
-                proven_findings += subjects.find_misdirected_bindings(snapshot, self.pod, quote, level)
         has_dns_failure = bool(messages.DNS_FAILURE.search(error_log.text))
+        suspects = list(messages.find_unreachable_services(snapshot, error_log.text, self.pod.namespace))
+        called = self.list_called_services()
+        backend_unavailable = server_fails or messages.NO_CONNECTION.search(key_line)
+        if hangs:
+            suspects += called
+        elif backend_unavailable and not suspects and not self._names_external_host(key_line):
+            suspects += (service for service in called if service in snapshot.objects)
+
+        proven = [
+            *self._find_config_errors(error_log, key_line, "warning" if symptom.young else symptom.level)
+        ]
         if has_dns_failure or hangs:
-            proven_findings += error_log.find_missing_services(
-                [service for service in possible_causes if snapshot.lacks(service)], called
-            )
+            proven += error_log.find_missing_services([*filter(snapshot.lacks, suspects)], called)
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
-            symptom = self._add_custom_dns(symptom, name_servers, possible_causes if has_dns_failure else ())
+            symptom = self._add_custom_dns(symptom, name_servers, suspects if has_dns_failure else ())
         elif has_dns_failure:
-            possible_causes += messages.find_dns_services(snapshot)
-        yield replace(
-            symptom,
-            evidence=(*symptom.evidence, *self.quote_tail()),
-            because=tuple(
-                dict.fromkeys(
-                    (*(finding.object for finding in proven_findings), *possible_causes, *symptom.because)
-                )
-            ),
-        )
-        yield from map(self.of_workload, proven_findings)
+            suspects += messages.find_dns_services(snapshot)
+
+        because = dict.fromkeys((*(finding.object for finding in proven), *suspects, *symptom.because))
+        yield replace(symptom, evidence=(*symptom.evidence, *self.quote_tail()), because=tuple(because))
+        yield from map(self.of_workload, proven)
+
+    def _find_config_errors(self, error_log: ContainerLog, key_line: str, level: Level) -> Iterator[Finding]:
+        yield from error_log.find_rbac_denials(level)
+        yield from error_log.find_full_pvcs(level)
+        for quote in replace(self, text=error_log.text or key_line).quote_tail():
+            yield from values.find_blamed_variables(self.snapshot, self.pod, self.container, quote)
+            if not rights.FORBIDDEN_PATTERN.search(quote.text):
+                yield from subjects.find_misdirected_bindings(self.snapshot, self.pod, quote, level)
 
     def _names_external_host(self, error: str) -> bool:
         """Whether a failed connection went to a host outside the cluster, and so to no Service."""
@@ -252,17 +249,11 @@ class ContainerLog:
 
 def read_final_log(snapshot: Snapshot, workload: Ref, pod: Ref, status: JsonObject) -> ContainerLog:
     """Return a terminated container's log, or its termination message if that is more informative."""
-    name, is_running, termination = (
-        status["name"],
-        "running" in get_mapping(status, "state"),
-        restarts.get_last_termination(status),
-    )
+    name, is_running = status["name"], "running" in get_mapping(status, "state")
     text = snapshot.log(pod, name, previous=is_running) or snapshot.log(pod, name, previous=not is_running)
-    message = (
-        ""
-        if termination.get("reason") in restarts.START_ERROR_REASONS
-        else str(termination.get("message") or "")
-    )
+    termination = restarts.get_last_termination(status)
+    never_started = termination.get("reason") in restarts.START_ERROR_REASONS
+    message = "" if never_started else str(termination.get("message") or "")
     is_lost = not text.strip() or text.startswith(_LOG_UNAVAILABLE_MESSAGE)
     only_message_has_errors = crashes.error_lines(message) and not crashes.error_lines(text)
     if message.strip() and (is_lost or only_message_has_errors):

@@ -1,8 +1,13 @@
-"""Selects the log lines that explain why a container failed."""
+"""Selects the log lines that explain why a container failed.
+
+The last group of nearby error lines counts as the failure. Its most informative line, the "key line", goes into the
+finding's message, and the best few entries around that line go into the excerpt.
+"""
 
 from __future__ import annotations
 
 import re
+from enum import IntEnum, auto
 from itertools import takewhile
 
 from clusterspec.findings.rule import Rule
@@ -34,6 +39,17 @@ _NUMBERS_AND_IDS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
 _MAX_LINE_LENGTH = 2000
 
 
+class _Relevance(IntEnum):
+    """The reasons to show a log entry, best first."""
+
+    KEY_LINE = auto()
+    ERROR = auto()
+    WARNING = auto()
+    FINAL_OUTPUT = auto()
+    NEARBY_WARNING_OR_KEYWORD = auto()
+    BEFORE_UNRECOGNIZED_KEY_LINE = auto()
+
+
 def find_key_line(log: str) -> str:
     """Return the line that most likely says why a container has failed; its last line if none does."""
     return to_single_line(find_raw_key_line(log))
@@ -46,7 +62,7 @@ def find_raw_key_line(log: str) -> str:
     a complaint about a command-line option, and the last line.
     """
     texts = _strip_stack_frames(log)
-    errors = _last_failure(texts)
+    errors = _list_last_failure_errors(texts)
     for is_match in (_entries.CAUSED_BY.match, _PANIC.match):
         if matches := [text for text in errors if is_match(text)]:
             return matches[-1]
@@ -55,7 +71,7 @@ def find_raw_key_line(log: str) -> str:
     exceptions = [text for text in errors if _is_exception(text)]
     severe_errors = [text for text in errors if lines.parse_level(text) != "warning"]
     attempts = retries.find_last_attempts(log)
-    if attempts and not exceptions and _outranks(attempts[-1], severe_errors, texts):
+    if attempts and not exceptions and _is_retry_decisive(attempts[-1], severe_errors, texts):
         return attempts[-1]
     # The last error is often only advice, or an exception that wraps the one with the cause.
     latest_first = (exceptions or severe_errors or errors)[-_LAST_ERRORS:][::-1]
@@ -73,42 +89,45 @@ def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
     entries = [
         entry for entry in _entries.split_entries(sanitize_text(log).splitlines()) if _WORD.search(entry[0])
     ]
-    key_line, errors = (
-        find_raw_key_line(log),
-        {*_last_failure(_strip_stack_frames(log)), *retries.find_last_attempts(log)},
-    )
-    last = len(entries) - 1
-    key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
-    ranks: dict[int, tuple[int, bool, bool]] = {}  # by entry index: (first reason to show it, *vagueness)
-    for index, entry in enumerate(entries):
-        text, level = " ".join(entry), lines.parse_level(entry[0])
-        is_near = min(abs(index - key_index), last - index) <= _NEARBY_ENTRIES
-        has_keyword = not all(_rank_vagueness(levels.without_zero_counts(text[:_MAX_LINE_LENGTH])))
-        reasons = (  # the reasons to show an entry, best first
-            index == key_index and (has_exited or bool(errors)),  # the key line
-            not errors.isdisjoint(entry) and level != "warning",  # an error of the last failure
-            not errors.isdisjoint(entry),  # a warning of the last failure
-            is_near and has_exited and not level and (index > key_index or not errors),  # the final output
-            is_near  # a nearby warning or failure keyword
-            and (level == "warning" or has_keyword)
-            and not origins.is_excused(text[:_MAX_LINE_LENGTH]),
-            # the line before an unrecognized key line
-            has_exited and not level and index == key_index - 1 and not lines.match_rule(key_line),
-        )
-        if any(reasons):
-            ranks[index] = (reasons.index(True), *_rank_vagueness(text))
-    # Among duplicate entries, keep the best-ranked one, and then the latest.
-    distinct = {
-        _NUMBERS_AND_IDS.sub("", " ".join(entries[index])): index
-        for index in sorted(ranks, key=lambda index: (-ranks[index][0], index))
-    }
+    relevance = _rate_entries(log, entries, has_exited=has_exited)
+    texts = {index: " ".join(entries[index]) for index in relevance}
+    # Among duplicate entries, keep the most relevant one, and then the latest.
+    worst_first = sorted(relevance, key=lambda index: (-relevance[index], index))
+    distinct = {_NUMBERS_AND_IDS.sub("", texts[index]): index for index in worst_first}.values()
     # Among equally good entries, the first error tends to be the cause, and the last ones its consequences.
-    first_error_index = min((index for index in distinct.values() if ranks[index][0] == 1), default=None)
-    best = sorted(distinct.values(), key=lambda index: (ranks[index], index != first_error_index, -index))
-    return [entries[index] for index in sorted(best[:_SHOWN_ENTRIES])]
+    first_error = min((index for index in distinct if relevance[index] is _Relevance.ERROR), default=None)
+    best_first = sorted(
+        distinct,
+        key=lambda index: (relevance[index], _rank_vagueness(texts[index]), index != first_error, -index),
+    )
+    return [entries[index] for index in sorted(best_first[:_SHOWN_ENTRIES])]
 
 
-def _outranks(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
+def _rate_entries(log: str, entries: list[list[str]], *, has_exited: bool) -> dict[int, _Relevance]:
+    """Return the relevance of each entry that is worth showing, by index."""
+    key_line, last = find_raw_key_line(log), len(entries) - 1
+    key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
+    errors = {*_list_last_failure_errors(_strip_stack_frames(log)), *retries.find_last_attempts(log)}
+    relevance: dict[int, _Relevance] = {}
+    for index, entry in enumerate(entries):
+        text, level = " ".join(entry)[:_MAX_LINE_LENGTH], lines.parse_level(entry[0])
+        is_near = min(abs(index - key_index), last - index) <= _NEARBY_ENTRIES
+        has_keyword = not all(_rank_vagueness(levels.without_zero_counts(text)))
+        may_explain_exit = has_exited and not level
+        if index == key_index and (has_exited or errors):
+            relevance[index] = _Relevance.KEY_LINE
+        elif not errors.isdisjoint(entry):
+            relevance[index] = _Relevance.WARNING if level == "warning" else _Relevance.ERROR
+        elif is_near and may_explain_exit and (index > key_index or not errors):
+            relevance[index] = _Relevance.FINAL_OUTPUT
+        elif is_near and (level == "warning" or has_keyword) and not origins.is_excused(text):
+            relevance[index] = _Relevance.NEARBY_WARNING_OR_KEYWORD
+        elif may_explain_exit and index == key_index - 1 and not lines.match_rule(key_line):
+            relevance[index] = _Relevance.BEFORE_UNRECOGNIZED_KEY_LINE
+    return relevance
+
+
+def _is_retry_decisive(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
     """Whether no final or known error competes with a retried one. Connection failures yield to a specific error."""
     is_specific = not origins.is_connection_failure(retried_error)
     final_lines = texts[-_SAME_FAILURE_LINES:]
@@ -166,7 +185,7 @@ def _is_error_line(text: str) -> bool:
     return not is_client_error or levels.is_fatal(words)
 
 
-def _last_failure(texts: list[str]) -> list[str]:
+def _list_last_failure_errors(texts: list[str]) -> list[str]:
     """Return the last group of nearby error lines."""
     indexes = [index for index, text in enumerate(texts) if _is_error_line(text)]
     first = len(indexes) - 1

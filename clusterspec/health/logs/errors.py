@@ -66,16 +66,14 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
                 yield from _add_controller_error(reports, workload, text)
             elif _is_relevant(snapshot, log.pod, text):
                 errors.append(occurrences)
-        severe_errors = [occurrences for occurrences in errors if _is_severe(occurrences[-1].text)]
-        if workload in failures:  # already reported as failing: add only unrelated errors
-            yield from _check_other_errors(snapshot, log, errors, failures[workload])
-        elif is_ready(pod) and (
-            recurring_errors := [occurrences for occurrences in errors if len(occurrences) > 1]
-        ):
+        severe_errors = [error for error in errors if _is_severe(error[-1].text)]
+        recurring_errors = [error for error in errors if len(error) > 1]
+        if workload in failures:
+            yield from _check_other_errors(snapshot, log, recurring_errors, failures[workload])
+        elif is_ready(pod) and recurring_errors:
             finding = _report_recurring_errors(snapshot, log, recurring_errors)
-            yield from confirmations.add_implicated_findings(
-                snapshot, log, confirmations.escalate_if_confirmed(snapshot, log, finding)
-            )
+            finding = confirmations.escalate_if_confirmed(snapshot, log, finding)
+            yield from confirmations.add_implicated_findings(snapshot, log, finding)
         elif is_ready(pod) and log.ends_in_error:
             yield from _check_final_error(snapshot, log, severe_errors)
         elif mapping_or_empty(pod, "status").get("phase") == "Succeeded" and severe_errors:
@@ -132,10 +130,9 @@ def _check_other_errors(
     """Warn about the recurring errors of a ready pod that its workload's other findings do not account for."""
     workload = snapshot.derived(PodIndex).top(log.pod)
     other_errors = [
-        occurrences
-        for occurrences in errors
-        if len(occurrences) > 1
-        and not _reported.is_part_of_failure(snapshot, workload, occurrences[-1].text, failures)
+        error
+        for error in errors
+        if not _reported.is_part_of_failure(snapshot, workload, error[-1].text, failures)
     ]
     if other_errors and is_ready(snapshot.get(log.pod)):
         yield _report_recurring_errors(snapshot, log, other_errors)
@@ -144,38 +141,24 @@ def _check_other_errors(
 def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
     pod = snapshot.get(log.pod)
     errors = loglines.group_errors(log.errors)
-    return [
-        occurrences
-        for occurrences in errors
-        if not harmless_errors.is_harmless(pod, log.container, occurrences)
-    ]
+    return [error for error in errors if not harmless_errors.is_harmless(pod, log.container, error)]
 
 
 def _check_final_error(snapshot: Snapshot, log: Log, errors: Sequence[Occurrences]) -> Iterator[Finding]:
     """Report an error at the very end of a ready container's log, if other evidence shows that it matters."""
     workload, lines = snapshot.derived(PodIndex).top(log.pod), loglines.parse_timestamped(log.errors)
-    final_error_groups = [
-        occurrences for occurrences in errors if (lines[-1].at - occurrences[-1].at).total_seconds() <= 1
-    ]
+    final = [error for error in errors if (lines[-1].at - error[-1].at).total_seconds() <= 1]
     if workload.kind in {"CronJob", "Job"}:
-        if final_error_groups and final_errors.is_job_stuck(snapshot, workload, final_error_groups[0][-1]):
-            yield _build_finding(
-                snapshot,
-                log,
-                final_error_groups,
-                "is still running and blocks the next Job; its last error is",
-                JOB_HANGS,
-            )
+        if final and final_errors.is_job_stuck(snapshot, workload, final[0][-1]):
+            state = "is still running and blocks the next Job; its last error is"
+            yield _build_finding(snapshot, log, final, state, JOB_HANGS)
     # Skip controllers: they do not log successful retries, so their last error may be resolved.
     elif not controllers.is_cluster_controller(snapshot, log.pod):
-        significances = (
-            final_errors.explain_significance(snapshot, log.pod, occurrences[-1])
-            for occurrences in final_error_groups
-        )
-        if significance := next(filter(None, significances), ""):
-            yield from confirmations.add_implicated_findings(
-                snapshot, log, _build_finding(snapshot, log, final_error_groups, significance)
-            )
+        for error in final:
+            if significance := final_errors.explain_significance(snapshot, log.pod, error[-1]):
+                finding = _build_finding(snapshot, log, final, significance)
+                yield from confirmations.add_implicated_findings(snapshot, log, finding)
+                return
 
 
 def _is_severe(text: str) -> bool:
@@ -207,29 +190,28 @@ def _is_relevant(snapshot: Snapshot, pod: Ref, text: str) -> bool:
     return not (loglines.is_failed_request(text) and controllers.is_proxy(snapshot, pod))
 
 
+def _rank_error(error: Occurrences) -> tuple[bool, bool]:
+    return loglines.is_failed_request(error[-1].text), not loglines.match_rule(error[-1].text)
+
+
 def _build_finding(
     snapshot: Snapshot, log: Log, errors: Sequence[Occurrences], state: str, rule: Rule | None = None
 ) -> Finding:
     """Build a finding that quotes all errors. A recognized error comes first and sets the default rule."""
-    occurrences = min(
-        errors,
-        key=lambda occurrences: (
-            loglines.is_failed_request(occurrences[-1].text),
-            not loglines.match_rule(occurrences[-1].text),
-        ),
-    )
-    quoted = "\n".join(to_single_line(occurrences[-1].text) for occurrences in reversed(errors))
-    shown = [occurrences, *(other for other in errors if other is not occurrences)][:_SHOWN_ERRORS]
+    main_error = min(errors, key=_rank_error)
+    main_text = main_error[-1].text
+    quoted = "\n".join(to_single_line(error[-1].text) for error in reversed(errors))
+    shown = [main_error, *(error for error in errors if error is not main_error)][:_SHOWN_ERRORS]
     excerpt = (to_single_line(error[-1].text) for error in reversed(errors) if error in shown)
-    rule = rule or loglines.match_rule(occurrences[-1].text) or ERROR_LOGGED
+    rule = rule or loglines.match_rule(main_text) or ERROR_LOGGED
     return Finding.of(
         rule,
         snapshot.derived(PodIndex).top(log.pod),
-        f"container {log.container} {state}: {to_single_line(occurrences[-1].text)}",
+        f"container {log.container} {state}: {to_single_line(main_text)}",
         quote_log(log.pod, log.container, quoted),
         *quote_excerpt(f"container {log.container}", excerpt),
         remediation=_advice.advise_on_logged_error(snapshot, log.pod, log.container, rule, quoted),
         because=dict.fromkeys(messages.find_unreachable_services(snapshot, quoted, log.pod.namespace)),
-        since=f"{occurrences[0].at:%Y-%m-%dT%H:%M:%SZ}",
+        since=f"{main_error[0].at:%Y-%m-%dT%H:%M:%SZ}",
         aside=True,
     )

@@ -60,42 +60,39 @@ def collect_excerpts(
     """
     with_logs = {run.pod for run in present or ()}
     failing = selection.select_failing(snapshot.objects.values(), with_logs)
-    working = selection.select_healthy(snapshot, with_logs)
+    healthy = selection.select_healthy(snapshot, with_logs)
     changed = selection.select_reconfigured(snapshot)
     reader = _ExcerptReader(
         snapshot,
         source,
         failing=[run for runs in failing[: selection.MAX_FAILING_CONTAINERS] for run in runs],
-        working=working[: selection.MAX_HEALTHY_CONTAINERS],
+        healthy=healthy[: selection.MAX_HEALTHY_CONTAINERS],
         changed=dict([*changed.items()][: selection.MAX_FAILING_CONTAINERS]),
     )
-    excerpts = map_concurrently(reader.answer, reader.runs, most=MAX_CONCURRENT_REQUESTS)
-    unread = {
-        (run.pod, run.container): NotRead(
-            Why.BEYOND_LIMIT if present is None or run in present else Why.NOT_IN_FILE
-        )
-        for run in (*(runs[0] for runs in failing), *working, *changed)
-        if run not in excerpts
-    }
+    excerpts = map_concurrently(reader.read_excerpt, reader.runs, most=MAX_CONCURRENT_REQUESTS)
+    unread: dict[tuple[Ref, str], NotRead] = {}
+    for run in (*(runs[0] for runs in failing), *healthy, *changed):
+        if run not in excerpts:
+            is_available = present is None or run in present
+            unread[run.pod, run.container] = NotRead(Why.BEYOND_LIMIT if is_available else Why.NOT_IN_FILE)
+    with_text = {run for run, (log, _) in excerpts.items() if log.text.strip()}
     logs: list[Log] = []
     for run, (log, failure) in excerpts.items():
-        if log.text.strip() or log.errors:
+        if run in with_text or log.errors:
             logs.append(log)
         # In a crash loop, either the current or the previous log is enough.
-        other = excerpts.get(run._replace(previous=not run.previous))
-        if failure and not (other and other[0].text.strip()):
+        if failure and run._replace(previous=not run.previous) not in with_text:
             unread.setdefault((run.pod, run.container), failure)
     return logs, [
-        UnreadLog(*pod_and_container, failure.why.value, failure.detail)
-        for pod_and_container, failure in unread.items()
+        UnreadLog(pod, container, failure.why.value, failure.detail)
+        for (pod, container), failure in unread.items()
     ]
 
 
 class _ExcerptReader:
     """Reads each log according to the container's state.
 
-    `failing` and `working` list the logs of failing and healthy containers. `changed` maps the logs of reconfigured
-    containers to the time of the change.
+    `changed` maps the logs of reconfigured containers to the time of the change.
     """
 
     def __init__(
@@ -103,72 +100,64 @@ class _ExcerptReader:
         snapshot: Snapshot,
         source: LogSource,
         failing: list[Run],
-        working: list[Run],
+        healthy: list[Run],
         changed: dict[Run, str],
     ) -> None:
         self._snapshot, self._source = snapshot, source
-        self._failing, self._working, self._changed = set(failing), set(working), changed
+        self._failing, self._healthy, self._changed = set(failing), set(healthy), changed
         self._undeclared_ports = service_ports.index_undeclared_target_ports(snapshot)
         self._neighbors = selection.select_neighbors(snapshot, failing)[: selection.MAX_FAILING_CONTAINERS]
-        self.runs = [*dict.fromkeys((*failing, *working, *changed, *self._neighbors))]
+        self.runs = [*dict.fromkeys((*failing, *healthy, *changed, *self._neighbors))]
 
-    def answer(self, run: Run) -> tuple[Log, NotRead | None]:
+    def read_excerpt(self, run: Run) -> tuple[Log, NotRead | None]:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
-        tail, evidence_lines, errors, ends_in_error, read_error = "", [""], "", False, None
+        is_failing, is_healthy, is_changed = run in self._failing, run in self._healthy, run in self._changed
+        tail = evidence = errors = ""
+        ends_in_error, read_error = False, None
         try:
             if run.pod in k8up.find_latest_backup_pods(self._snapshot):
-                return Log(
-                    run.pod, run.container, k8up.excerpt_log(sanitize_text(read(**k8up.LOG_TAIL_PARAMS)))
-                ), None
-            if run in self._neighbors and run not in self._working:
+                backup_log = sanitize_text(read(**k8up.LOG_TAIL_PARAMS))
+                return Log(run.pod, run.container, k8up.excerpt_log(backup_log)), None
+            if run in self._neighbors and not is_healthy:
                 return Log(run.pod, run.container, _read_final_errors(read)), None
-            if run in self._failing:
+            if is_failing:
                 tail = _excerpt_failure(read(**_FAILING_LOG_OPTIONS))
-            now = self._source.read_at(run) if run in self._working or run in self._changed else None
-            if run in self._working and now:
-                evidence_lines[0], errors, ends_in_error = self._read_healthy(run.pod, read, now)
-            elif run in self._working:
-                evidence_lines[0], read_error = self._read_without_timestamps(run.pod, read)
-            if run in self._working and (ports := self._undeclared_ports.get(run.pod)):
-                # A startup message may show that the server listens on a targetPort that the pod does not declare.
-                startup_log = sanitize_text(read(**_STARTUP_LOG_OPTIONS))
-                announcements = [
-                    *filter(
-                        None, (listen_ports.find_announcement(startup_log, port) for port in sorted(ports))
-                    )
-                ]
-                evidence_lines += announcements
+            now = self._source.read_at(run) if is_healthy or is_changed else None
+            if is_healthy:
+                if now:
+                    evidence, errors, ends_in_error = self._read_healthy(run.pod, read, now)
+                else:
+                    evidence, read_error = self._read_without_timestamps(run.pod, read)
+                announcements = self._read_port_announcements(run.pod, read)
+                evidence = "\n".join((evidence, *announcements))
                 tail = "\n".join((*(text for text in announcements if text not in tail), tail))
-            if run in self._changed and run not in self._failing:
-                evidence_lines += reloads.find_rejection_lines(
-                    read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
-                )
+            if is_changed and not is_failing:
+                since_change = read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
+                evidence = "\n".join((evidence, *reloads.find_rejection_lines(since_change)))
         except NotRead as error:
             read_error = error
-        # A failing container keeps the tail of its log; any other keeps only the lines that checks use as evidence.
-        text = tail if run in self._failing else "\n".join(evidence_lines).strip()
+        text = tail if is_failing else evidence.strip()
         return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), read_error
+
+    def _read_port_announcements(self, pod: Ref, read: Callable[..., str]) -> list[str]:
+        """Return the startup messages that show a server listening on a targetPort that the pod does not declare."""
+        ports = sorted(self._undeclared_ports.get(pod, ()))
+        startup_log = sanitize_text(read(**_STARTUP_LOG_OPTIONS)) if ports else ""
+        return [text for port in ports if (text := listen_ports.find_announcement(startup_log, port))]
 
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
         """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
         if not is_ready(self._snapshot.get(pod)):  # a Job's pod that has succeeded
             log_tail = read(timestamps="true", **_JOB_LOG_OPTIONS)
-            return (
-                loglines.find_omitted_data_line(loglines.parse_timestamped(log_tail)),
-                extract_last_errors(log_tail, now),
-                False,
-            )
+            omitted_data = loglines.find_omitted_data_line(loglines.parse_timestamped(log_tail))
+            return omitted_data, extract_last_errors(log_tail, now), False
         lines = loglines.read_tail(partial(read, timestamps="true"), now)
         recent = "\n".join(line.text for line in lines if (now - line.at).total_seconds() < _RECENT_SECONDS)
-        errors = loglines.excerpt_errors(
-            lines, now, operator=controllers.is_cluster_controller(self._snapshot, pod)
-        )
-        return (
-            extract_dependency_errors(self._snapshot, pod, recent),
-            errors,
-            bool(errors) and loglines.ends_in_error(lines),
-        )
+        is_controller = controllers.is_cluster_controller(self._snapshot, pod)
+        errors = loglines.excerpt_errors(lines, now, operator=is_controller)
+        ends_in_error = bool(errors) and loglines.ends_in_error(lines)
+        return extract_dependency_errors(self._snapshot, pod, recent), errors, ends_in_error
 
     def _read_without_timestamps(self, pod: Ref, read: Callable[..., str]) -> tuple[str, NotRead | None]:
         """Excerpt a log without timestamps. Recurrence is unknown, so keep only errors about other objects."""
@@ -216,14 +205,12 @@ def _excerpt_failure(log: str) -> str:
 def extract_last_errors(log: str, now: datetime) -> str:
     """Return the errors at the end of a Job's log, except connection failures that it recovered from."""
     lines = loglines.parse_timestamped(log)
-    return loglines.excerpt_errors(
-        [
-            line
-            for line in lines
-            if (lines[-1].at - line.at).total_seconds() < 1 or not NO_CONNECTION.search(line.text)
-        ],
-        now,
-    )
+    unresolved = [
+        line
+        for line in lines
+        if (lines[-1].at - line.at).total_seconds() < 1 or not NO_CONNECTION.search(line.text)
+    ]
+    return loglines.excerpt_errors(unresolved, now)
 
 
 def extract_dependency_errors(snapshot: Snapshot, pod: Ref, log: str) -> str:

@@ -70,10 +70,8 @@ def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
     """Return a completed Job that calls this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = mapping_or_empty(job, "status")
-        start_age, completion_age = (
-            snapshot.age(status.get("startTime")),
-            snapshot.age(status.get("completionTime")),
-        )
+        start_age = snapshot.age(status.get("startTime"))
+        completion_age = snapshot.age(status.get("completionTime"))
         if completion_age - _AFTER_JOB_SECONDS <= age <= start_age:
             targets = (
                 use.target

@@ -90,19 +90,18 @@ def _extract_level_name(text: str) -> str:
         return _extract_json_level(text)
     if priority := _SYSLOG_PRIORITY.search(text[:_HEADER_CHARACTERS]):
         severity = int(priority[1] or priority[2]) % _SYSLOG_SEVERITIES
-        return "warning" if severity == _SYSLOG_WARNING else "error" if severity < _SYSLOG_WARNING else "info"
+        if severity == _SYSLOG_WARNING:
+            return "warning"
+        return "error" if severity < _SYSLOG_WARNING else "info"
     # A message may quote another program's line.
     unquoted = _QUOTED.sub(lambda quoted: quoted[0] if _normalize_level(quoted[0][1:-1]) else '""', text)
     header = _ZERO_AFTER.sub("", unquoted[:_HEADER_CHARACTERS])
-    matches = [
-        *filter(
-            None, (_LEVEL_LETTERS.search(header), _LEVEL_WORDS.search(header), _LOGFMT_FIELD.search(unquoted))
-        )
-    ]
-    first = min(matches, key=re.Match[str].start, default=None)
+    matches = (_LEVEL_LETTERS.search(header), _LEVEL_WORDS.search(header), _LOGFMT_FIELD.search(unquoted))
+    first = min(filter(None, matches), key=re.Match[str].start, default=None)
     name = first[first.lastindex or 0] if first else ""
-    # PostgreSQL's and .NET's own names.
-    return "info" if name in {"LOG", "DETAIL", "HINT", "STATEMENT"} else "error" if name == "fail" else name
+    if name in {"LOG", "DETAIL", "HINT", "STATEMENT"}:  # PostgreSQL
+        return "info"
+    return "error" if name == "fail" else name  # .NET
 
 
 def _extract_json_level(text: str) -> str:
@@ -120,6 +119,8 @@ def _normalize_level(name: str) -> LogLevel:
         # Below 10, a number is a severity for some libraries and a verbosity for others.
         if len(name) != len("10") or int(name) not in _PINO_LEVELS:
             return ""
-        return "warning" if int(name) == _PINO_WARNING else "error" if int(name) > _PINO_WARNING else "info"
+        if int(name) == _PINO_WARNING:
+            return "warning"
+        return "error" if int(name) > _PINO_WARNING else "info"
     # MongoDB's D1 to D5.
     return _BY_NAME.get(name.lower()) or _BY_LETTER.get(name.rstrip("12345"), "")

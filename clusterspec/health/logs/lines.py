@@ -1,4 +1,8 @@
-"""Identifies error lines in a log, and distinguishes ongoing errors from resolved ones."""
+"""Identifies error lines in a log, and distinguishes ongoing errors from resolved ones.
+
+A line's level and keywords decide whether it is an error. Lines that differ only in their numbers are occurrences of
+one error, and the gaps between the occurrences show whether that error is still going on.
+"""
 
 from __future__ import annotations
 
@@ -114,7 +118,7 @@ def read_tail(read: Callable[..., str], now: datetime) -> list[Line]:
     """
     log = read(tailLines=_TAIL_LINES, limitBytes=_TAIL_LINES * _MAX_LINE_LENGTH, sinceSeconds=_TAIL_SECONDS)
     lines = parse_timestamped(log)
-    if len(log.splitlines()) < _TAIL_LINES or not _index_errors(lines):
+    if len(log.splitlines()) < _TAIL_LINES or not _group_error_indexes(lines):
         return lines
     if (now - lines[0].at).total_seconds() > _BUSY_LOG_SECONDS:
         return lines
@@ -206,10 +210,10 @@ def _build_group_key(text: str) -> _GroupKey:
     )
 
 
-_is_error = lru_cache(maxsize=_CACHE_SIZE)(is_error)
-_reports_failure = lru_cache(maxsize=_CACHE_SIZE)(reports_failure)
-_is_excused = lru_cache(maxsize=_CACHE_SIZE)(origins.is_excused)
-_is_inbound = lru_cache(maxsize=_CACHE_SIZE)(origins.is_inbound)
+_is_error_cached = lru_cache(maxsize=_CACHE_SIZE)(is_error)
+_reports_failure_cached = lru_cache(maxsize=_CACHE_SIZE)(reports_failure)
+_is_excused_cached = lru_cache(maxsize=_CACHE_SIZE)(origins.is_excused)
+_is_inbound_cached = lru_cache(maxsize=_CACHE_SIZE)(origins.is_inbound)
 
 
 def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
@@ -219,35 +223,32 @@ def _filter_own_lines(lines: Sequence[Line]) -> list[Line]:
     is_ignored: dict[tuple[str, bool], bool] = {}
     for line in lines:
         text = line.text[:_MAX_LINE_LENGTH]
-        group_key, inbound = _build_group_key(text), _is_inbound(text)
+        group_key, inbound = _build_group_key(text), _is_inbound_cached(text)
         key = (group_key.without_numbers, inbound)
         if key not in is_ignored:
-            is_ignored[key] = _is_excused(text)
+            is_ignored[key] = _is_excused_cached(text)
         if is_ignored[key] or group_key.fails_request:
             ignored_lines.add(line)
             if inbound:
                 client_error_times.add(int(line.at.timestamp()))
-    # Of several lines about one connection, often only one names the client.
-    return [
-        line
-        for line in lines
-        if line not in ignored_lines
-        and not (
-            int(line.at.timestamp()) in client_error_times
-            and origins.may_be_inbound(line.text[:_MAX_LINE_LENGTH])
-        )
-    ]
+
+    def is_about_client(line: Line) -> bool:
+        # Of several lines about one connection, often only one names the client.
+        is_simultaneous = int(line.at.timestamp()) in client_error_times
+        return is_simultaneous and origins.may_be_inbound(line.text[:_MAX_LINE_LENGTH])
+
+    return [line for line in lines if line not in ignored_lines and not is_about_client(line)]
 
 
 def list_own_errors(lines: Sequence[Line]) -> list[Line]:
     """Return the error lines that no client has caused, in their original order."""
-    own_lines = _filter_own_lines(lines) if _index_errors(lines, _is_error) else []
-    errors = _index_errors(own_lines, _is_error)
+    own_lines = _filter_own_lines(lines) if _group_error_indexes(lines, _is_error_cached) else []
+    errors = _group_error_indexes(own_lines, _is_error_cached)
     return [own_lines[index] for index in sorted(index for error in errors for index in error)]
 
 
-def _index_errors(
-    lines: Sequence[Line], is_match: Callable[[str], bool] = _reports_failure
+def _group_error_indexes(
+    lines: Sequence[Line], is_match: Callable[[str], bool] = _reports_failure_cached
 ) -> list[list[int]]:
     """Return the line indexes of each distinct error, ignoring numbers; the latest error first."""
     indexes_by_key = defaultdict[_GroupKey, list[int]](list)
@@ -259,13 +260,13 @@ def _index_errors(
     return sorted(errors, key=lambda indexes: -indexes[-1])
 
 
-def _gaps(occurrences: Sequence[Line]) -> list[float]:
+def _measure_gaps(occurrences: Sequence[Line]) -> list[float]:
     return [(later.at - earlier.at).total_seconds() for earlier, later in pairwise(occurrences)]
 
 
 def _select_last_outage(occurrences: list[Line]) -> list[Line]:
     """Return the occurrences after the last long gap, so that two short outages do not count as one."""
-    gaps = _gaps(occurrences)
+    gaps = _measure_gaps(occurrences)
     pause = max(_MIN_ONGOING_SECONDS, _MIN_OCCURRENCES * statistics.median(gaps or [0]))
     ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _is_backoff(gaps[:number]))
     return occurrences[max(ends, default=0) :]
@@ -298,27 +299,25 @@ def find_ongoing_errors(
     yield from _find_ongoing(_filter_own_lines(lines), now, operator=operator)
     # Include all access log lines here, so that failed requests are compared with successful ones.
     if any(is_failed_request(line.text) for line in lines):
-        yield from (
-            occurrences
-            for occurrences in _find_ongoing(lines, now, operator=operator)
-            if is_failed_request(occurrences[0].text)
-        )
+        for occurrences in _find_ongoing(lines, now, operator=operator):
+            if is_failed_request(occurrences[0].text):
+                yield occurrences
 
 
 def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> Iterator[tuple[Line, ...]]:
     """Yield the errors that have lasted long enough, are still recurring, and make up enough of the log."""
-    errors = _index_errors(lines)
+    errors = _group_error_indexes(lines)
     for indexes in errors:
         # Count a burst within one second as a single occurrence.
         by_second = {lines[index].at.replace(microsecond=0): lines[index] for index in indexes}
         occurrences = _select_last_outage([*by_second.values()])
-        gaps = _gaps(occurrences)
+        gaps = _measure_gaps(occurrences)
         is_slow_retry = operator and _is_slow_retry(gaps)
         if not is_slow_retry and (len(occurrences) < _MIN_OCCURRENCES or sum(gaps) < _MIN_ONGOING_SECONDS):
             continue
-        expected_gap = (  # a backoff multiplies each gap by the same factor
-            gaps[-1] ** 2 / gaps[-2] if _is_backoff(gaps) and not operator else statistics.median(gaps)
-        )
+        expected_gap = statistics.median(gaps)
+        if _is_backoff(gaps) and not operator:
+            expected_gap = gaps[-1] ** 2 / gaps[-2]  # a backoff multiplies each gap by the same factor
         is_still_recurring = (now - occurrences[-1].at).total_seconds() <= expected_gap + _OVERDUE_SECONDS
         # The program has moved on if more lines follow the error than ever separated two of its occurrences.
         recovered = len(lines) - indexes[-1] > max(later - earlier for earlier, later in pairwise(indexes))
@@ -330,7 +329,7 @@ def _find_ongoing(lines: Sequence[Line], now: datetime, *, operator: bool) -> It
 
 def excerpt_errors(lines: Sequence[Line], now: datetime, *, operator: bool = False) -> str:
     """Return three occurrences of each ongoing error, and the latest other errors once each."""
-    if not _index_errors(lines):
+    if not _group_error_indexes(lines):
         return ""
     ongoing = [*find_ongoing_errors(lines, now, operator=operator)][:_MAX_ONGOING_ERRORS]
     details: dict[Line, str] = {}
@@ -339,7 +338,7 @@ def excerpt_errors(lines: Sequence[Line], now: datetime, *, operator: bool = Fal
         details |= dict.fromkeys(occurrences, _find_detail(lines, occurrences[-1]))
     # Omit single failed requests: their responses are more informative than their log lines.
     own_lines = _filter_own_lines(lines)
-    others = [own_lines[indexes[-1]] for indexes in _index_errors(own_lines, _is_error)]
+    others = [own_lines[indexes[-1]] for indexes in _group_error_indexes(own_lines, _is_error_cached)]
     selected_lines = {*details, *others[: _MAX_OPERATOR_ERRORS if operator else _MAX_OTHER_ERRORS]}
     ordered = (line for line in dict.fromkeys(lines) if line in selected_lines)
     return "\n".join(
@@ -373,4 +372,4 @@ def find_omitted_data_line(lines: Sequence[Line]) -> str:
 def group_errors(errors: str) -> list[list[Line]]:
     """Group the lines of an excerpt by error, the latest error first."""
     lines = parse_timestamped(errors)
-    return [[lines[index] for index in indexes] for indexes in _index_errors(lines)]
+    return [[lines[index] for index in indexes] for indexes in _group_error_indexes(lines)]

@@ -79,17 +79,16 @@ class LogPathMatcher:
             pods = (pod for same_name_pods in self._pods.values() for pod in same_name_pods)
             if talos_log := talos_paths.match_log(talos_path, pods, self._nodes):
                 return Match((0,), *talos_log)
-        matches = sorted(set(self._matches(path)))
+        matches = sorted(set(self._list_matches(path)))
         best = [match for match in matches if match.doubt == matches[0].doubt]
         return best[0] if len(best) == 1 else None
 
-    def _matches(self, path: str) -> Iterator[Match]:
+    def _list_matches(self, path: str) -> Iterator[Match]:
         for start, name in self._find_pod_names(path):
             for pod in self._pods[name]:
                 for container in ("", *(spec["name"] for spec in get_containers(pod))):
-                    if (not container or container in path[start + len(name) :]) and (
-                        match := self._match(path, start, pod, container)
-                    ):
+                    is_mentioned = not container or container in path[start + len(name) :]
+                    if is_mentioned and (match := self._score_match(path, start, pod, container)):
                         yield match
 
     def _find_pod_names(self, path: str) -> Iterator[tuple[int, str]]:
@@ -101,7 +100,7 @@ class LogPathMatcher:
                 names = (path[first.start() : last.end()] for last in words[number:])
                 yield from ((first.start(), name) for name in names if name in self._pods)
 
-    def _match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
+    def _score_match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
         """Mask the known names around the pod name at `start`, then score the rest. A "" container is the only one."""
         ref, specs = ref_of(pod), filter_mappings(mapping_or_empty(pod, "spec").get("containers"))
         before = path[:start]
@@ -122,16 +121,16 @@ class LogPathMatcher:
         previous = _is_previous(after, pod, container)
         fields = _FIELD.findall(_NAME_PLACEHOLDER + _PREVIOUS.sub(" ", _NUMBERED_RUN.sub("/log", after)))
         unexplained = [field for field in fields if not _is_filler(field)]
-        if (
-            previous is None  # neither the current nor the previous container instance
-            or _NOT_A_COMPLETE_LOG.search(prefix + after)
-            or "describe" in before.rpartition("/")[2]
-            or any(_NAME_PLACEHOLDER in field for field in unexplained)  # a name is part of a longer name
-            or not (_is_filler(prefix) or _GENERATED.search(ref.name))  # the tail of another pod's name
-            # Unknown text is tolerated only in a path that names the container and says "log".
-            or (unexplained and not (container and _LOG_WORD.search(before.rpartition("/")[2] + after)))
-            or not (container or is_log_path(path))
-        ):
+        file_name_start = before.rpartition("/")[2]
+        is_complete_log = not _NOT_A_COMPLETE_LOG.search(prefix + after) and "describe" not in file_name_start
+        is_part_of_longer_name = any(_NAME_PLACEHOLDER in field for field in unexplained)
+        is_tail_of_other_pod = not (_is_filler(prefix) or _GENERATED.search(ref.name))
+        if previous is None or not is_complete_log or is_part_of_longer_name or is_tail_of_other_pod:
+            return None
+        # Unknown text is tolerated only in a path that names the container and says "log".
+        if container and unexplained and not _LOG_WORD.search(file_name_start + after):
+            return None
+        if not container and (unexplained or not is_log_path(path)):
             return None
         length = len(ref.name) + len(container) + bool(container)
         # Prefer the least unknown text, then a path with the namespace, then no unknown prefix, then the longest names.
@@ -169,12 +168,5 @@ def _is_previous(rest: str, pod: JsonObject, container: str) -> bool | None:
         *filter_mappings(status.get("containerStatuses")),
         *filter_mappings(status.get("initContainerStatuses")),
     )
-    restarts = next(
-        (
-            container_status.get("restartCount", 0)
-            for container_status in statuses
-            if container_status.get("name") == container
-        ),
-        0,
-    )
+    restarts = next((entry.get("restartCount", 0) for entry in statuses if entry.get("name") == container), 0)
     return {restarts: False, restarts - 1: True}.get(int(numbered[1][:9]))

@@ -102,15 +102,11 @@ def _is_failure(text: str) -> bool:
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report the most recently changed ConfigMap or Secret of each ready container that failed to reload."""
     for log in (log for log in snapshot.logs if not log.previous and is_ready(snapshot.get(log.pod))):
-        rejections, change_times = (
-            find_rejection_lines(log.text),
-            find_changed_mounts(snapshot.get, snapshot.get(log.pod), log.container),
-        )
+        rejections = find_rejection_lines(log.text)
+        change_times = find_changed_mounts(snapshot.get, snapshot.get(log.pod), log.container)
         if rejections and change_times:
-            source, workload = (
-                max(change_times, key=change_times.__getitem__),
-                snapshot.derived(PodIndex).top(log.pod),
-            )
+            source = max(change_times, key=change_times.__getitem__)
+            workload = snapshot.derived(PodIndex).top(log.pod)
             yield Finding.of(
                 RELOAD_FAILED,
                 source,

@@ -51,16 +51,15 @@ def select_failing(items: Iterable[JsonObject], preferred: Collection[Ref] = ())
         for status in filter(_has_failed, list_container_statuses(pod)):
             ref = ref_of(pod)
             selected.setdefault((ref.namespace, owner or ref.name, status["name"]), (ref, status))
-    return [
-        [
-            Run(ref, status["name"]),
-            *([Run(ref, status["name"], previous=True)] if status.get("restartCount") else ()),
-        ]
-        for ref, status in sorted(
-            selected.values(),
-            key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0]),
-        )
-    ]
+    containers = sorted(
+        selected.values(), key=lambda pair: (pair[0] not in preferred, bool(pair[1].get("ready")), pair[0])
+    )
+    return [_list_runs(ref, status) for ref, status in containers]
+
+
+def _list_runs(pod: Ref, status: JsonObject) -> list[Run]:
+    current = Run(pod, status["name"])
+    return [current, current._replace(previous=True)] if status.get("restartCount") else [current]
 
 
 def select_neighbors(snapshot: Snapshot, failing: Collection[Run]) -> list[Run]:

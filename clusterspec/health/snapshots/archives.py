@@ -144,12 +144,13 @@ class _Reader:
     def add(self, name: str, packed: Stream, depth: int) -> None:
         """Add a file. `depth` is the number of archive and compression layers around it."""
         stream = streams.decompress_stream(packed)
-        if stream is not packed and depth <= _MAX_DEPTH:  # it was compressed
+        is_compressed = stream is not packed
+        if is_compressed and depth <= _MAX_DEPTH:
             self.add(_PACKED_SUFFIX.sub("", name), stream, depth + 1)
             return
         head = packed.peek(_HEAD_BYTES)
         is_tar = streams.is_tar(head)
-        if stream is not packed or is_tar or streams.is_zip(head):
+        if is_compressed or is_tar or streams.is_zip(head):
             self._add_archive(name, packed, depth, is_tar=is_tar)
         elif _BINARY.search(head) and not name.endswith(".log"):
             if not name:
@@ -159,7 +160,8 @@ class _Reader:
             self._add_document(name, stream)
         else:
             self._add_text(name, stream)
-        self._unpacked_bytes += packed.tell() if name and depth > 1 else 0
+        if name and depth > 1:
+            self._unpacked_bytes += packed.tell()
         # Documents have priority: drop the most recently added log tails to stay within the limit.
         while self.files.texts and self._document_bytes + self._text_bytes > self._limit:
             last, content = self.files.texts.popitem()
@@ -171,7 +173,7 @@ class _Reader:
             self._omissions.add(Omitted.BEYOND_LIMIT, name)
             self._omissions.record_damage(name, "is nested too deeply or is too large")
         elif is_tar:
-            self._add_all(name, streams.iter_tar(stream), depth)
+            self._add_members(name, streams.iter_tar(stream), depth)
             if stream.cut:
                 self._omissions.record_damage(name, "ends early, or is damaged")
         elif len(content := stream.read(self._limit + 1)) <= self._limit:
@@ -182,10 +184,12 @@ class _Reader:
     def _add_zip(self, name: str, file: IO[bytes], depth: int) -> None:
         try:
             with zipfile.ZipFile(file) as archive:
-                self._add_all(name, self._stop_at_unreadable_member(name, streams.iter_zip(archive)), depth)
+                self._add_members(
+                    name, self._stop_at_unreadable_member(name, streams.iter_zip(archive)), depth
+                )
         except zipfile.BadZipFile:
             file.seek(0)
-            self._add_all(name, streams.iter_truncated_zip(Stream(file)), depth)
+            self._add_members(name, streams.iter_truncated_zip(Stream(file)), depth)
             self._omissions.record_damage(name, "ends early, or is damaged")
 
     def _stop_at_unreadable_member(
@@ -203,7 +207,7 @@ class _Reader:
                 name, "is password-protected or uses an unsupported compression format"
             )
 
-    def _add_all(self, archive: str, members: Iterable[tuple[str, Stream]], depth: int) -> None:
+    def _add_members(self, archive: str, members: Iterable[tuple[str, Stream]], depth: int) -> None:
         for inner, stream in members:
             # Windows' own zip has backslashes.
             name = "/".join(filter(None, (archive, inner.replace("\\", "/").removeprefix("./")))) or "."

@@ -1,4 +1,7 @@
-"""Parses kubectl's JSON or YAML output, tolerating truncation and surrounding text."""
+"""Parses kubectl's JSON or YAML output, tolerating truncation and surrounding text.
+
+Terminal noise is removed first. Each document is then parsed separately, and a damaged list keeps its intact items.
+"""
 
 from __future__ import annotations
 
@@ -152,7 +155,7 @@ def _recover_json_items(text: str, start: int, stop: int, decoder: json.JSONDeco
 
 def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
     lines_before = 0
-    for chunk, is_last in _yaml_documents(text):
+    for chunk, is_last in _split_yaml_documents(text):
         try:
             document = _load_ignoring_noise(chunk, parsed)
         except Unreadable:
@@ -171,14 +174,19 @@ def _parse_yaml(text: str, parsed: Parsed, *, cut: bool) -> None:
         lines_before += chunk.count("\n")
 
 
-def _yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
+def _split_yaml_documents(text: str) -> Iterator[tuple[str, bool]]:
     """Yield each YAML document and whether it is the last. Also split outputs appended without `---`."""
     start, first_key = 0, ""
     for line in _TOP_LEVEL.finditer(text):
-        if not line[1] or line[1] == first_key:  # a repeated first key starts the next output
+        key = line[1]
+        if not key:  # `---`
             yield text[start : line.start()], False
-            start, first_key = line.start() if line[1] else line.end(), ""
-        first_key = first_key or line[1] or ""
+            start, first_key = line.end(), ""
+        elif key == first_key:  # a repeated first key starts the next output
+            yield text[start : line.start()], False
+            start = line.start()
+        elif not first_key:
+            first_key = key
     yield text[start:], True
 
 
@@ -209,15 +217,17 @@ def _load_ignoring_noise(text: str, parsed: Parsed) -> Any:
 
 def _is_truncated(document: Any, text: str) -> bool:
     """Whether valid YAML is truncated. kubectl sorts keys, so a list's kind and a status come last."""
-    last = mapping_or_empty(document)
-    if isinstance(items := last.get("items"), list) or "items" in last:
-        if [*last] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
+    root = last = mapping_or_empty(document)
+    is_list = "items" in root
+    if is_list:
+        items = root["items"]
+        if [*root] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
             return True
-        last = mapping_or_empty(cast("list[Any]", items)[-1]) if items and [*last][-1] == "items" else {}
+        last = mapping_or_empty(items[-1]) if items and [*root][-1] == "items" else {}
     # The last object is truncated if it ends before its name, or comes from a cluster but lacks its status.
     metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
     if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
-        return "items" in mapping_or_empty(document) or [*last][-1] in {"apiVersion", "kind", "metadata"}
+        return is_list or [*last][-1] in {"apiVersion", "kind", "metadata"}
     is_from_cluster = metadata.get("creationTimestamp") and (ends_mid_line or metadata.get("resourceVersion"))
     return bool(is_from_cluster) and str(last.get("kind")) in ALWAYS_WITH_STATUS and "status" not in last
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 from clusterspec import userfiles
 from clusterspec.findings.ref import Ref
@@ -188,11 +188,9 @@ def split_objects_and_logs(
 ) -> tuple[list[stored_objects.Listing], dict[Run, str]]:
     """Return the objects and the logs of a dump, and record everything else in `files.omissions`."""
     omissions, listings = files.omissions, stored_objects.extract_listings(contents.documents)
-    matcher = (
-        LogPathMatcher(item for listing in listings for item in listing.items)
-        if files.texts or len(files.documents) > 1
-        else LogPathMatcher(())
-    )
+    may_have_log_files = files.texts or len(files.documents) > 1
+    objects = (item for listing in listings for item in listing.items)
+    matcher = LogPathMatcher(objects if may_have_log_files else ())
     # A log may contain Kubernetes objects that a program printed. They are not cluster state.
     logs_with_objects = {
         name: archives.tail_log(content)
@@ -221,18 +219,28 @@ def split_objects_and_logs(
     return listings, _match_log_files(files.texts | logs_with_objects, matcher, omissions) | contents.logs
 
 
+class _LogFile(NamedTuple):
+    name: str
+    text: str
+    match: Match
+
+
+def _read_log_file(name: str, content: bytes, paths: LogPathMatcher) -> _LogFile | None:
+    if not (match := paths.match(name)):
+        return None
+    text = _decode_text(content)
+    if text.startswith(_NO_LOG) or (match.is_ambiguous and not crashes.error_lines(text)):
+        return None
+    return _LogFile(name, text, match)
+
+
 def _match_log_files(
     texts: Mapping[str, bytes], paths: LogPathMatcher, omissions: Omissions
 ) -> dict[Run, str]:
-    matches: list[tuple[Match, str, str]] = []  # (match, file name, text)
+    log_files: list[_LogFile] = []
     for name, content in texts.items():
-        match = paths.match(name)
-        if (
-            match
-            and not (text := _decode_text(content)).startswith(_NO_LOG)
-            and (not match.is_ambiguous or crashes.error_lines(text))
-        ):
-            matches.append((match, name, text))
+        if log_file := _read_log_file(name, content, paths):
+            log_files.append(log_file)
             continue
         omissions.add(Omitted.STRAY_LOG if is_log_path(name) else Omitted.NO_OBJECTS, name)
         # sosreport keeps only the end of long output.
@@ -240,12 +248,10 @@ def _match_log_files(
             omissions.record_damage(name, "lacks its beginning")
     logs_by_run: dict[Run, str] = {}
     # If several files hold the same log, prefer a non-empty one, then the best path match, then the longest.
-    for match, name, text in sorted(
-        matches, key=lambda candidate: (not candidate[2], candidate[0].doubt[0], -len(candidate[2]))
-    ):
-        if match.run in logs_by_run and text and text != logs_by_run[match.run]:
-            omissions.add(Omitted.STRAY_LOG, name)
-        logs_by_run.setdefault(match.run, text)
+    for file in sorted(log_files, key=lambda file: (not file.text, file.match.doubt[0], -len(file.text))):
+        kept_text = logs_by_run.setdefault(file.match.run, file.text)
+        if file.text and file.text != kept_text:
+            omissions.add(Omitted.STRAY_LOG, file.name)
     return logs_by_run
 
 
@@ -280,9 +286,8 @@ def parse(files: Mapping[str, bytes]) -> Contents:
 def extract_objects(documents: Iterable[tuple[str, Any]]) -> tuple[list[JsonObject], dict[str, set[str]]]:
     """Return the objects, and a map from each kind to the namespaces in which it is listed completely."""
     listings = stored_objects.extract_listings(documents)
-    return [item for listing in listings for item in listing.items], stored_objects.infer_complete_from_paths(
-        listings
-    )
+    items = [item for listing in listings for item in listing.items]
+    return items, stored_objects.infer_complete_from_paths(listings)
 
 
 def extract_logs(files: Mapping[str, bytes], items: Iterable[JsonObject]) -> dict[Run, str]:

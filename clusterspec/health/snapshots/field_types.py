@@ -163,8 +163,10 @@ def _convert(key: object, value: object, schema: _Schema, *, strict: bool) -> ob
     if schema.name == "boolean" and text.lower() in {"true", "false"}:
         return text.lower() == "true"
     if schema.name == "string" and isinstance(value, int | float | None):
+        if value is None:
+            return ""
         # YAML reads a condition's unquoted True, and a label's unquoted true, as the same boolean.
-        return "" if value is None else text if key == "status" else text.lower()
+        return text if key == "status" else text.lower()
     if not strict or (isinstance(value, str) and (schema.name == "int-or-string" or _REDACTED.search(value))):
         return value
     raise _Mismatch(value, schema)

@@ -247,15 +247,19 @@ def load(path: Path) -> Snapshot:
 def _load_files(files: archives.Files) -> Snapshot:
     omissions, names = files.omissions, [*files.documents, *files.texts]
     contents = dumps.read(files)
-    if snapshot_documents := [
-        pair for pair in contents.documents if mapping_or_empty(pair[1]).get("kind") == _KIND
-    ]:
-        if len(snapshot_documents) > 1:
-            raise Unreadable(f"it has {len(snapshot_documents)} snapshots; specify a single snapshot file")
-        omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != snapshot_documents[0][0]))
-        if (parsed := contents.parsed.get(snapshot_documents[0][0])) and parsed.damage:
-            omissions.record_damage(snapshot_documents[0][0], parsed.damage)
-        return _load_saved_snapshot(snapshot_documents[0][1], omissions)
+    snapshots = [
+        (file, document)
+        for file, document in contents.documents
+        if mapping_or_empty(document).get("kind") == _KIND
+    ]
+    if len(snapshots) > 1:
+        raise Unreadable(f"it has {len(snapshots)} snapshots; specify a single snapshot file")
+    if snapshots:
+        file, document = snapshots[0]
+        omissions.add(Omitted.BESIDE_SNAPSHOT, *(name for name in names if name != file))
+        if (parsed := contents.parsed.get(file)) and parsed.damage:
+            omissions.record_damage(file, parsed.damage)
+        return _load_saved_snapshot(document, omissions)
     listings, logs = dumps.split_objects_and_logs(files, contents)
     if not (items := [item for listing in listings for item in listing.items]):
         raise Unreadable(dumps.explain_empty(files, contents))

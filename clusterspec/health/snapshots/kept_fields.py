@@ -126,13 +126,17 @@ def strip_url_credentials(address: str) -> str:
 def _resolve_path(node: JsonObject, keys: Sequence[str]) -> Iterator[tuple[JsonObject, str]]:
     first, *rest = keys
     if not rest:
-        yield from [(node, first)] if first in node else ()
+        if first in node:
+            yield node, first
         return
     if first == "**":
         yield from _resolve_path(node, rest)
-    for key in node.keys() - _USER_DEFINED_FIELDS if first == "**" else node.keys() & {first}:
+        child_keys, remaining = node.keys() - _USER_DEFINED_FIELDS, keys
+    else:
+        child_keys, remaining = node.keys() & {first}, rest
+    for key in child_keys:
         for inner in filter_mappings(node[key]) or [mapping_or_empty(node, key)]:
-            yield from _resolve_path(inner, keys if first == "**" else rest)
+            yield from _resolve_path(inner, remaining)
 
 
 def _is_allowed(value: object, value_pattern: re.Pattern[str] | None) -> bool:

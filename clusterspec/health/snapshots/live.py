@@ -166,8 +166,10 @@ def _list_kinds(
             raise namespace_list
         return list(map(name_of, namespace_list))
 
-    for stage in range(3):
-        batch = [kind for kind in kinds if {"Pod": 0, "Secret": 2}.get(kind.name, 1) == stage]
+    pods = [kind for kind in kinds if kind.name == "Pod"]
+    secrets = [kind for kind in kinds if kind.name == "Secret"]
+    others = [kind for kind in kinds if kind.name not in {"Pod", "Secret"}]
+    for batch in (pods, others, secrets):
         responses |= map_concurrently(list_kind, batch, most=objects.MAX_CONCURRENT_REQUESTS)
     return responses
 
@@ -176,9 +178,8 @@ def drop_termination_messages(items: Sequence[JsonObject]) -> None:
     """Remove termination messages, which often contain log lines, unless the runtime wrote them."""
     for pod in (item for item in items if item["kind"] == "Pod"):
         for container in list_container_statuses(pod):
-            for termination in (
-                get_mapping(container, state, "terminated") for state in ("state", "lastState")
-            ):
+            for state in ("state", "lastState"):
+                termination = get_mapping(container, state, "terminated")
                 if termination.get("reason") not in START_ERROR_REASONS:
                     termination.pop("message", None)
 

@@ -127,15 +127,10 @@ def infer_kind(item: JsonObject, path: str) -> Kind | None:
     groups = {_api_group(str(entry["apiVersion"])) for entry in managed_fields if entry.get("apiVersion")}
     if item.get("apiVersion"):
         groups = {_api_group(str(item["apiVersion"]))}
-    candidates = (*(kind for kind in _KINDS if kind.telling), *_CUSTOM_KINDS, *find_in_path(path))
-    return next(
-        (
-            kind
-            for kind in candidates
-            if (not groups or _api_group(kind.version) in groups) and _has_fields(item, kind)
-        ),
-        None,
-    )
+    for kind in (*(kind for kind in _KINDS if kind.telling), *_CUSTOM_KINDS, *find_in_path(path)):
+        if (not groups or _api_group(kind.version) in groups) and _has_fields(item, kind):
+            return kind
+    return None
 
 
 def _api_group(version: str) -> str:

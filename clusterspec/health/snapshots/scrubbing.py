@@ -12,6 +12,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from datetime import UTC, datetime
+from enum import Enum, auto
 from typing import Any, cast
 from urllib.parse import parse_qsl
 
@@ -88,6 +89,14 @@ _LISTS_SHARED_BY_PODS = frozenset({"args", "command", "containers", "env", "init
 _MESSAGE_FIELDS = frozenset({"message", "note", "error", "lastError", "reason"})
 _SHORTEST_PASSWORD = 4
 _LONGEST_VALUE = 8192
+
+
+class _Section(Enum):
+    """The part of an object that is being scrubbed."""
+
+    BUILT_IN = auto()  # fields that Kubernetes defines
+    CUSTOM_SPEC = auto()  # arbitrary values from the user
+    CUSTOM_STATUS = auto()  # arbitrary text from a controller
 
 
 class Scrubber:
@@ -181,46 +190,48 @@ class Scrubber:
     def _scrub_object(self, item: JsonObject) -> None:
         metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
         managers = [_summarize_managed_fields(entry) for entry in metadata.pop("managedFields", None) or ()]
-        if item["kind"] in {"Secret", "ConfigMap"} and version == "v1":
-            self._scrub_data(item)
-        for container in (
-            get_containers(get_pod_template(item)) if item["kind"] in {"Deployment", "StatefulSet"} else ()
-        ):
-            if settings := data_paths.find_unmounted_data_settings(container):
-                container[data_paths.UNMOUNTED_DATA_FIELD] = settings
-        self._public_names.update(
-            str(container.get("image")) for container in get_containers(get_pod_template(item))
-        )
+        if item["kind"] == "ConfigMap" and version == "v1":
+            self._scrub_config_map(item)
+        elif item["kind"] == "Secret" and version == "v1":
+            self._scrub_secret(item)
+        self._inspect_containers(item)
         is_custom = not _BUILT_IN_API_VERSION.fullmatch(version)
         backup_values = backup_tools.extract_preserved_values(item)
-        self._walk(metadata, user_defined=False, status_text=False)
+        self._scrub_fields(metadata, _Section.BUILT_IN)
         rest = {key: item[key] for key in item.keys() - {"apiVersion", "kind", "metadata", "status"}}
         if item["kind"] == "Event":
-            self._walk(item, user_defined=False, status_text=False)
+            self._scrub_fields(item, _Section.BUILT_IN)
         elif is_custom or item["kind"] not in {"Secret", "ConfigMap"}:
-            self._walk(rest, user_defined=is_custom, status_text=False)
+            self._scrub_fields(rest, _Section.CUSTOM_SPEC if is_custom else _Section.BUILT_IN)
             item.update(rest)
             for key in _DROPPED_FIELDS & item.keys():
                 del item[key]
         backup_tools.restore_preserved_values(item, backup_values)
         if isinstance(item.get("status"), dict):
-            self._walk(item["status"], user_defined=False, status_text=is_custom)
+            self._scrub_fields(item["status"], _Section.CUSTOM_STATUS if is_custom else _Section.BUILT_IN)
         elif "status" in item:
             del item["status"]
         if managers and item["kind"] not in {"Pod", "Event"}:
             metadata["managedFields"] = managers
 
-    def _scrub_data(self, item: JsonObject) -> None:
-        if item["kind"] == "ConfigMap":
-            if size := counts.data_size_if_large(item):
-                item[counts.SIZE_FIELD] = size
-            if refused := corefile.find_refused_services(item, self._lookup_snapshot.of("Service")):
-                item[corefile.REFUSED_SERVICES_FIELD] = refused
-            item["data"] = dict(get_mapping(item, "data"))
-            for key in item["data"]:
-                self._scrub_variable(item["data"], key, key)
-            item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
-            return
+    def _inspect_containers(self, item: JsonObject) -> None:
+        for container in get_containers(get_pod_template(item)):
+            self._public_names.add(str(container.get("image")))
+            may_keep_data = item["kind"] in {"Deployment", "StatefulSet"}
+            if may_keep_data and (settings := data_paths.find_unmounted_data_settings(container)):
+                container[data_paths.UNMOUNTED_DATA_FIELD] = settings
+
+    def _scrub_config_map(self, item: JsonObject) -> None:
+        if size := counts.data_size_if_large(item):
+            item[counts.SIZE_FIELD] = size
+        if refused := corefile.find_refused_services(item, self._lookup_snapshot.of("Service")):
+            item[corefile.REFUSED_SERVICES_FIELD] = refused
+        item["data"] = dict(get_mapping(item, "data"))
+        for key in item["data"]:
+            self._scrub_variable(item["data"], key, key)
+        item["data"].update(dict.fromkeys(item.pop("binaryData", None) or (), REDACTED))
+
+    def _scrub_secret(self, item: JsonObject) -> None:
         if "data" not in item and "stringData" not in item:
             return
         plain = {key: _decode_base64(str(value or "")) for key, value in get_mapping(item, "data").items()}
@@ -232,11 +243,10 @@ class Scrubber:
             item["status"] = validity
         if value_flaws := detect_flaws(plain):
             item[FLAWS_FIELD] = value_flaws
-        if mismatched_ports := port_variables.find_wrong_ports(
-            self._lookup_snapshot, item["metadata"].get("namespace") or "", plain
-        ):
+        namespace = item["metadata"].get("namespace") or ""
+        if wrong_ports := port_variables.find_wrong_ports(self._lookup_snapshot, namespace, plain):
             item[port_variables.WRONG_PORTS_FIELD] = {
-                key: str(service) for key, service in mismatched_ports.items()
+                key: str(service) for key, service in wrong_ports.items()
             }
         item["data"] = {key: value and REDACTED for key, value in plain.items()}
 
@@ -249,13 +259,8 @@ class Scrubber:
             _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
         )
         public = _NON_SECRET_NAME.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
-        if (
-            (secret or has_sensitive_name)
-            and not public
-            and (_SHORTEST_PASSWORD if has_sensitive_name else MIN_DISTINCTIVE_LENGTH)
-            <= len(value)
-            <= _LONGEST_VALUE
-        ):
+        min_length = _SHORTEST_PASSWORD if has_sensitive_name else MIN_DISTINCTIVE_LENGTH
+        if (secret or has_sensitive_name) and not public and min_length <= len(value) <= _LONGEST_VALUE:
             self._secret_names_by_value[value.strip()] = name
         if len(value) >= MIN_DISTINCTIVE_LENGTH and not value.startswith((REDACTED, "-----BEGIN")):
             self._settings.add(value)
@@ -264,17 +269,17 @@ class Scrubber:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(parent[key])
         parent[key] = reduced = self._scrub_setting(name, value)
-        schemeless_addresses = () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
-        if schemeless_addresses and reduced.startswith(REDACTED) and "//" not in reduced:
-            parent[key] = " ".join(
-                (reduced, *(_format_address(host, port) for host, port in schemeless_addresses))
-            )
-            if is_address_variable(name) and all(port for _, port in schemeless_addresses):
-                self._public_names.update(host for host, _ in schemeless_addresses)
-            else:
-                self._ambiguous_hosts.append(
-                    (parent, key, reduced, [host for host, _ in schemeless_addresses])
-                )
+        addresses = (
+            () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
+        )  # those without a scheme
+        if not addresses or not reduced.startswith(REDACTED) or "//" in reduced:
+            return
+        parent[key] = " ".join((reduced, *(_format_address(host, port) for host, port in addresses)))
+        hosts = [host for host, _ in addresses]
+        if is_address_variable(name) and all(port for _, port in addresses):
+            self._public_names.update(hosts)
+        else:
+            self._ambiguous_hosts.append((parent, key, reduced, hosts))
 
     def _scrub_setting(self, name: str, value: str) -> str:
         """Reduce a value to a marker and its addresses, as in "[redacted] //db:5432". Harmless values stay."""
@@ -323,72 +328,56 @@ class Scrubber:
             elif option := _OPTION.match(word):
                 yield option[0] + self._scrub_setting(option[0].rstrip("="), word[option.end() :])
             else:
-                yield self._scrub_setting(
-                    previous_word if previous_word.startswith("--") and "=" not in previous_word else "", word
-                )
+                is_option_value = previous_word.startswith("--") and "=" not in previous_word
+                yield self._scrub_setting(previous_word if is_option_value else "", word)
             previous_word = word
 
-    def _walk(self, node: JsonObject, *, user_defined: bool, status_text: bool) -> None:
-        """Scrub a mapping recursively.
-
-        `user_defined` means that the mapping holds arbitrary user values, as the spec of a custom resource does.
-        `status_text` means that it holds text from a controller, as the status of a custom resource does.
-        """
+    def _scrub_fields(self, node: JsonObject, section: _Section) -> None:
         for key, value in tuple(node.items()):
             if isinstance(value, str):
-                node[key] = self._scrub_string(node, key, user_defined=user_defined, status_text=status_text)
+                node[key] = self._scrub_string(node, key, section)
             elif key in _DROPPED_FIELDS and not (key == "values" and "operator" in node):
                 del node[key]
             elif isinstance(value, dict):
-                self._scrub_mapping(
-                    key, cast("JsonObject", value), user_defined=user_defined, status_text=status_text
-                )
+                self._scrub_mapping(key, cast("JsonObject", value), section)
             elif isinstance(value, list):
-                node[key] = self._scrub_list(
-                    key, cast("list[Any]", value), user_defined=user_defined, status_text=status_text
-                )
+                node[key] = self._scrub_list(key, cast("list[Any]", value), section)
 
-    def _scrub_string(self, node: JsonObject, key: str, *, user_defined: bool, status_text: bool) -> str:
+    def _scrub_string(self, node: JsonObject, key: str, section: _Section) -> str:
         value: str = node[key]
         # Next to a remoteRef, secretKey holds a key name, not a secret.
         if key == "secretKey" and "remoteRef" in node:
             return value
-        if user_defined and (not _KEPT_FIELD.fullmatch(key) or _holds_secret(node, key)):
+        if section is _Section.CUSTOM_SPEC and (not _KEPT_FIELD.fullmatch(key) or _holds_secret(node, key)):
             return self._scrub_setting(key, value)
-        if status_text and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
+        is_custom_status = section is _Section.CUSTOM_STATUS
+        if is_custom_status and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
-        if (
-            key in _MESSAGE_FIELDS
-            or "://" in value
-            or (status_text and not value.isalnum() and value[-1:] != "Z")  # not a word or a timestamp
-        ):
+        is_status_text = is_custom_status and not (
+            value.isalnum() or value.endswith("Z")
+        )  # Z ends a timestamp
+        if key in _MESSAGE_FIELDS or "://" in value or is_status_text:
             self._message_fields.append((node, key))
             return value if key in _MESSAGE_FIELDS else self._scrub_field(value)
         return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_field(value))
 
-    def _scrub_mapping(self, key: str, value: JsonObject, *, user_defined: bool, status_text: bool) -> None:
+    def _scrub_mapping(self, key: str, value: JsonObject, section: _Section) -> None:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
-                is_allowlisted = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
-                names_volumes = name in backup_tools.VELERO_VOLUME_ANNOTATIONS and _NAMES.fullmatch(str(text))
-                if (
-                    is_allowlisted
-                    or names_volumes
-                    or (SECRET_ANNOTATION_PATTERN.fullmatch(name) and _OBJECT_NAME.fullmatch(str(text)))
-                ):
+                if _is_kept_annotation(name, str(text)):
                     value[name] = self._scrub_field(str(text))
                     self._message_fields.append((value, name))
                 else:
                     value[name] = self._scrub_setting(name, str(text))
-        elif key in {"data", "env", "config"} and (user_defined or status_text):
+        elif key in {"data", "env", "config"} and section is not _Section.BUILT_IN:
             value.update({name: self._scrub_setting(name, str(setting)) for name, setting in value.items()})
         elif key not in {"labels", "matchLabels", "nodeSelector"}:
             if key == "httpGet" and value.get("path"):
                 self._scrub_request(value)
-            self._walk(value, user_defined=user_defined, status_text=status_text)
+            self._scrub_fields(value, section)
 
-    def _scrub_list(self, key: str, values: list[Any], *, user_defined: bool, status_text: bool) -> list[Any]:
+    def _scrub_list(self, key: str, values: list[Any], section: _Section) -> list[Any]:
         if id(values) in self._scrubbed_lists:
             return values
         if key in _LISTS_SHARED_BY_PODS:
@@ -399,20 +388,28 @@ class Scrubber:
         for number, element in enumerate(values):
             if isinstance(element, dict):
                 entry = cast("JsonObject", element)
-                is_setting = key == "env" or key in _HEADER_LISTS or user_defined or status_text
+                is_setting = key == "env" or key in _HEADER_LISTS or section is not _Section.BUILT_IN
                 if is_setting and isinstance(entry.get("value"), str):
                     self._scrub_variable(entry, "value", str(entry.get("name", "")))
-                self._walk(entry, user_defined=user_defined, status_text=status_text)
+                self._scrub_fields(entry, section)
             elif isinstance(element, list):
-                values[number] = self._scrub_list(
-                    key, cast("list[Any]", element), user_defined=user_defined, status_text=status_text
-                )
-            elif isinstance(element, str) and status_text and key == "validationErrors":
+                values[number] = self._scrub_list(key, cast("list[Any]", element), section)
+            elif isinstance(element, str) and section is _Section.CUSTOM_STATUS and key == "validationErrors":
                 self._message_fields.append((values, number))
             elif isinstance(element, str):
-                is_kept = not (user_defined or status_text) or key == "values" or _KEPT_FIELD.fullmatch(key)
+                is_kept = section is _Section.BUILT_IN or key == "values" or _KEPT_FIELD.fullmatch(key)
                 values[number] = self._scrub_field(element) if is_kept else self._scrub_setting(key, element)
         return values
+
+
+def _is_kept_annotation(name: str, text: str) -> bool:
+    is_allowlisted = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
+    names_volumes = name in backup_tools.VELERO_VOLUME_ANNOTATIONS and _NAMES.fullmatch(text)
+    return bool(
+        is_allowlisted
+        or names_volumes
+        or (SECRET_ANNOTATION_PATTERN.fullmatch(name) and _OBJECT_NAME.fullmatch(text))
+    )
 
 
 def _holds_secret(node: JsonObject, field: str) -> bool:

@@ -65,7 +65,10 @@ def _build_listing(name: str, document: Any) -> Listing:
     entries: Any = root["items"] if has_items else document
     is_list = has_items or type(document) is list
     listing = Listing(name, is_list=is_list, whole=is_list and type(root) is not Partial)
-    version, kind = (parse_bundle_path(name)[0] or ("", ""))[:2]  # the default for the items
+    path_kind, _, _ = parse_bundle_path(name)
+    version, kind = (
+        (path_kind.version, path_kind.name) if path_kind else ("", "")
+    )  # the default for the items
     if str(root.get("kind")).endswith("List") and root["kind"] != "List":
         version, kind = root.get("apiVersion", ""), root["kind"].removesuffix("List")
     listing.kind = qualify_kind(kind, version) if has_items else ""
@@ -212,9 +215,8 @@ def find_complete_kinds(all_listings: Collection[Listing], *, incomplete: bool) 
         for ref in map(ref_of, listing.items):
             single = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
             if listing.whole or single:
-                namespaces_by_kind["Event" if ref.kind.startswith("Event.events.") else ref.kind].add(
-                    ref.namespace or ALL_NAMESPACES
-                )
+                kind = "Event" if ref.kind.startswith("Event.events.") else ref.kind
+                namespaces_by_kind[kind].add(ref.namespace or ALL_NAMESPACES)
     if not complete_by_path and not incomplete:
         mark_complete_cluster_wide(namespaces_by_kind)
     return namespaces_by_kind
@@ -222,8 +224,7 @@ def find_complete_kinds(all_listings: Collection[Listing], *, incomplete: bool) 
 
 def mark_complete_cluster_wide(complete: Mapping[str, set[str]]) -> None:
     """Mark kinds seen in several namespaces as complete in all, since one kubectl call covers them all."""
-    namespaces = {location for kind_namespaces in complete.values() for location in kind_namespaces} - {
-        ALL_NAMESPACES
-    }
+    namespaces = {namespace for kind_namespaces in complete.values() for namespace in kind_namespaces}
     for kind_namespaces in complete.values():
-        kind_namespaces.update(namespaces if len(kind_namespaces) > 1 else ())
+        if len(kind_namespaces) > 1:
+            kind_namespaces.update(namespaces - {ALL_NAMESPACES})
