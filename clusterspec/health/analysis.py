@@ -64,16 +64,18 @@ def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:
     for finding in sorted(
         merged.values(), key=lambda finding: (finding.object, _rank_finding(finding), finding.reason)
     ):
-        operator_errors = (
-            controllers.find_errors_about(snapshot, finding.object) if finding.check == "conditions" else ()
-        )
-        annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
-        annotated = add_volume_causes(snapshot, add_cni_causes(snapshot, annotated))
-        annotated = _add_command(snapshot, _replace_log_advice(annotated))
-        findings_by_object[finding.object].append(
-            replace(annotated, evidence=(*finding.evidence, *operator_errors))
-        )
+        findings_by_object[finding.object].append(_annotate_finding(snapshot, finding))
     return dict(findings_by_object)
+
+
+def _annotate_finding(snapshot: Snapshot, finding: Finding) -> Finding:
+    """Add possible causes, more specific advice and the controller's last error."""
+    is_condition = finding.check == "conditions"
+    controller_errors = controllers.find_errors_about(snapshot, finding.object) if is_condition else ()
+    annotated = add_suspected_quota(snapshot, finding) if finding.rule is NOT_FOUND else finding
+    annotated = add_volume_causes(snapshot, add_cni_causes(snapshot, annotated))
+    annotated = _add_command(snapshot, _replace_log_advice(annotated))
+    return replace(annotated, evidence=(*finding.evidence, *controller_errors))
 
 
 def _replace_log_advice(finding: Finding) -> Finding:

@@ -125,28 +125,26 @@ def _check_bindings(snapshot: Snapshot) -> Iterator[Finding]:
             anonymous = subject["name"] in _ANONYMOUS
             role_rules = _get_role_rules(snapshot, role)
             harmful_rules = [rule for rule in role_rules if _is_harmful(rule, anonymous=anonymous)]
-            if excessive_rules := harmful_rules or [
+            excessive_rules = harmful_rules or [
                 rule for rule in role_rules if _deserves_warning(rule, anonymous=anonymous)
-            ]:
-                is_distribution_default = _is_distribution_default(binding, subject, harmful_rules)
-                yield Finding.of(
-                    ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
-                    ref,
-                    f"{role.kind} {role.name} allows {audience} to {_describe_permissions(excessive_rules[0])}"
-                    + (
-                        "; the binding is part of the Kubernetes distribution"
-                        if is_distribution_default
-                        else ""
-                    ),
-                    *(
-                        Evidence(f"rule of {role}", format_rbac_rule(rule))
-                        for rule in excessive_rules[1:_MAX_RULES_SHOWN]
-                    ),
-                    remediation="" if is_distribution_default else None,
-                    level="problem" if harmful_rules and not is_distribution_default else "warning",
-                    latent=True,
-                    aside=True,
-                )
+            ]
+            if not excessive_rules:
+                continue
+            is_distribution_default = _is_distribution_default(binding, subject, harmful_rules)
+            first_rule, *other_rules = excessive_rules[:_MAX_RULES_SHOWN]
+            message = f"{role.kind} {role.name} allows {audience} to {_describe_permissions(first_rule)}"
+            if is_distribution_default:
+                message += "; the binding is part of the Kubernetes distribution"
+            yield Finding.of(
+                ANONYMOUS_ACCESS if anonymous else GRANTED_TO_EVERY_ACCOUNT,
+                ref,
+                message,
+                *(Evidence(f"rule of {role}", format_rbac_rule(rule)) for rule in other_rules),
+                remediation="" if is_distribution_default else None,
+                level="problem" if harmful_rules and not is_distribution_default else "warning",
+                latent=True,
+                aside=True,
+            )
 
 
 def _get_role_ref(ref: Ref, binding: JsonObject) -> Ref:
@@ -164,12 +162,9 @@ def _describe_broad_subject(subject: JsonObject, namespace: str) -> str:
     """Describe a subject that covers many clients; return "" for a specific user or ServiceAccount."""
     name = subject["name"]
     if subject.get("kind") == "ServiceAccount":
-        subject_namespace = subject.get("namespace", namespace)
-        return (
-            f"every pod in {subject_namespace} that uses the default ServiceAccount"
-            if name == "default"
-            else ""
-        )
+        if name != "default":
+            return ""
+        return f"every pod in {subject.get('namespace', namespace)} that uses the default ServiceAccount"
     if name in _ANONYMOUS:
         return "anonymous users"
     if name in {"system:authenticated", "system:serviceaccounts"}:

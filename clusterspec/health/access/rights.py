@@ -16,9 +16,9 @@ from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empt
 FORBIDDEN_PATTERN = re.compile(r'User \\*"system:serviceaccount:([\w-]+):([\w.-]+)\\*" cannot .*')
 """The API server's error for a request that a ServiceAccount may not make."""
 # pods "web" is forbidden: User "…" cannot get resource "pods/log" in API group "" in the namespace "shop"
-# The regex groups `home` and `account` are the namespace and the name of the ServiceAccount.
 _DENIED_REQUEST = re.compile(
-    r'(?:"(?P<name>[^"\s]+)" is forbidden: )?User "system:serviceaccount:(?P<home>[\w-]+):(?P<account>[\w.-]+)" '
+    r'(?:"(?P<name>[^"\s]+)" is forbidden: )?'
+    r'User "system:serviceaccount:(?P<account_namespace>[\w-]+):(?P<account>[\w.-]+)" '
     r'cannot (?P<verb>\w+) resource "(?P<resource>[^"]+)" in API group "(?P<group>[^"]*)"'
     r'(?: in the namespace "(?P<namespace>[^"]+)"| at the cluster scope)'
 )
@@ -44,11 +44,8 @@ def verify_denial(snapshot: Snapshot, line: str) -> Literal["confirmed", "grante
 
 
 def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> Iterator[JsonObject]:
-    account_namespace, service_account, namespace = (
-        request["home"],
-        request["account"],
-        request["namespace"] or "",
-    )
+    account_namespace, service_account = request["account_namespace"], request["account"]
+    namespace = request["namespace"] or ""
     identities = {
         ("ServiceAccount", account_namespace, service_account),
         ("User", "", f"system:serviceaccount:{account_namespace}:{service_account}"),
@@ -56,19 +53,14 @@ def _list_service_account_rules(snapshot: Snapshot, request: re.Match[str]) -> I
         ("Group", "", "system:serviceaccounts"),
         ("Group", "", "system:authenticated"),
     }
-    for ref, binding in {
-        **snapshot.of("ClusterRoleBinding"),
-        **snapshot.of("RoleBinding", namespace),
-    }.items():
-        if any(
-            _identify_subject(subject, ref) in identities
-            for subject in filter_mappings(binding.get("subjects"))
-        ):
-            role = mapping_or_empty(binding, "roleRef")
-            role_namespace = namespace if role.get("kind") == "Role" else ""
-            yield from filter_mappings(
-                snapshot.get(Ref(role.get("kind", ""), role_namespace, role.get("name", ""))).get("rules")
-            )
+    bindings = {**snapshot.of("ClusterRoleBinding"), **snapshot.of("RoleBinding", namespace)}
+    for ref, binding in bindings.items():
+        subjects = filter_mappings(binding.get("subjects"))
+        if any(_identify_subject(subject, ref) in identities for subject in subjects):
+            role_ref = mapping_or_empty(binding, "roleRef")
+            kind = role_ref.get("kind", "")
+            role = snapshot.get(Ref(kind, namespace if kind == "Role" else "", role_ref.get("name", "")))
+            yield from filter_mappings(role.get("rules"))
 
 
 def _identify_subject(subject: JsonObject, binding: Ref) -> tuple[str, str, str]:

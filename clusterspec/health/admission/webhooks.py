@@ -52,40 +52,39 @@ def analyze_further(snapshot: Snapshot, _known: Sequence[Finding]) -> Iterator[F
 
 def find_self_blocking_webhooks(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for fail-closed webhooks that intercept their own pods."""
-    for kind in WEBHOOK_KINDS:
-        for ref, configuration in snapshot.of(kind).items():
-            for webhook in filter(_can_block_pod_creation, get_list(configuration, "webhooks")):
-                if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
-                    yield Finding.of(
-                        WEBHOOK_BLOCKS_ITSELF,
-                        ref,
-                        f"{webhook['name']} intercepts its own pods, so they cannot be recreated if all of them stop",
-                        Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
-                        remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's "
-                        "namespaceSelector.",
-                        latent=True,
-                        aside=True,
-                    )
+    for ref, webhook in _list_blocking_webhooks(snapshot):
+        if webhook_pods := _find_own_intercepted_pods(snapshot, webhook):
+            yield Finding.of(
+                WEBHOOK_BLOCKS_ITSELF,
+                ref,
+                f"{webhook['name']} intercepts its own pods, so they cannot be recreated if all of them stop",
+                Evidence("its pods", join_with_and([pod.name for pod in webhook_pods])),
+                remediation=f"Exclude namespace {webhook_pods[0].namespace} in the webhook's namespaceSelector.",
+                latent=True,
+                aside=True,
+            )
 
 
 def find_webhooks_blocking_drain(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield findings for webhooks that reject new pods now, or would after their only node is drained."""
     self_blocking = {finding.object: finding for finding in find_self_blocking_webhooks(snapshot)}
+    for ref, webhook in _list_blocking_webhooks(snapshot):
+        service = _get_service_ref(webhook)
+        nodes = _find_nodes_with_ready_pods(snapshot, service)
+        if nodes is None:
+            continue
+        if not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
+            message = f"{webhook['name']} has no ready pod behind {service}, so {pod} could not be recreated"
+            yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
+        elif len(nodes) == 1 and ref in self_blocking and _find_own_intercepted_pods(snapshot, webhook):
+            yield self_blocking[ref]
+
+
+def _list_blocking_webhooks(snapshot: Snapshot) -> Iterator[tuple[Ref, JsonObject]]:
     for kind in WEBHOOK_KINDS:
         for ref, configuration in snapshot.of(kind).items():
             for webhook in filter(_can_block_pod_creation, get_list(configuration, "webhooks")):
-                service = _get_service_ref(webhook)
-                nodes = _find_nodes_with_ready_pods(snapshot, service)
-                if nodes is not None and not nodes and (pod := _describe_intercepted_pod(snapshot, webhook)):
-                    message = f"{webhook['name']} has no ready pod behind {service}, so {pod} could not be recreated"
-                    yield Finding.of(WEBHOOK_STOPS_PODS, ref, message, because=(service,))
-                elif (
-                    nodes
-                    and len(nodes) == 1
-                    and ref in self_blocking
-                    and _find_own_intercepted_pods(snapshot, webhook)
-                ):
-                    yield self_blocking[ref]
+                yield ref, webhook
 
 
 def _get_service_ref(webhook: JsonObject) -> Ref:
@@ -110,23 +109,24 @@ def _find_nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | 
 
 def _describe_intercepted_pod(snapshot: Snapshot, webhook: JsonObject) -> str:
     """Return "pod of Deployment shop/wiki" for a ready pod whose replacement the webhook would intercept."""
-    namespace_selector = get_mapping(webhook, "namespaceSelector")
     for ref, pod in snapshot.of("Pod").items():
-        namespace, workload = (
-            snapshot.get(Ref("Namespace", "", ref.namespace)),
-            snapshot.derived(PodIndex).top(ref),
-        )
-        in_namespace = not namespace_selector or (
-            namespace and selector_matches(namespace_selector, labels_of(namespace))
-        )
+        workload = snapshot.derived(PodIndex).top(ref)
+        in_namespace = _selects_namespace(snapshot, webhook, ref.namespace)
         is_recreated_after_drain = is_ready(pod) and workload.kind in {"Deployment", "StatefulSet"}
-        if (
-            is_recreated_after_drain
-            and in_namespace
-            and selector_matches(get_mapping(webhook, "objectSelector"), labels_of(pod))
-        ):
+        if is_recreated_after_drain and in_namespace and _selects_pod(webhook, pod):
             return f"pod of {workload}"
     return ""
+
+
+def _selects_namespace(snapshot: Snapshot, webhook: JsonObject, name: str) -> bool:
+    selector = get_mapping(webhook, "namespaceSelector")
+    namespace = snapshot.get(Ref("Namespace", "", name))
+    # The namespace's labels are unknown if the snapshot lacks the Namespace object.
+    return not selector or (bool(namespace) and selector_matches(selector, labels_of(namespace)))
+
+
+def _selects_pod(webhook: JsonObject, pod: JsonObject) -> bool:
+    return selector_matches(get_mapping(webhook, "objectSelector"), labels_of(pod))
 
 
 def _can_block_pod_creation(webhook: JsonObject) -> bool:
@@ -151,19 +151,12 @@ def _find_own_intercepted_pods(snapshot: Snapshot, webhook: JsonObject) -> list[
     """Return the pods that serve a webhook and that also match the webhook's own selectors."""
     service = _get_service_ref(webhook)
     selector = get_mapping(snapshot.get(service), "spec", "selector")
-    namespace, namespace_selector = (
-        snapshot.get(Ref("Namespace", "", service.namespace)),
-        get_mapping(webhook, "namespaceSelector"),
-    )
-    # The namespace's labels are unknown if the snapshot lacks the Namespace object.
-    if not selector or (
-        namespace_selector and not (namespace and selector_matches(namespace_selector, labels_of(namespace)))
-    ):
+    if not selector or not _selects_namespace(snapshot, webhook, service.namespace):
         return []
     return [
         ref
         for ref, pod in snapshot.of("Pod", service.namespace).items()
         if occupies_node(pod)
         and selector_matches({"matchLabels": selector}, labels_of(pod))
-        and selector_matches(get_mapping(webhook, "objectSelector"), labels_of(pod))
+        and _selects_pod(webhook, pod)
     ]

@@ -41,32 +41,33 @@ def list_findings_affecting(snapshot: Snapshot, ref: Ref, user: Ref | None) -> l
 
 def extend_to_root_causes(snapshot: Snapshot, chain: CauseChain) -> list[CauseChain]:
     """Extend a chain until no further explanation is found, and return one chain per root cause."""
-    last = chain[-1]
-    dependencies = dict.fromkeys((*last.because, *_servers.list_resolvers(snapshot, last)))
-    candidates = [
-        finding
-        for ref in (dependencies if len(chain) < _MAX_CHAIN_LENGTH else ())
-        for finding in _find_explanations(snapshot, last, ref)
-        if finding not in chain
-    ]
-    # Follow the most certain explanations. Without any, try a blocking NetworkPolicy, then a server that logs errors.
-    best_rank = min(map(_rank_uncertainty, candidates), default=0)
-    chosen = [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]
-    chosen = chosen[:_MAX_BRANCHES] or [*_find_blocking_policies(snapshot, last)][:1]
-    if not chosen:
-        chosen = [server for server in _servers.find_failing_servers(snapshot, last) if server not in chain][
-            :1
-        ]
-    by_root = {
-        longer[-1]: longer
-        for finding in chosen
-        for longer in extend_to_root_causes(snapshot, (*chain, finding))
-    }
+    by_root: dict[Finding, CauseChain] = {}
+    for explanation in _select_explanations(snapshot, chain):
+        for longer in extend_to_root_causes(snapshot, (*chain, explanation)):
+            by_root[longer[-1]] = longer
     if by_root:
         return list(by_root.values())[:_MAX_BRANCHES]
     # A Service without endpoints is no root cause if its own cause is already in the chain.
-    leads_back = any(finding.object in last.because for finding in chain[:-1])
-    return [] if last.rule is NO_READY_ENDPOINTS and leads_back else [chain]
+    leads_back = any(finding.object in chain[-1].because for finding in chain[:-1])
+    return [] if chain[-1].rule is NO_READY_ENDPOINTS and leads_back else [chain]
+
+
+def _select_explanations(snapshot: Snapshot, chain: CauseChain) -> list[Finding]:
+    """Return the most certain explanations, else a blocking NetworkPolicy, else a server that logs errors."""
+    last = chain[-1]
+    dependencies = dict.fromkeys((*last.because, *_servers.list_resolvers(snapshot, last)))
+    candidates: list[Finding] = []
+    if len(chain) < _MAX_CHAIN_LENGTH:
+        for ref in dependencies:
+            candidates += (
+                finding for finding in _find_explanations(snapshot, last, ref) if finding not in chain
+            )
+    best_rank = min(map(_rank_uncertainty, candidates), default=0)
+    if best := [finding for finding in dict.fromkeys(candidates) if _rank_uncertainty(finding) == best_rank]:
+        return best[:_MAX_BRANCHES]
+    if blocking := [*_find_blocking_policies(snapshot, last)]:
+        return blocking[:1]
+    return [server for server in _servers.find_failing_servers(snapshot, last) if server not in chain][:1]
 
 
 def _rank_uncertainty(finding: Finding) -> int:

@@ -166,12 +166,8 @@ def _find_dns_servers(snapshot: Snapshot) -> Iterator[Ref]:
 def _index_by_hostname(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
     by_name = defaultdict[str, list[Ref]](list)
     for service, item in snapshot.of("Service").items():
-        for name in (
-            get_mapping(item, "metadata", "annotations")
-            .get(_HOSTNAME_ANNOTATION, "")
-            .replace(",", " ")
-            .split()
-        ):
+        annotations = get_mapping(item, "metadata", "annotations")
+        for name in annotations.get(_HOSTNAME_ANNOTATION, "").replace(",", " ").split():
             by_name[name.rstrip(".")].append(service)
     return by_name
 
@@ -187,9 +183,8 @@ def _index_by_address(snapshot: Snapshot) -> Mapping[str, list[Ref]]:
         for address in filter(None, {get_mapping(item, "spec").get("loadBalancerIP"), *requested_addresses}):
             owners_by_address[address].append(service)
     for node, item in snapshot.of("Node").items():
-        for address in {entry.get("address", "") for entry in get_list(item, "status", "addresses")} | {
-            *list_status_addresses(item)
-        }:
+        node_addresses = {entry.get("address", "") for entry in get_list(item, "status", "addresses")}
+        for address in node_addresses.union(list_status_addresses(item)):
             owners_by_address[address].append(node)
     return owners_by_address
 
@@ -200,24 +195,23 @@ def _list_route_edges(snapshot: Snapshot, route: Ref, request: Request) -> Itera
         for reference in _references(snapshot, route)
         if not (request.host and reference.host) or matches_hostname(reference.host, request.host)
     ]
-    # List the backends first, unless the request failed with a TLS error.
-    for_host.sort(key=lambda reference: (reference.target.kind == "Service") == (request.symptom == "tls"))
+    if request.symptom == "tls":
+        for_host = [reference for reference in for_host if reference.target.kind != "Service"]
+    elif request.symptom in {"http", "timeout"}:
+        for_host = [reference for reference in for_host if reference.role != "certificate"]
+    backends_first = sorted(for_host, key=lambda reference: reference.target.kind != "Service")
     matching_path = _longest_matching_path(snapshot, request)
-    for reference in for_host:
-        is_certificate = reference.role == "certificate"
-        if is_certificate and request.symptom in {"http", "timeout"}:
-            continue
-        if reference.target.kind == "Service" and request.symptom == "tls":
-            continue
+    for reference in backends_first:
         gets_request = not (matching_path and reference.path) or reference.path == matching_path
-        if gets_request or not request.path:
-            is_for_other_host = (
-                is_certificate
-                and route.kind == "Gateway"
-                and not _serves_host_with(snapshot.get(route), request.host, reference.target)
-            )
-            firm = gets_request and reference.need == "now" and not is_for_other_host
-            yield Edge(reference.target, firm, reference.port)
+        if request.path and not gets_request:
+            continue
+        is_for_other_host = (
+            reference.role == "certificate"
+            and route.kind == "Gateway"
+            and not _serves_host_with(snapshot.get(route), request.host, reference.target)
+        )
+        firm = gets_request and reference.need == "now" and not is_for_other_host
+        yield Edge(reference.target, firm, reference.port)
     yield from (Edge(service, firm=True) for service in find_controller_services(snapshot, route))
 
 
@@ -246,15 +240,12 @@ def _serves_host_with(gateway: JsonObject, host: str, secret: Ref) -> bool:
 def list_ready_backends(snapshot: Snapshot, host: str) -> tuple[tuple[Ref, str, int], ...]:
     """Return each ready pod behind a host or a URL, with its address and port."""
     request = Request.of(host, "http")
-    return tuple(
-        dict.fromkeys(
-            endpoint
-            for route in find_routes_for_host(snapshot, request.host)
-            for edge in _list_route_edges(snapshot, route, request)
-            if edge.port and edge.firm
-            for endpoint in iter_ready_endpoints(Service(snapshot, edge.target), edge.port)
-        )
-    )
+    endpoints: list[tuple[Ref, str, int]] = []
+    for route in find_routes_for_host(snapshot, request.host):
+        for edge in _list_route_edges(snapshot, route, request):
+            if edge.port and edge.firm:
+                endpoints += iter_ready_endpoints(Service(snapshot, edge.target), edge.port)
+    return tuple(dict.fromkeys(endpoints))
 
 
 def iter_ready_endpoints(service: Service, service_port: int | str) -> Iterator[tuple[Ref, str, int]]:

@@ -191,27 +191,27 @@ def _search_dependencies(snapshot: Snapshot, request: Request) -> tuple[list[Cau
     candidates: list[Cause] = []
     healthy_path: DependencyPath = ()
     queue = deque[tuple[DependencyPath, int]]([((request.start,), 0)])  # (path, soft edges on it)
-    visited = set[tuple[Ref, Ref | None, bool]]()  # (object, its user, reached by hard edges only)
+    visited = set[tuple[Ref, Ref | None, bool]]()
     while queue:
         path, soft_edges = queue.popleft()
-        ref = path[-1]
-        causes, broken = _find_causes_at(snapshot, path, request, firm_path=not soft_edges)
+        ref, is_firm_path = path[-1], soft_edges == 0
+        causes, broken = _find_causes_at(snapshot, path, request, firm_path=is_firm_path)
         candidates += causes
-        if not healthy_path and not soft_edges and ref in snapshot.derived(PodIndex).of:
+        if is_firm_path and not healthy_path and ref in snapshot.derived(PodIndex).of:
             healthy_path = path
         # A route has several backends, and a finding may be about only one of them.
         if broken and ref.kind not in ROUTE_KINDS:
             continue
         for edge in iter_dependencies(snapshot, ref, request):
-            next_soft_edges = soft_edges + (not edge.firm)
+            next_soft_edges = soft_edges if edge.firm else soft_edges + 1
             # A finding about one of these kinds may affect only some of its users.
             user = ref if edge.target.kind in {"Secret", "ConfigMap", "Service"} else None
-            visit = (edge.target, user, not next_soft_edges)
+            visit = (edge.target, user, is_firm_path and edge.firm)
             if visit in visited or edge.target in path or next_soft_edges > _MAX_SOFT_EDGES:
                 continue
             visited.add(visit)
             queue.append(((*path, edge.target), next_soft_edges))
-            if not soft_edges and request.symptom != "tls":
+            if is_firm_path and request.symptom != "tls":
                 blocking = _find_blocking_policies(snapshot, ref, edge)
                 candidates += (_build_cause(snapshot, path, (policy,), firm=False) for policy in blocking)
     return candidates or [*_suspect_missing_route(snapshot, request)], healthy_path or (request.start,)

@@ -87,10 +87,8 @@ def _get_validity_period(snapshot: Snapshot, ref: Ref, certificate: JsonObject) 
 
 
 def _get_renew_before(spec: JsonObject, lifetime: float) -> float:
-    before, percentage = (
-        extract_timedelta(spec.get("renewBefore")).total_seconds(),
-        spec.get("renewBeforePercentage"),
-    )
+    before = extract_timedelta(spec.get("renewBefore")).total_seconds()
+    percentage = spec.get("renewBeforePercentage")
     if 0 < before < lifetime:
         return before
     return lifetime * percentage / 100 if isinstance(percentage, int) else lifetime / 3

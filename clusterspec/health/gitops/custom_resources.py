@@ -22,7 +22,7 @@ from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.gitops import flux
 
 if TYPE_CHECKING:
-    from collections.abc import Collection
+    from collections.abc import Collection, Iterator
 
     from clusterspec.probes.cluster.kubeapi import Api
 
@@ -58,32 +58,38 @@ def read_resource_conditions(
     API groups that end in one of the suffixes in `without` are skipped, and so are clusterspec's test objects.
     """
     applied = {key for kustomization in kustomizations for key in kustomization.objects}
-    kinds = {key.partition(" ")[0] for key in applied}
-    groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM_API_GROUP}
     finding_by_name: dict[str, Finding | None] = {}
     suspended: list[str] = []
-    for group in sorted(groups & objects.discover_group_versions(api).keys()):
-        for kind in (
-            objects.list_stored_kinds(api, group) if "." in group and not group.endswith(without) else ()
-        ):
-            if group == TERRAFORM_API_GROUP or f"{kind.name}.{group}" in kinds:
-                for item in api.list(
-                    f"the {kind.plural}", f"{kind.group}/{kind.plural}", labelSelector=NON_TEST_SELECTOR
-                ):
-                    namespaced_name = item["metadata"].get("namespace", ""), item["metadata"]["name"]
-                    if group == TERRAFORM_API_GROUP or (
-                        flux.object_key(kind.name, group, *namespaced_name) in applied
-                        and _get_ready_condition(item)
-                    ):
-                        name = flux.object_key(kind.name, "", *namespaced_name)
-                        if get_mapping(item, "spec").get("suspend") is True:
-                            suspended.append(name)
-                        else:
-                            finding_by_name[name] = _check_readiness(Ref(kind.name, *namespaced_name), item)
+    for group, ref, item in _list_objects_of_applied_kinds(api, applied, without):
+        is_applied = flux.object_key(ref.kind, group, ref.namespace, ref.name) in applied
+        if group != TERRAFORM_API_GROUP and not (is_applied and _get_ready_condition(item)):
+            continue
+        name = flux.object_key(ref.kind, "", ref.namespace, ref.name)
+        if get_mapping(item, "spec").get("suspend") is True:
+            suspended.append(name)
+        else:
+            finding_by_name[name] = _check_readiness(ref, item)
     ready = sorted(name for name, finding in finding_by_name.items() if finding is None)
-    return Conditions(
-        tuple(ready), tuple(sorted(filter(None, finding_by_name.values()))), tuple(sorted(suspended))
-    )
+    unready = sorted(filter(None, finding_by_name.values()))
+    return Conditions(tuple(ready), tuple(unready), tuple(sorted(suspended)))
+
+
+def _list_objects_of_applied_kinds(
+    api: Api, applied: set[str], skipped_groups: tuple[str, ...]
+) -> Iterator[tuple[str, Ref, JsonObject]]:
+    """Yield the API group, reference and manifest of each object of an applied custom kind or a Terraform kind."""
+    kinds = {key.partition(" ")[0] for key in applied}
+    groups = {kind.partition(".")[2] for kind in kinds} | {TERRAFORM_API_GROUP}
+    for group in sorted(groups & objects.discover_group_versions(api).keys()):
+        if "." not in group or group.endswith(skipped_groups):
+            continue
+        for kind in objects.list_stored_kinds(api, group):
+            if group != TERRAFORM_API_GROUP and f"{kind.name}.{group}" not in kinds:
+                continue
+            path = f"{kind.group}/{kind.plural}"
+            for item in api.list(f"the {kind.plural}", path, labelSelector=NON_TEST_SELECTOR):
+                metadata = item["metadata"]
+                yield group, Ref(kind.name, metadata.get("namespace", ""), metadata["name"]), item
 
 
 def _get_ready_condition(item: JsonObject) -> JsonObject:

@@ -46,15 +46,9 @@ def _observe_flux(api: Api, root: str, *, helm: bool) -> Settling:
     waiting = [resource for resource in flux_objects if not resource.ready and not resource.suspended]
     # List likely causes first. A custom resource reports errors that its Kustomization omits, and objects with
     # DependencyNotReady are only waiting for others.
-    pending = (
-        *(
-            []
-            if any(resource.key == root for resource in kustomizations)
-            else [f"Kustomization {root} does not exist"]
-        ),
-        *map(str, custom.unready),
-        *map(str, sorted(waiting, key=lambda resource: resource.reason == "DependencyNotReady")),
-    )
-    return Settling(
-        pending, len(flux_objects) + len(custom.ready) + len(custom.unready) + len(custom.suspended)
-    )
+    has_root = any(resource.key == root for resource in kustomizations)
+    pending = [] if has_root else [f"Kustomization {root} does not exist"]
+    pending += map(str, custom.unready)
+    pending += map(str, sorted(waiting, key=lambda resource: resource.reason == "DependencyNotReady"))
+    custom_count = len(custom.ready) + len(custom.unready) + len(custom.suspended)
+    return Settling(tuple(pending), len(flux_objects) + custom_count)

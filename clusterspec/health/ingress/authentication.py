@@ -118,23 +118,15 @@ def _index_by_qualified_name(snapshot: Snapshot) -> Mapping[str, Ref]:
 def read_middleware_guards(middlewares: Middlewares) -> Iterator[Guard]:
     """Yield the access controls that Traefik middlewares enforce."""
     for middleware, spec in middlewares.items():
-        if not _BOT_FILTER.search(
-            f"{middleware.name} {mapping_or_empty(spec, 'forwardAuth').get('address')}"
-        ):
+        auth_server = mapping_or_empty(spec, "forwardAuth").get("address")
+        if not _BOT_FILTER.search(f"{middleware.name} {auth_server}"):
             yield from (Guard(middleware, field) for field in _LOGIN_MIDDLEWARES if field in spec)
-        yield from (
-            Guard(middleware, name) for name in mapping_or_empty(spec, "plugin") if _LOGIN_PLUGIN.search(name)
-        )
-        yield from (
-            Guard(
-                middleware,
-                field,
-                "address",
-                _parse_cidrs(mapping_or_empty(spec, field).get("sourceRange") or ()),
-            )
-            for field in _ADDRESS_MIDDLEWARES
-            if field in spec
-        )
+        for name in filter(_LOGIN_PLUGIN.search, mapping_or_empty(spec, "plugin")):
+            yield Guard(middleware, name)
+        for field in _ADDRESS_MIDDLEWARES:
+            if field in spec:
+                cidrs = mapping_or_empty(spec, field).get("sourceRange") or ()
+                yield Guard(middleware, field, "address", _parse_cidrs(cidrs))
 
 
 def has_path_rewrite(middlewares: Middlewares) -> bool:
@@ -183,21 +175,15 @@ def _read_most_specific_guards(
 
 def _is_attached(snapshot: Snapshot, policy: Ref, target: Ref, section: str) -> bool:
     spec = mapping_or_empty(snapshot.get(policy), "spec")
-    by_name = any(
-        Ref(
-            str(target_ref.get("kind")),
-            str(target_ref.get("namespace") or policy.namespace),
-            str(target_ref.get("name")),
-        )
-        == target
-        and (target_ref.get("sectionName") or "") == section
-        for target_ref in filter_mappings([spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))])
-    )
-    selectable = not section and policy.namespace == target.namespace
-    return by_name or any(
-        selectable
-        and selector.get("kind") == target.kind
-        and selector_matches(selector, labels_of(snapshot.get(target)))
+    for target_ref in filter_mappings([spec.get("targetRef"), *filter_mappings(spec.get("targetRefs"))]):
+        namespace = str(target_ref.get("namespace") or policy.namespace)
+        named = Ref(str(target_ref.get("kind")), namespace, str(target_ref.get("name")))
+        if named == target and (target_ref.get("sectionName") or "") == section:
+            return True
+    if section or policy.namespace != target.namespace:
+        return False
+    return any(
+        selector.get("kind") == target.kind and selector_matches(selector, labels_of(snapshot.get(target)))
         for selector in filter_mappings(spec.get("targetSelectors"))
     )
 

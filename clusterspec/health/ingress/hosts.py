@@ -175,11 +175,9 @@ def list_route_paths(snapshot: Snapshot, route: Ref) -> Iterator[tuple[str, Path
     """Yield each host of one route with each of its paths."""
     if route.kind == "Ingress":
         return _list_ingress_paths(snapshot, route)
-    return (
-        _list_traefik_paths(snapshot, route)
-        if route.kind == "IngressRoute"
-        else _list_gateway_api_paths(snapshot, route)
-    )
+    if route.kind == "IngressRoute":
+        return _list_traefik_paths(snapshot, route)
+    return _list_gateway_api_paths(snapshot, route)
 
 
 def _index_hosts(snapshot: Snapshot) -> Mapping[str, PublishedHost]:

@@ -207,15 +207,11 @@ def _is_class_unserved(snapshot: Snapshot, manifest: JsonObject) -> bool:
 
 def _has_unique_address(snapshot: Snapshot, manifest: JsonObject) -> bool:
     """Whether the Ingress has a unique address, which implies a controller without an IngressClass, as in clouds."""
-    others = (
-        other
-        for kind in ("Ingress", "Service")
-        for other in snapshot.of(kind).values()
-        if other is not manifest
-    )
-    return not {*list_status_addresses(manifest)} <= {
-        address for other in others for address in list_status_addresses(other)
-    }
+    addresses = set(list_status_addresses(manifest))
+    for other in (*snapshot.of("Ingress").values(), *snapshot.of("Service").values()):
+        if other is not manifest:
+            addresses.difference_update(list_status_addresses(other))
+    return bool(addresses)
 
 
 def _was_class_removed(snapshot: Snapshot, manifest: JsonObject) -> bool:
@@ -249,27 +245,23 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     class_was_removed = _was_class_removed(snapshot, manifest)
     if has_default and list_status_addresses(manifest) and not (confirmed or class_was_removed):
         return
-    # The finding is a problem if `confirmed`, a warning if only `likely`, and otherwise only a suspect.
-    likely = confirmed or (class_was_removed and not has_default)
-    explanation = (
-        "the default IngressClass applies only to new Ingresses"
-        if has_default
-        else "no IngressClass is the default"
-    )
+    is_likely = confirmed or (class_was_removed and not has_default)
+    if has_default:
+        message = "it specifies no class, and the default IngressClass applies only to new Ingresses"
+    else:
+        message = "it specifies no class, and no IngressClass is the default"
+    if confirmed:
+        message += ", so no controller serves it"
+    observation = "no argument makes the controller watch Ingresses without a class"
     yield Finding.of(
         NO_INGRESS_CLASS,
         ingress,
-        f"it specifies no class, and {explanation}" + (", so no controller serves it" if confirmed else ""),
-        *(
-            Evidence(
-                f"arguments of {ref}", "no argument makes the controller watch Ingresses without a class"
-            )
-            for ref in controllers
-        ),
+        message,
+        *(Evidence(f"arguments of {ref}", observation) for ref in controllers),
         remediation=f"Set ingressClassName to {join_with_and([ref.name for ref in classes])}.",
-        check=None if likely else "other",
+        check=None if is_likely else "other",
         level=None if confirmed else "warning",
-        suspect=not likely,
+        suspect=not is_likely,
     )
 
 

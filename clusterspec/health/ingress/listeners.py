@@ -144,25 +144,22 @@ def get_route_listeners(snapshot: Snapshot, route: Ref) -> Mapping[str, tuple[Li
                 continue
             listener_hostname = str(declared.get("hostname") or "")
             for name in hostnames or [""]:
-                # Intersect the route's hostname with the listener's: take the more specific one, or "" if disjoint.
-                if (
-                    host := name
-                    if matches_gateway_hostname(listener_hostname, name)
-                    else listener_hostname
-                    if matches_gateway_hostname(name, listener_hostname)
-                    else ""
-                ):
+                if host := _intersect_hostnames(name, listener_hostname):
                     by_host[host].append(_build_gateway_listener(snapshot, parent, declared))
                     accepted_names.add(name)
-    unaccepted = (
-        [name for name in hostnames if name not in accepted_names]
-        if any(iter_parent_refs(route, item))
-        else []
-    )
+    has_parents = any(iter_parent_refs(route, item))
+    unaccepted = [name for name in hostnames if has_parents and name not in accepted_names]
     return {
         **dict.fromkeys(unaccepted, ()),
         **{host: tuple(accepting) for host, accepting in by_host.items()},
     }
+
+
+def _intersect_hostnames(route_hostname: str, listener_hostname: str) -> str:
+    """Return the more specific hostname; "" if neither covers the other."""
+    if matches_gateway_hostname(listener_hostname, route_hostname):
+        return route_hostname
+    return listener_hostname if matches_gateway_hostname(route_hostname, listener_hostname) else ""
 
 
 def explain_rejection(snapshot: Snapshot, route: Ref, parent: Ref, declared: JsonObject) -> str:

@@ -32,10 +32,8 @@ def check_speakers(snapshot: Snapshot, rule: Rule, service: Ref, nodes: Collecti
     if len(speakers) != 1 or not nodes:
         return
     ((speaker, container),) = speakers.items()
-    address, names = (
-        list_status_addresses(snapshot.get(service))[0],
-        join_with_and(sorted(nodes), _NAMES_SHOWN),
-    )
+    address = list_status_addresses(snapshot.get(service))[0]
+    names = join_with_and(sorted(nodes), _NAMES_SHOWN)
     usable = {name for name in nodes if not _is_excluded(snapshot.get(Ref("Node", "", name)), container)}
     if not usable:
         message = (

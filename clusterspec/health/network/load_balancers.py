@@ -97,11 +97,9 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
         if failure.get("message")
         and failure.get("status") == ("True" if polarity.is_bad_type(failure) else "False")
     ]
-    events, exhausted_pools, balancers = (
-        snapshot.events(ref)[:1],
-        _find_exhausted_pools(snapshot, ref),
-        _find_balancer_workloads(snapshot, ref),
-    )
+    events = snapshot.events(ref)[:1]
+    exhausted_pools = _find_exhausted_pools(snapshot, ref)
+    balancers = _find_balancer_workloads(snapshot, ref)
     message, remediation = "no load balancer has given it an address", NO_ADDRESS.remediation
     if exhausted_pools:
         message += f", and no free address is left in {join_with_and([*map(str, exhausted_pools)])}"
@@ -110,26 +108,21 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
         remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
     elif failed_conditions:
         remediation = "Compare the error with the Service's annotations and spec: `kubectl describe`"
-    explained = bool(failed_conditions or events)
-    controllers = (
-        []
-        if explained or exhausted_pools
-        else messages.find_controllers_by_permission(snapshot, "", "services/status", "update")
-    )
+    errors = failed_conditions or events
+    controllers: list[Ref] = []
+    if errors:
+        message += f": {to_single_line(errors[0].get('message'))}"
+    elif not exhausted_pools:
+        controllers = messages.find_controllers_by_permission(snapshot, "", "services/status", "update")
     return Finding.of(
         NO_ADDRESS,
         ref,
-        ": ".join(
-            (
-                message,
-                *(to_single_line(failure.get("message")) for failure in failed_conditions[:1] or events),
-            )
-        ),
+        message,
         *(quote_condition(ref, failure) for failure in failed_conditions),
         *(quote_event(ref, event) for event in events),
         remediation=remediation,
         because=balancers or controllers,
-        young=not explained and snapshot.age(get_creation_time(item)) < NO_ADDRESS.grace,
+        young=not errors and snapshot.age(get_creation_time(item)) < NO_ADDRESS.grace,
         since=get_creation_time(item),
     )
 

@@ -119,14 +119,10 @@ def _opens_port(rule: JsonObject, service_ports: Sequence[JsonObject], server: J
         number = numbers.get(target, target)
         protocol = port.get("protocol", "TCP")
         for allowed_port in get_list(rule, "ports") or [{"protocol": protocol}]:
-            first = (
-                numbers.get(allowed_port["port"], allowed_port["port"]) if "port" in allowed_port else number
-            )
-            in_range = (
-                isinstance(first, int)
-                and isinstance(number, int)
-                and first <= number <= allowed_port.get("endPort", first)
-            )
+            first = allowed_port.get("port", target)
+            first = numbers.get(first, first)
+            is_numeric = isinstance(first, int) and isinstance(number, int)
+            in_range = is_numeric and first <= number <= allowed_port.get("endPort", first)
             if allowed_port.get("protocol", "TCP") == protocol and (first == number or in_range):
                 return True
     return False

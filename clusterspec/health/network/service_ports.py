@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -63,8 +64,13 @@ Port = tuple[int | str, str]
 _AUXILIARY = re.compile(r"metrics|prom|health|probe|pprof|debug")
 
 
-def _get_target_port(port: JsonObject) -> Port:
-    return port.get("targetPort") or port["port"], port.get("protocol", "TCP")
+class _Target(NamedTuple):
+    number_or_name: int | str
+    protocol: str
+
+
+def _get_target_port(port: JsonObject) -> _Target:
+    return _Target(port.get("targetPort") or port["port"], port.get("protocol", "TCP"))
 
 
 def _get_port_aliases(declared: JsonObject) -> set[Port]:
@@ -121,19 +127,17 @@ def index_undeclared_target_ports(snapshot: Snapshot) -> Mapping[Ref, set[int]]:
     """Return, for each pod that declares ports, the other port numbers that Services send traffic to."""
     ports_by_pod = defaultdict[Ref, set[int]](set)
     for service, item in snapshot.of("Service").items():
-        targets = {_get_target_port(port) for port in get_list(item, "spec", "ports")}
-        for ref in snapshot.derived(PodIndex).labelled(
-            service.namespace, get_mapping(item, "spec", "selector")
-        ):
+        targets: set[Port] = {_get_target_port(port) for port in get_list(item, "spec", "ports")}
+        selector = get_mapping(item, "spec", "selector")
+        for ref in snapshot.derived(PodIndex).labelled(service.namespace, selector):
             pod = snapshot.get(ref)
             if (
                 ref.kind == "Pod"
                 and (undeclared := targets - _get_declared_ports(pod))
                 and _list_main_ports(pod)
             ):
-                ports_by_pod[ref].update(
-                    number for number, _ in undeclared - _get_probed_ports(pod) if isinstance(number, int)
-                )
+                unprobed = undeclared - _get_probed_ports(pod)
+                ports_by_pod[ref].update(number for number, _ in unprobed if isinstance(number, int))
     return ports_by_pod
 
 
@@ -148,9 +152,9 @@ def _is_announced_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bo
     )
 
 
-def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: Port) -> bool | None:
+def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: _Target) -> bool | None:
     """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out."""
-    number, declared = target[0], _get_declared_ports(pod)
+    number, declared = target.number_or_name, _get_declared_ports(pod)
     if target in declared or target in _get_probed_ports(pod):
         return True
     if isinstance(number, str) or any(number == other for other, _ in declared):
@@ -187,7 +191,7 @@ class ServicePortChecker:
         }
         self._pods = [(workload, pod) for (workload, _), pod in representative_pods.items()]
 
-    def _has_port(self, pod: JsonObject, target: Port) -> bool | None:
+    def _has_port(self, pod: JsonObject, target: _Target) -> bool | None:
         return _has_port(self._snapshot, self._ref.namespace, pod, target)
 
     def findings(self) -> Iterator[Finding]:
@@ -199,21 +203,27 @@ class ServicePortChecker:
     def _check_port(self, port: JsonObject) -> Iterator[Finding]:
         """Report a selector that matches pods with and without the port, else a wrong protocol or a missing port."""
         target = _get_target_port(port)
-        port_checks = [(workload, pod, self._has_port(pod, target)) for workload, pod in self._pods]
-        with_port = {workload for workload, _, has_port in port_checks if has_port}
-        without_port = [
-            (workload, pod, has_port) for workload, pod, has_port in port_checks if workload not in with_port
-        ]
-        if not without_port or (with_port and isinstance(target[0], str)):
-            # Kubernetes omits pods that lack a named targetPort from the endpoints.
+        results = [(workload, pod, self._has_port(pod, target)) for workload, pod in self._pods]
+        with_port = {workload for workload, _, has_port in results if has_port}
+        # Kubernetes omits pods that lack a named targetPort from the endpoints.
+        if with_port and isinstance(target.number_or_name, str):
             return
-        workload, pod, has_port = min(without_port, key=lambda port_check: port_check[2] is None)
+        others = [
+            (workload, pod, has_port) for workload, pod, has_port in results if workload not in with_port
+        ]
+        if not others:
+            return
+        certainly_without = [
+            (workload, pod, has_port) for workload, pod, has_port in others if has_port is False
+        ]
+        workload, pod, _ = (certainly_without or others)[0]
+        certain, declared = bool(certainly_without), _get_declared_ports(pod)
         if with_port:
-            yield self._build_wide_selector_finding(port, workload, pod, certain=has_port is False)
-        elif (target[0], "TCP" if target[1] == "UDP" else "UDP") in _get_declared_ports(pod):
+            yield self._build_wide_selector_finding(port, workload, pod, certain=certain)
+        elif (target.number_or_name, "TCP" if target.protocol == "UDP" else "UDP") in declared:
             yield from self._check_protocol(port, workload, pod)
-        elif has_port is False or _get_declared_ports(pod) or _get_probed_ports(pod):
-            yield self._build_missing_port_finding(port, workload, pod, certain=has_port is False)
+        elif certain or declared or _get_probed_ports(pod):
+            yield self._build_missing_port_finding(port, workload, pod, certain=certain)
 
     def _describe_mismatch(self, port: JsonObject, workload: Ref, pod: JsonObject) -> str:
         names = {
@@ -221,15 +231,15 @@ class ServicePortChecker:
             for container in get_containers(pod)
             for declared in get_list(container, "ports")
         }
-        ports = sorted(
-            f"{number}{'' if protocol == 'TCP' else f'/{protocol}'}"
-            + (f" ({names[number, protocol]})" if names.get((number, protocol)) else "")
-            for number, protocol in {*names, *_get_probed_ports(pod)}
-        )
+        ports: list[str] = []
+        for number, protocol in {*names, *_get_probed_ports(pod)}:
+            text = str(number) if protocol == "TCP" else f"{number}/{protocol}"
+            name = names.get((number, protocol))
+            ports.append(f"{text} ({name})" if name else text)
+        exposed = f"only expose {join_with_and(sorted(ports))}" if ports else "declare no port"
         return (
-            f"its port {port['port']} maps to targetPort {_get_target_port(port)[0]}, but it selects "
-            f"the pods of {workload}, "
-            + (f"which only expose {join_with_and(ports)}" if ports else "which declare no port")
+            f"its port {port['port']} maps to targetPort {_get_target_port(port).number_or_name}, but it selects "
+            f"the pods of {workload}, which {exposed}"
         )
 
     def _needed_by(self, port: JsonObject) -> tuple[Ref, ...]:
@@ -245,13 +255,10 @@ class ServicePortChecker:
         """
         used = bool(self._users(port))
         serves_another_port = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
-        is_optional_port = (
-            serves_another_port and _AUXILIARY.search(port.get("name", ""))
-        ) or self._spec.get("clusterIP") == "None"
-        # A Job's pod is short-lived.
-        reported = used or (
-            is_ready(pod) and not is_optional_port and workload.kind not in {"Job", "CronJob"}
-        )
+        is_auxiliary = serves_another_port and _AUXILIARY.search(port.get("name", ""))
+        is_optional_port = is_auxiliary or self._spec.get("clusterIP") == "None"
+        is_long_lived = workload.kind not in {"Job", "CronJob"}
+        reported = used or (is_ready(pod) and is_long_lived and not is_optional_port)
         has_own_service = not serves_another_port and any(
             self._is_targeted(pod, _get_port_aliases(declared)) for declared in _list_main_ports(pod)
         )
@@ -286,26 +293,25 @@ class ServicePortChecker:
         self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool
     ) -> Finding:
         """Build the finding. It is only a suspect if the port may exist after all, or if it is optional."""
-        by_name = isinstance(_get_target_port(port)[0], str)
+        target = _get_target_port(port).number_or_name
+        by_name = isinstance(target, str)
         another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
         is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
-        reported = certain and not (is_optional_port and (len(self._ports) > 1 or not by_name))
+        is_only_named_port = by_name and len(self._ports) == 1
+        reported = certain and (is_only_named_port or not is_optional_port)
         has_unused_port = any(
             not self._is_targeted(pod, _get_port_aliases(declared)) for declared in _list_main_ports(pod)
         )
+        is_mistake = by_name or (certain and (has_unused_port or self._is_meant_for(port, pod)))
+        advice = f"Correct its targetPort, or the containerPort if the application does listen on {target}."
         return Finding.of(
             TARGET_PORT_NOT_FOUND,
             self._ref,
             self._describe_mismatch(port, workload, pod),
-            remediation=None
-            if by_name
-            else "Correct its targetPort, or the containerPort "
-            f"if the application does listen on {_get_target_port(port)[0]}.",
+            remediation=None if by_name else advice,
             check=None if reported else "other",
-            level="problem"
-            if by_name or (certain and (has_unused_port or self._is_meant_for(port, pod)))
-            else "warning",
+            level="problem" if is_mistake else "warning",
             related=(workload,),
             needed_by=self._needed_by(port),
             suspect=not reported,
@@ -336,10 +342,10 @@ class ServicePortChecker:
         """Report a `prometheus.io/port` that only the Service exposes: Prometheus scrapes the pods directly."""
         annotations = get_mapping(self._snapshot.get(self._ref), "metadata", "annotations")
         scraped = annotations.get("prometheus.io/scrape") == "true" and annotations.get("prometheus.io/port")
-        target = _get_target_port(port)[0]
+        target = _get_target_port(port).number_or_name
         if scraped != str(port["port"]) or target == port["port"]:
             return
-        if all(self._has_port(pod, (port["port"], "TCP")) is False for _, pod in self._pods):
+        if all(self._has_port(pod, _Target(port["port"], "TCP")) is False for _, pod in self._pods):
             message = (
                 f"its annotation prometheus.io/port is set to the Service port {scraped}, "
                 f"but Prometheus scrapes its pods, which listen on {target}"

@@ -251,15 +251,16 @@ class Service:
         autoscalers = [ref for workload in scaled for ref in idle.autoscalers_of(self.snapshot, workload)]
         service_errors, connection_errors = self._find_connection_errors() if scaled else ([], [])
         needed = self._is_used() or bool(service_errors)
+        message, advice = f"{join_with_and([*map(str, workloads)])} has no pod", None
+        if scaled:
+            message += ", since it is scaled to zero"
+            advice = f"If this is unintended, scale up the workload: `{scaled[0].kubectl('scale', '--replicas=1')}`"
         yield Finding.of(
             NO_READY_ENDPOINTS,
             self.ref,
-            f"{join_with_and([*map(str, workloads)])} has no pod"
-            + ", since it is scaled to zero" * bool(scaled),
+            message,
             *(service_errors or connection_errors)[-1:],
-            remediation=f"If this is unintended, scale up the workload: `{scaled[0].kubectl('scale', '--replicas=1')}`"
-            if scaled
-            else None,
+            remediation=advice,
             check=None if needed or scaled else "other",
             level="problem" if needed else "warning",
             related=workloads,
@@ -326,27 +327,22 @@ class Service:
             for key in selector.keys() & pod_labels.keys()
             if _APPLICATION_LABEL.fullmatch(key)
         ]
-        selectors = (
-            get_mapping(service, "spec", "selector")
-            for service in self.snapshot.of("Service", pod.namespace).values()
-        )
-        return (
-            all(similarities)
-            if similarities
-            else not any(other and other.items() <= pod_labels.items() for other in selectors)
-        )
+        if similarities:
+            return all(similarities)
+        services = self.snapshot.of("Service", pod.namespace).values()
+        selectors = (get_mapping(service, "spec", "selector") for service in services)
+        return not any(other and other.items() <= pod_labels.items() for other in selectors)
 
     def _get_empty_since(self) -> str:
         """Return when the Service lost its last endpoint or was created without one; "" if unknown."""
-        changes = (
-            get_mapping(endpoint_slice, "metadata", "annotations").get(_LAST_CHANGE_KEY)
-            or max(
-                (write.get("time", "") for write in get_list(endpoint_slice, "metadata", "managedFields")),
-                default="",
+        changes: list[str] = []
+        for endpoint_slice in self.slices():
+            annotations = get_mapping(endpoint_slice, "metadata", "annotations")
+            writes = (
+                write.get("time", "") for write in get_list(endpoint_slice, "metadata", "managedFields")
             )
-            for endpoint_slice in self.slices()
-        )
-        return max((change for change in changes if parse_timestamp(change)), default="")
+            changes.append(annotations.get(_LAST_CHANGE_KEY) or max(writes, default=""))
+        return max(filter(parse_timestamp, changes), default="")
 
     def _find_same_name_workloads(self) -> list[Ref]:
         workloads = self.snapshot.derived(PodIndex).of
@@ -355,21 +351,16 @@ class Service:
     def _report_unmatched_selector(self) -> Finding:
         """Report a selector that matches nothing, and name the closest pod. A long-unused Service is only a warning."""
         snapshot, selector = self.snapshot, get_mapping(self.spec, "selector")
-        message, related, selects_by_role = (
-            f"no pod has the labels {_format_labels(selector)}",
-            list[Ref](),
-            False,
-        )
+        message = f"no pod has the labels {_format_labels(selector)}"
+        related: list[Ref] = []
+        selects_by_role = False
         if nearest := self._find_closest_pod():
             pod_labels, workload = labels_of(snapshot.get(nearest)), snapshot.derived(PodIndex).top(nearest)
             differing = [key for key in selector if pod_labels.get(key) != selector[key]]
-            relevant_labels = {key: pod_labels[key] for key in differing if key in pod_labels} or {
-                key: value for key, value in pod_labels.items() if "hash" not in key
-            }
-            message, related = (
-                f"{message}; the pods of {workload} have {_format_labels(relevant_labels)}",
-                [workload],
-            )
+            conflicting = {key: pod_labels[key] for key in differing if key in pod_labels}
+            shown = conflicting or {key: value for key, value in pod_labels.items() if "hash" not in key}
+            message += f"; the pods of {workload} have {_format_labels(shown)}"
+            related = [workload]
             # An operator gives these labels to a primary or a standby, and there may be no standby.
             template_labels = labels_of(get_pod_template(snapshot.get(workload)))
             selects_by_role = all(key in pod_labels and key not in template_labels for key in differing)
@@ -380,10 +371,9 @@ class Service:
             or (self.spec.get("clusterIP") == "None" and not self._find_same_name_workloads())
         )
         since = self._get_empty_since()
-        client_errors = self._find_connection_errors()[0]
-        is_leftover = snapshot.age(since) > _LEFTOVER_SECONDS and not (
-            related or client_errors or self._is_used()
-        )
+        client_errors, _ = self._find_connection_errors()
+        is_wanted = related or client_errors or self._is_used()
+        is_leftover = not is_wanted and snapshot.age(since) > _LEFTOVER_SECONDS
         leftover_advice = (
             "Delete the Service if it is no longer needed; no object refers to it."
             if since

@@ -209,35 +209,31 @@ def _explain_quorum_loss(snapshot: Snapshot, lost: Collection[Ref]) -> str:
     control_plane_nodes = [ref for ref, node in snapshot.of("Node").items() if is_control_plane(node)]
     lost_count = sum(node in lost for node in control_plane_nodes)
     has_majority = len(control_plane_nodes) - lost_count > len(control_plane_nodes) // 2
-    return (
-        ""
-        if not lost_count or has_majority
-        else f"{lost_count} of the {len(control_plane_nodes)} control-plane nodes are there"
-    )
+    if not lost_count or has_majority:
+        return ""
+    return f"{lost_count} of the {len(control_plane_nodes)} control-plane nodes are there"
 
 
 def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> GoneData:
     """Determine which backups and replicas of lost data survive. `lost_refs` holds the lost nodes and PVCs."""
-    surviving_backups: list[tuple[str, str]] = []
+    surviving: list[GoneData] = []
+    has_peers = not lost_refs.issuperset(_list_peer_pvcs(snapshot, dataset.ref))
     for backup, evidence in dataset.whole_copies:
         store = stores.locate_store(snapshot, backup, evidence)
         if _can_survive(store, lost_refs):
-            surviving_backups.append((evidence.ended, _explain_unknown_location(store, backup.plan)))
-    backup_time, doubt = max(
-        surviving_backups,
-        key=lambda pair: (not pair[1], pair[0]),
-        default=("", _explain_possible_backup(snapshot, dataset, lost_refs)),
-    )
-    users = snapshot.derived(PvcUsers)
-    # data-vault-0 and data-vault-1
-    stem = dataset.ref.name.rstrip("0123456789")
-    peers = (
-        pvc
-        for workload in users.workloads.get(dataset.ref, ())
-        for pvc in (users.claims(workload) if workload.kind == "StatefulSet" else ())
-        if pvc.name.rstrip("0123456789") == stem
-    )
-    return GoneData(dataset.ref, backup_time, not lost_refs.issuperset(peers), doubt)
+            doubt = _explain_unknown_location(store, backup.plan)
+            surviving.append(GoneData(dataset.ref, evidence.ended, has_peers, doubt))
+    if surviving:
+        return max(surviving, key=lambda outcome: (not outcome.doubt, outcome.backup))
+    return GoneData(dataset.ref, "", has_peers, _explain_possible_backup(snapshot, dataset, lost_refs))
+
+
+def _list_peer_pvcs(snapshot: Snapshot, pvc: Ref) -> Iterator[Ref]:
+    """Yield a StatefulSet's PVCs from the same template, such as data-vault-0 and data-vault-1."""
+    users, stem = snapshot.derived(PvcUsers), pvc.name.rstrip("0123456789")
+    for workload in users.workloads.get(pvc, ()):
+        if workload.kind == "StatefulSet":
+            yield from (peer for peer in users.claims(workload) if peer.name.rstrip("0123456789") == stem)
 
 
 def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
@@ -253,16 +249,15 @@ def _explain_unknown_location(store: stores.Store, plan: Ref) -> str:
 
 def _explain_possible_backup(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) -> str:
     """Return why data without a confirmed full backup may still have one outside the lost domain."""
-    doubts = (
-        [dataset.doubt]
-        if all(evidence.doubt != dataset.doubt for evidence in dataset.copies.values())
-        else []
-    )
+    if dataset.doubt and all(evidence.doubt != dataset.doubt for evidence in dataset.copies.values()):
+        return dataset.doubt
     for backup in dataset.backups:
-        if (evidence := dataset.copies.get(backup.plan)) and evidence.doubt and not evidence.part:
-            store = stores.locate_store(snapshot, backup, evidence)
-            doubts += [evidence.doubt] if _can_survive(store, lost_refs) else []
-    return next(filter(None, doubts), "")
+        evidence = dataset.copies.get(backup.plan)
+        if not evidence or not evidence.doubt or evidence.part:
+            continue
+        if _can_survive(stores.locate_store(snapshot, backup, evidence), lost_refs):
+            return evidence.doubt
+    return ""
 
 
 def _can_survive(store: stores.Store, lost_refs: set[Ref]) -> bool:

@@ -66,20 +66,39 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
 
     The operator switches to a ready replica on another node once all instances are ready or one has failed.
     """
+    item = snapshot.get(cluster)
     pods = {ref: pod for ref, pod in snapshot.of("Pod").items() if is_alive(pod)}
-    operator = {ref: pod for ref, pod in pods.items() if _is_operator(pod)}
-    yield from _check_operator_ready(operator, "the operator")
-    for ref, item in snapshot.of("Deployment").items() if not operator else ():
-        if _is_operator(get_pod_template(item)) and snapshot.knows("Pod", ref.namespace):
-            yield Obstacle(
-                "the operator, which must allow the eviction, has no pod", "Start the operator.", ref
-            )
-    if (
-        mapping_or_empty(snapshot.get(cluster), "metadata", "annotations").get(_RECONCILE_ANNOTATION)
-        == "disabled"
-    ):
+    yield from _check_cnpg_operator(snapshot, pods)
+    if mapping_or_empty(item, "metadata", "annotations").get(_RECONCILE_ANNOTATION) == "disabled":
         reason = f"reconciliation of {cluster} is disabled, so its primary cannot switch over"
         yield Obstacle(reason, f"Remove its annotation {_RECONCILE_ANNOTATION}.", cluster)
+    status = mapping_or_empty(item, "status")
+    desired, ready = mapping_or_empty(item, "spec").get("instances"), status.get("readyInstances")
+    has_failed = mapping_or_empty(status, "instancesStatus").get("failed")
+    if (
+        isinstance(desired, int)
+        and isinstance(ready, int)
+        and ready < desired
+        and (ready <= 1 or not has_failed)
+    ):
+        reason = f"only {ready} of the {desired} instances of {cluster} are ready, so its primary cannot switch over"
+        yield Obstacle(reason, "Fix the unready database instances.", cluster)
+    elif _lacks_switchover_target(snapshot, cluster, pods):
+        reason = f"{cluster} has no ready replica that is on another node, or could move there"
+        yield Obstacle(reason, "Add a database replica on another node.", cluster)
+
+
+def _check_cnpg_operator(snapshot: Snapshot, pods: dict[Ref, JsonObject]) -> Iterator[Obstacle]:
+    if operator_pods := {ref: pod for ref, pod in pods.items() if _is_operator(pod)}:
+        yield from _check_operator_ready(operator_pods, "the operator")
+        return
+    for ref, item in snapshot.of("Deployment").items():
+        if _is_operator(get_pod_template(item)) and snapshot.knows("Pod", ref.namespace):
+            reason = "the operator, which must allow the eviction, has no pod"
+            yield Obstacle(reason, "Start the operator.", ref)
+
+
+def _lacks_switchover_target(snapshot: Snapshot, cluster: Ref, pods: dict[Ref, JsonObject]) -> bool:
     roles = {
         ref: labels_of(pod).get("cnpg.io/instanceRole")
         for ref, pod in pods.items()
@@ -87,28 +106,11 @@ def _check_cnpg_switchover(snapshot: Snapshot, cluster: Ref) -> Iterator[Obstacl
     }
     primary_nodes = {node_fit.node_of(pods[ref]) for ref, role in roles.items() if role == "primary"}
     replicas = [ref for ref, role in roles.items() if role == "replica"]
-    spec, status = (
-        mapping_or_empty(snapshot.get(cluster), "spec"),
-        mapping_or_empty(snapshot.get(cluster), "status"),
-    )
-    desired_instances, ready = spec.get("instances"), status.get("readyInstances")
-    has_failed = mapping_or_empty(status, "instancesStatus").get("failed")
-    if (
-        isinstance(desired_instances, int)
-        and isinstance(ready, int)
-        and ready < desired_instances
-        and (ready <= 1 or not has_failed)
-    ):
-        reason = (
-            f"only {ready} of the {desired_instances} instances of {cluster} are ready, so its primary "
-            "cannot switch over"
-        )
-        yield Obstacle(reason, "Fix the unready database instances.", cluster)
-    elif (replicas or not snapshot.get(cluster)) and not any(
+    if not replicas:
+        return not snapshot.get(cluster)  # an existing Cluster is checked by its instance counts
+    return not any(
         is_ready(pods[ref]) and _can_run_elsewhere(snapshot, ref, primary_nodes) for ref in replicas
-    ):
-        reason = f"{cluster} has no ready replica that is on another node, or could move there"
-        yield Obstacle(reason, "Add a database replica on another node.", cluster)
+    )
 
 
 def _can_run_elsewhere(snapshot: Snapshot, pod: Ref, primary_nodes: set[Ref]) -> bool:
@@ -164,34 +166,33 @@ def _check_longhorn_drain(snapshot: Snapshot, pdb: Ref, node: str) -> Iterator[O
     for replica in _list_longhorn_objects(snapshot, "Replica", namespace).values():
         replicas[str(mapping_or_empty(replica, "spec").get("volumeName"))].append(replica)
     for ref, volume in volumes.items():
-        spec = mapping_or_empty(volume, "spec")
-        replica_nodes = {mapping_or_empty(replica, "spec").get("nodeID") for replica in replicas[ref.name]}
-        replicas_may_share_node = (
-            settings.get("replica-soft-anti-affinity") == "true"
-            or spec.get("replicaSoftAntiAffinity") == "enabled"
-        )
-        can_move = spec.get("dataLocality") != "strict-local" and bool(
-            other_nodes if replicas_may_share_node else other_nodes - replica_nodes
-        )
-        status = mapping_or_empty(volume, "status")
-        has_last_replica = _has_last_replica(replicas[ref.name], node, other_nodes)
-        if not replicas[ref.name]:
-            # The volume's only replica is not in the snapshot. Whichever node holds it cannot be drained.
-            has_last_replica = spec.get("numberOfReplicas") == 1 and node == (
-                status.get("currentNodeID") or min(nodes_with_pdb)
-            )
+        spec, status = mapping_or_empty(volume, "spec"), mapping_or_empty(volume, "status")
         # The replicas of an attached volume run again as soon as its pod has moved.
         if policy == _ALLOWS_STOPPED and status.get("state") == "detached":
             continue
+        if replicas[ref.name]:
+            has_last_replica = _has_last_replica(replicas[ref.name], node, other_nodes)
+        else:  # the volume's only replica is not in the snapshot; whichever node holds it cannot be drained
+            presumed_node = status.get("currentNodeID") or min(nodes_with_pdb)
+            has_last_replica = spec.get("numberOfReplicas") == 1 and node == presumed_node
         if policy in (_EVICTS_ALL, _EVICTS_LAST_REPLICA):
-            if not can_move and (has_last_replica or (policy == _EVICTS_ALL and node in replica_nodes)):
+            replica_nodes = {
+                mapping_or_empty(replica, "spec").get("nodeID") for replica in replicas[ref.name]
+            }
+            must_move = has_last_replica or (policy == _EVICTS_ALL and node in replica_nodes)
+            targets = other_nodes if _may_share_node(settings, spec) else other_nodes - replica_nodes
+            if must_move and (spec.get("dataLocality") == "strict-local" or not targets):
                 reason = f"Longhorn must move a replica of {ref} from the node {node}, and no other node can take it"
-                yield Obstacle(
-                    reason, "Add a node for the replica, or change Longhorn's node-drain-policy.", ref
-                )
+                advice = "Add a node for the replica, or change Longhorn's node-drain-policy."
+                yield Obstacle(reason, advice, ref)
         elif has_last_replica:
             reason = f"the node {node} has the last healthy replica of {ref}"
             yield Obstacle(reason, "Give the volume a replica on another node.", ref)
+
+
+def _may_share_node(settings: JsonObject, volume_spec: JsonObject) -> bool:
+    is_allowed_globally = settings.get("replica-soft-anti-affinity") == "true"
+    return is_allowed_globally or volume_spec.get("replicaSoftAntiAffinity") == "enabled"
 
 
 def _has_last_replica(replicas: list[JsonObject], node: str, other_nodes: set[str]) -> bool:

@@ -200,15 +200,11 @@ def find_running_backups(snapshot: Snapshot) -> Iterator[Finding]:
 
 def find_version_skew(snapshot: Snapshot) -> Iterator[Finding]:
     """Yield the kubelets and API servers whose versions may not work together."""
-    kubelets = {
-        node: int(version_match[1])
-        for node in _list_expected_nodes(snapshot)
-        if (
-            version_match := _MINOR.search(
-                str(mapping_or_empty(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion"))
-            )
-        )
-    }
+    kubelets: dict[Ref, int] = {}
+    for node in _list_expected_nodes(snapshot):
+        version = mapping_or_empty(snapshot.get(node), "status", "nodeInfo").get("kubeletVersion")
+        if version_match := _MINOR.search(str(version)):
+            kubelets[node] = int(version_match[1])
     # If the API servers do not run as pods, as in k3s, assume the control-plane nodes' kubelet versions.
     servers = _get_api_server_minors(snapshot) or {
         node: minor for node, minor in kubelets.items() if is_control_plane(snapshot.get(node))

@@ -99,20 +99,17 @@ class Entry:
 
     def holds_for(self, snapshot: Snapshot, item: JsonObject) -> bool:
         """Whether an object matches this entry's values, labels, annotations and minimum age."""
-        annotations = mapping_or_empty(item, "metadata", "annotations")
-        return (
+        labels, annotations = labels_of(item), mapping_or_empty(item, "metadata", "annotations")
+        matches = (
             all(_matches_any(values_at(item, path), patterns) for path, patterns in self.when.items())
-            and all(
-                _matches_any([labels_of(item).get(key)], patterns) for key, patterns in self.labels.items()
-            )
+            and all(_matches_any([labels.get(key)], patterns) for key, patterns in self.labels.items())
             and all(
                 _matches_any([annotations.get(key)], patterns) for key, patterns in self.annotations.items()
             )
-            and (
-                not self.after
-                or snapshot.age(self.read_start_time(item)) >= durations.extract_seconds(self.after)
-            )
         )
+        if not matches or not self.after:
+            return matches
+        return snapshot.age(self.read_start_time(item)) >= durations.extract_seconds(self.after)
 
     def read_start_time(self, item: JsonObject) -> str:
         """Return the timestamp at the `since` path, or else the object's creation time."""
@@ -249,30 +246,33 @@ def _validate(entry: Entry) -> None:
         )
     for kind in (kind for kind in entry.kinds if not _KIND.fullmatch(kind)):
         raise ValueError(f'the kind {kind!r} can never match: write kinds = ["Mirror", "Backup"]')
-    selective = bool(entry.when or entry.labels or entry.annotations)
-    errors = {
-        f"the entry has no effect; set one of {', '.join(_EFFECT_KEYS)}": not any(
-            getattr(entry, key) for key in _EFFECT_KEYS
-        ),
-        f"means must be one of {', '.join(MEANINGS)}": entry.means not in {"", *MEANINGS},
-        "`means` requires `why`": entry.means and not entry.why,
-        "a problem or a warning requires `when`, `labels` or `annotations`": entry.means
-        in {"problem", "warning"}
-        and not selective,
-        'after must be like "1h30m"': entry.after and durations.parse(entry.after) is None,
-        "`since` requires `after`": entry.since and not entry.after,
-        "`schedule` and `last_success` must be set together": bool(entry.schedule)
-        != bool(entry.last_success),
-        "`overridden_by` requires `schedule`": entry.overridden_by and not entry.schedule,
-        "ignore takes only paths below status": not all(path.startswith("status.") for path in entry.ignore),
-        "balances takes two labels: one that holds the Service's namespace and one that holds its name": len(
-            entry.balances
-        )
-        not in {0, 2},
-    }
-    for error, present in errors.items():
-        if present:
+    for is_broken, error in _list_key_rules(entry):
+        if is_broken:
             raise ValueError(error)
+
+
+def _list_key_rules(entry: Entry) -> Iterator[tuple[object, str]]:
+    """Yield each rule on an entry's keys: a true value if the entry breaks it, and the error message."""
+    has_effect = any(getattr(entry, key) for key in _EFFECT_KEYS)
+    reports_everything = entry.means in {"problem", "warning"} and not (
+        entry.when or entry.labels or entry.annotations
+    )
+    yield not has_effect, f"the entry has no effect; set one of {', '.join(_EFFECT_KEYS)}"
+    yield entry.means not in {"", *MEANINGS}, f"means must be one of {', '.join(MEANINGS)}"
+    yield entry.means and not entry.why, "`means` requires `why`"
+    yield reports_everything, "a problem or a warning requires `when`, `labels` or `annotations`"
+    yield entry.after and durations.parse(entry.after) is None, 'after must be like "1h30m"'
+    yield entry.since and not entry.after, "`since` requires `after`"
+    yield (
+        bool(entry.schedule) != bool(entry.last_success),
+        "`schedule` and `last_success` must be set together",
+    )
+    yield entry.overridden_by and not entry.schedule, "`overridden_by` requires `schedule`"
+    yield not all(path.startswith("status.") for path in entry.ignore), "ignore takes only paths below status"
+    yield (
+        len(entry.balances) not in {0, 2},
+        "balances takes two labels: one that holds the Service's namespace and one that holds its name",
+    )
 
 
 class _EntryCache:

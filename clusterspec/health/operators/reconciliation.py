@@ -122,10 +122,8 @@ def advise_on_controller(snapshot: Snapshot, ref: Ref) -> str:
 
 def _check_observed_generation(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
     item = snapshot.get(ref)
-    observed, generation = (
-        mapping_or_empty(item, "status").get("observedGeneration"),
-        item["metadata"].get("generation", 0),
-    )
+    observed = mapping_or_empty(item, "status").get("observedGeneration")
+    generation = item["metadata"].get("generation", 0)
     changed = _find_latest_time(_list_managed_fields(item, of_subresource=False)) or (
         get_creation_time(item) if generation == 1 else ""
     )

@@ -114,11 +114,9 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: CurrentStatus, *, at_
     )
     if not failing:
         return None
-    return (
-        _report_node(snapshot, ref, failing)
-        if ref.kind == "Node"
-        else _report_object(snapshot, ref, status, failing)
-    )
+    if ref.kind == "Node":
+        return _report_node(snapshot, ref, failing)
+    return _report_object(snapshot, ref, status, failing)
 
 
 def _is_down(snapshot: Snapshot, ref: Ref, status: CurrentStatus) -> bool:
@@ -132,35 +130,33 @@ def _is_down(snapshot: Snapshot, ref: Ref, status: CurrentStatus) -> bool:
 def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_FailedCondition]:
     """Yield the failing conditions, except outdated ones and those that do not matter while the object is Ready."""
     generation = mapping_or_empty(item, "metadata").get("generation")
-    all_conditions = [
-        (part, status_condition) for part in status.parts for status_condition in part.conditions()
-    ]
+    all_conditions = [(part, condition) for part in status.parts for condition in part.conditions()]
     current = {  # the conditions written for the current generation
-        (part.path, get_condition_type(status_condition))
-        for part, status_condition in all_conditions
-        if _matches_generation(generation, status_condition)
+        (part.path, get_condition_type(condition))
+        for part, condition in all_conditions
+        if _matches_generation(generation, condition)
     }
     ready_now = status.is_ready and _matches_generation(generation, status.summary or {})
-    for part, status_condition in all_conditions:
-        if not polarity.is_failing(status_condition) or _is_from_removed_parent(item, part):
+    for part, condition in all_conditions:
+        if not polarity.is_failing(condition) or _is_from_removed_parent(item, part):
             continue
-        superseded = (part.path, get_condition_type(status_condition)) in current or (
-            ready_now and not polarity.is_of_a_backup(status_condition)
+        superseded = (part.path, get_condition_type(condition)) in current or (
+            ready_now and not polarity.is_of_a_backup(condition)
         )
-        if superseded and _predates_generation(generation, status_condition):
+        if superseded and _predates_generation(generation, condition):
             continue
         summary = part.summary()
         ready = get_condition_status(summary) == "True" if summary else status.is_ready
-        if not ready or polarity.matters_despite_ready(status_condition):
-            yield _FailedCondition(status_condition, part)
+        if not ready or polarity.matters_despite_ready(condition):
+            yield _FailedCondition(condition, part)
 
 
-def _matches_generation(generation: object, status_condition: JsonObject) -> bool:
-    return generation is not None and status_condition.get("observedGeneration") == generation
+def _matches_generation(generation: object, condition: JsonObject) -> bool:
+    return generation is not None and condition.get("observedGeneration") == generation
 
 
-def _predates_generation(generation: object, status_condition: JsonObject) -> bool:
-    observed = status_condition.get("observedGeneration")
+def _predates_generation(generation: object, condition: JsonObject) -> bool:
+    observed = condition.get("observedGeneration")
     return isinstance(observed, int) and isinstance(generation, int) and 0 < observed < generation
 
 
@@ -172,17 +168,15 @@ def _is_from_removed_parent(item: JsonObject, part: Part) -> bool:
     return bool(parents and name) and name not in parents
 
 
-def _is_only_warning(status_condition: JsonObject) -> bool:
-    return get_condition_type(status_condition).endswith("Warning") or polarity.is_out_of_capacity(
-        status_condition
-    )
+def _is_only_warning(condition: JsonObject) -> bool:
+    return get_condition_type(condition).endswith("Warning") or polarity.is_out_of_capacity(condition)
 
 
-def _derive_reason_from_type(status_condition: JsonObject) -> tuple[str, str]:
+def _derive_reason_from_type(condition: JsonObject) -> tuple[str, str]:
     """Return a reason and a message: "NotReady" for Ready=False, and the condition's own reason in the message."""
-    name = get_condition_type(status_condition)
-    negate = polarity.is_good_type(status_condition) and get_condition_status(status_condition) != "True"
-    words = (str(status_condition.get("reason") or ""), to_single_line(status_condition.get("message")))
+    name = get_condition_type(condition)
+    negate = polarity.is_good_type(condition) and get_condition_status(condition) != "True"
+    words = (str(condition.get("reason") or ""), to_single_line(condition.get("message")))
     return f"Not{name}" if negate else name, ": ".join(filter(None, words))
 
 
@@ -204,12 +198,12 @@ def _list_last_warnings(snapshot: Snapshot, node: Ref, since: str) -> list[JsonO
 
 
 def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedCondition]) -> Finding:
-    status_condition = failing[0].condition
-    since = str(status_condition.get("lastTransitionTime") or "")
-    reason, message = _derive_reason_from_type(status_condition)
-    message = message or f"{status_condition.get('type')} is {status_condition.get('status')}"
+    condition = failing[0].condition
+    since = str(condition.get("lastTransitionTime") or "")
+    reason, message = _derive_reason_from_type(condition)
+    message = message or f"{condition.get('type')} is {condition.get('status')}"
     events = _list_last_warnings(snapshot, ref, since)
-    if events and get_condition_status(status_condition) == "Unknown":
+    if events and get_condition_status(condition) == "Unknown":
         last = events[0]
         message = f"{message.rstrip('.')}; at {last_seen(last)} it warned of {quote_event(ref, last).text}"
     first, *further = (
@@ -233,43 +227,29 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedConditio
 def _report_object(
     snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_FailedCondition]
 ) -> Finding:
-    """Report the first failing condition, and complete a vague message from other status fields or an Event."""
     item, first = snapshot.get(ref), failing[0]
-    status_condition = first.condition
-    since = str(status_condition.get("lastTransitionTime") or "")
-    # A condition that comes from a CRD's default value has a placeholder timestamp.
-    since = get_creation_time(item) if since.startswith(("1970", "0001")) else since
+    condition = first.condition
+    since = str(condition.get("lastTransitionTime") or "")
+    if since.startswith(("1970", "0001")):  # the placeholder in a CRD's default condition
+        since = get_creation_time(item)
     events = _list_recent_events(snapshot, ref, since)
     event_message = to_single_line(events[0].get("message")) if events else ""
-    reason, message = (
-        str(status_condition.get("reason") or ""),
-        to_single_line(status_condition.get("message")),
-    )
-    if not _ONE_WORD.fullmatch(reason):
-        reason, message = _derive_reason_from_type(status_condition)
-    if status_condition == status.summary and failure_text.is_uninformative(ref, status_condition):
-        message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
+    is_under_way = polarity.is_under_way(condition)
     is_retrying = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
-    in_progress = polarity.is_under_way(status_condition) and not is_retrying
-    # While Flux retries, the condition reports only progress, and the error is in the last Event.
-    if is_retrying and polarity.is_under_way(status_condition):
+    if is_retrying and is_under_way:
+        # While Flux retries, the condition reports only progress, and the error is in the last Event.
         reason, message = str(events[0].get("reason")), event_message
-    elif event_message not in message and len(message) < _SHORT_MESSAGE_LENGTH:
-        message = "; ".join(filter(None, (message, event_message)))
-    message = ": ".join(
-        filter(
-            None,
-            (
-                first.location,
-                message or f"{status_condition.get('type')} is {status_condition.get('status')}",
-            ),
-        )
-    )
-    within_grace = in_progress and snapshot.age(since) < _get_grace_seconds(snapshot, ref, status_condition)
+    else:
+        reason, message = _describe_failure(ref, status, condition, event_message)
+    message = message or f"{condition.get('type')} is {condition.get('status')}"
+    if first.location:
+        message = f"{first.location}: {message}"
+    in_progress = is_under_way and not is_retrying
+    within_grace = in_progress and snapshot.age(since) < _get_grace_seconds(snapshot, ref, condition)
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
     if in_progress and not within_grace and since:
         message += f"; unchanged since {since}"
-    if in_progress and get_condition_status(status_condition) == "Unknown" and not events:
+    if in_progress and get_condition_status(condition) == "Unknown" and not events:
         message += reconciliation.describe_controller(snapshot, ref)
         remediation = reconciliation.advise_on_controller(snapshot, ref)
     references = snapshot.derived(ReferenceIndex).of.get(ref, ())
@@ -288,9 +268,9 @@ def _report_object(
         *(quote_event(ref, event) for event in events),
         reason=reason,
         remediation=remediation,
-        level=_choose_level(snapshot, ref, status_condition),
+        level=_choose_level(snapshot, ref, condition),
         related=(reference.target for reference in references if reference.role == "scale-target"),
-        latent=status.is_ready and not first.part.path and not polarity.is_bad_type(status_condition),
+        latent=status.is_ready and not first.part.path and not polarity.is_bad_type(condition),
         young=within_grace or is_outdated,
         since=since,
         # Flux tries again only after a change.
@@ -298,29 +278,37 @@ def _report_object(
     )
 
 
-def _choose_level(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> Level:
+def _describe_failure(
+    ref: Ref, status: CurrentStatus, condition: JsonObject, event_message: str
+) -> tuple[str, str]:
+    """Return a condition's reason and message. A vague message is completed from the status or an Event."""
+    reason, message = str(condition.get("reason") or ""), to_single_line(condition.get("message"))
+    if not _ONE_WORD.fullmatch(reason):
+        reason, message = _derive_reason_from_type(condition)
+    if condition == status.summary and failure_text.is_uninformative(ref, condition):
+        message = ": ".join(dict.fromkeys(filter(None, (message, failure_text.read_explanation(status)))))
+    if event_message not in message and len(message) < _SHORT_MESSAGE_LENGTH:
+        message = "; ".join(filter(None, (message, event_message)))
+    return reason, message
+
+
+def _choose_level(snapshot: Snapshot, ref: Ref, condition: JsonObject) -> Level:
     """Return the severity. An unused, unconfigured object may be an optional feature, so only warn."""
-    if _is_only_warning(status_condition):
+    if _is_only_warning(condition):
         return "warning"
-    if ref in snapshot.derived(ReferenceIndex).to or polarity.has_failed_reason(status_condition):
+    if ref in snapshot.derived(ReferenceIndex).to or polarity.has_failed_reason(condition):
         return "problem"
-    unused_class = (
-        ref.kind == "GatewayClass"
-        and snapshot.knows("Gateway")
-        and get_condition_status(status_condition) == "Unknown"
-    )
-    return (
-        "warning"
-        if unused_class or _NOT_CONFIGURED.search(to_single_line(status_condition.get("message")))
-        else "problem"
-    )
+    is_unused_class = ref.kind == "GatewayClass" and snapshot.knows("Gateway")
+    if is_unused_class and get_condition_status(condition) == "Unknown":
+        return "warning"
+    return "warning" if _NOT_CONFIGURED.search(to_single_line(condition.get("message"))) else "problem"
 
 
-def _get_grace_seconds(snapshot: Snapshot, ref: Ref, status_condition: JsonObject) -> float:
+def _get_grace_seconds(snapshot: Snapshot, ref: Ref, condition: JsonObject) -> float:
     """Return the grace period, which is longer for backups and for objects with a timeout or dependencies."""
     item = snapshot.get(ref)
     spec = mapping_or_empty(item, "spec")
-    if polarity.is_of_a_backup(status_condition) or tasks.is_backup_or_restore(ref):
+    if polarity.is_of_a_backup(condition) or tasks.is_backup_or_restore(ref):
         return _BACKUP_GRACE_SECONDS
     timeout = extract_timedelta(spec.get("timeout")).total_seconds()
     has_dependencies = (

@@ -122,17 +122,11 @@ class ContainerStatus:
     def _is_between_crashes(self) -> bool:
         """Whether the container has crashed repeatedly and its current run is too short to prove recovery."""
         termination = self.ended
-        is_long_running = not self._is_task and not self.is_init
-        if (
-            not termination
-            or not (termination.get("exitCode") or is_long_running)  # a task or init container succeeded
-            or not self._ended_by_itself()
-        ):
+        has_completed = (self._is_task or self.is_init) and not termination.get("exitCode")
+        if not termination or has_completed or not self._ended_by_itself():
             return False
-        since_end, last_run_seconds = (
-            self.snapshot.age(termination.get("finishedAt")),
-            restarts.get_run_seconds(termination),
-        )
+        since_end = self.snapshot.age(termination.get("finishedAt"))
+        last_run_seconds = restarts.get_run_seconds(termination)
         is_down = "terminated" in get_mapping(self.status, "state")
         if termination.get("reason") == "OOMKilled":
             return is_down or since_end < _HOUR_SECONDS
@@ -203,15 +197,10 @@ class ContainerStatus:
 
     def find_killing_probe(self) -> Probe | None:
         """Return the probe whose failure made the kubelet kill the container."""
-        termination_grace_seconds = self._termination_seconds()
-        return next(
-            (
-                probe
-                for probe in self._killing_probes()
-                if probe.has_killed(self.ended, termination_grace_seconds)
-            ),
-            None,
-        )
+        for probe in self._killing_probes():
+            if probe.has_killed(self.ended, self._termination_seconds()):
+                return probe
+        return None
 
     def guess_killing_probe(self) -> Probe | None:
         """Return the probe whose timing matches the last run, if no Event or error explains the termination."""
@@ -236,9 +225,6 @@ class ContainerStatus:
         if not self._ended_by_itself():
             return uptime
         unready_seconds = self.snapshot.age(get_condition(self.pod, "Ready").get("lastTransitionTime"))
-        seconds_with_earlier_runs = (
-            unready_seconds
-            if self._restarts > 1
-            else min(unready_seconds, self.snapshot.age(self.ended.get("startedAt")))
-        )
-        return max(uptime, seconds_with_earlier_runs) if math.isfinite(seconds_with_earlier_runs) else uptime
+        if self._restarts <= 1:
+            unready_seconds = min(unready_seconds, self.snapshot.age(self.ended.get("startedAt")))
+        return max(uptime, unready_seconds) if math.isfinite(unready_seconds) else uptime

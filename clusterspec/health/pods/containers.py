@@ -116,12 +116,11 @@ class Container(ContainerStatus):
     def check_logged_refusals(self) -> Iterator[Finding]:
         """Report a ready container that repeatedly logs RBAC denials or a full volume."""
         log = self._log(previous=False)
-        for pattern, related_findings in (
-            (rights.FORBIDDEN_PATTERN, log.find_rbac_denials),
-            (NO_SPACE_PATTERN, log.find_full_pvcs),
-        ):
-            if len(list(filter(pattern.search, log.text.splitlines()))) > 1:
-                yield from map(log.of_workload, related_findings("warning"))
+        lines = log.text.splitlines()
+        if len([*filter(rights.FORBIDDEN_PATTERN.search, lines)]) > 1:
+            yield from map(log.of_workload, log.find_rbac_denials("warning"))
+        if len([*filter(NO_SPACE_PATTERN.search, lines)]) > 1:
+            yield from map(log.of_workload, log.find_full_pvcs("warning"))
 
     def check_flapping(self) -> Iterator[Finding]:
         """Report a container that is ready now but fails its readiness probe intermittently."""
@@ -160,11 +159,9 @@ class Container(ContainerStatus):
         )
 
     def _report_create_failure(self, waiting: JsonObject) -> Finding:
-        reason, error_text, namespace = (
-            waiting["reason"],
-            to_single_line(waiting.get("message")),
-            self.ref.namespace,
-        )
+        reason = waiting["reason"]
+        error_text = to_single_line(waiting.get("message"))
+        namespace = self.ref.namespace
         state = Evidence(f"state of {self.ref}", f"{reason}: {error_text}")
         if restarts.OOM_AT_START_PATTERN.search(error_text):
             return self._report_oom_kill("at its start", state)
@@ -212,11 +209,8 @@ class Container(ContainerStatus):
         log = self.last_words()
         # If the program never ran, the termination message is the container runtime's error. Otherwise the message
         # only repeats the end of the log.
-        runtime_error = (
-            to_single_line(termination.get("message"))
-            if termination.get("reason") in restarts.START_ERROR_REASONS
-            else ""
-        )
+        never_started = termination.get("reason") in restarts.START_ERROR_REASONS
+        runtime_error = to_single_line(termination.get("message")) if never_started else ""
         if termination.get("reason") == "OOMKilled" or restarts.OOM_AT_START_PATTERN.search(runtime_error):
             yield self._report_oom_kill(f"({exit_summary})", state, *log.quote_tail())
         elif killing_probe := self.find_killing_probe():
@@ -232,24 +226,26 @@ class Container(ContainerStatus):
             message = f"keeps exiting ({exit_summary}) after {restarts.get_run_seconds(termination):.0f} s; suspect: "
             message += f"its {suspected_probe.kind} probe {suspected_probe.explain(log.complaint())}"
             advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
-            yield from self._explain_probe_failure(
-                self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice),
-                suspected_probe,
-                log,
-            )
+            finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
+            yield from self._explain_probe_failure(finding, suspected_probe, log)
         else:
-            error_text = runtime_error or crashes.find_key_line(log.text)
-            crash_rule = (
-                None
-                if runtime_error
-                else crashes.classify_failure_line(error_text) or log.classify_retried_error()
-            )
-            message = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
-            message += f" with {crash_rule.reason}" if crash_rule else ""
-            message += f": {error_text}" if error_text else ""
-            remediation = _failures.find_fix(log) or self._remediation(error_text, crash_rule, log)
-            finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
-            yield from _failures.explain_with_excerpts(finding, log, has_exited=not runtime_error)
+            summary = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
+            yield from self._report_exit(summary, state, log, runtime_error)
+
+    def _report_exit(
+        self, message: str, state: Evidence, log: ContainerLog, runtime_error: str
+    ) -> Iterator[Finding]:
+        error_text, crash_rule = runtime_error, None
+        if not runtime_error:
+            error_text = crashes.find_key_line(log.text)
+            crash_rule = crashes.classify_failure_line(error_text) or log.classify_retried_error()
+        if crash_rule:
+            message += f" with {crash_rule.reason}"
+        if error_text:
+            message += f": {error_text}"
+        remediation = _failures.find_fix(log) or self._advise_on_exit(error_text, crash_rule, log)
+        finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=remediation)
+        yield from _failures.explain_with_excerpts(finding, log, has_exited=not runtime_error)
 
     def _explain_probe_failure(self, finding: Finding, probe: Probe, log: ContainerLog) -> Iterator[Finding]:
         """Yield a probe's finding and its causes. If the program is stuck on an error, the probe is not at fault."""
@@ -264,7 +260,7 @@ class Container(ContainerStatus):
                 finding, rule=CREDENTIALS_REFUSED, reason=CREDENTIALS_REFUSED.reason, message=message
             )
             server_fails = False
-        if fix := "" if probe.is_hopeless else _failures.find_fix(log):
+        if not probe.is_hopeless and (fix := _failures.find_fix(log)):
             finding = replace(finding, remediation=fix)
         elif error_rule and error_rule.remediation:
             finding = replace(finding, remediation=error_rule.remediation)
@@ -278,12 +274,11 @@ class Container(ContainerStatus):
             finding = replace(finding, remediation=advice)
         yield from _failures.explain_with_excerpts(finding, log, has_exited=False, server_fails=server_fails)
 
-    def _remediation(self, error_text: str, crash_rule: Rule | None, log: ContainerLog) -> str:
+    def _advise_on_exit(self, error_text: str, crash_rule: Rule | None, log: ContainerLog) -> str:
         code = self.ended.get("exitCode")
-        if known_remediation := next(
-            (text for pattern, text in _REMEDIATIONS if pattern.search(error_text)), None
-        ):
-            return known_remediation
+        for pattern, remediation in _REMEDIATIONS:
+            if pattern.search(error_text):
+                return remediation
         if code in _CANNOT_RUN_CODES:
             return "Correct the container's command, or use an image that contains the executable."
         if self.ended.get("reason") in restarts.START_ERROR_REASONS:

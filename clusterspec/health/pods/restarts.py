@@ -61,8 +61,7 @@ def describe_memory_limit(pod: JsonObject, container: JsonObject) -> str:
 def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> bool:
     """Whether a container exited because its node, or the node's container runtime, was restarted.
 
-    `end` is the container's `terminated` state. Unless that state or the node's Ready condition shows a restart,
-    compare the node's pods that stopped at the same time with those that kept running (the survivors).
+    `end` is the container's `terminated` state.
     """
     if end.get("reason") == "Unknown":
         return True
@@ -73,22 +72,19 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
     node_ready_age = snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
     if _was_stopped(end) and abs(node_ready_age - age) <= _CORRELATION_SECONDS:
         return True
-    if was_stopped_before_boot(snapshot, pod, end):
-        return True
+    return was_stopped_before_boot(snapshot, pod, end) or _did_node_stop_pods(snapshot, node, age)
+
+
+def _did_node_stop_pods(snapshot: Snapshot, node: Ref, age: float) -> bool:
+    """Compare the node's pods that stopped `age` seconds ago with those that kept running (the survivors)."""
     stopped_pods, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
     for other_pod, status in _list_node_containers(snapshot, node):
-        other_termination, running = get_last_termination(status), get_mapping(status, "state", "running")
-        if (
-            running
-            and _has_stop_exit_code(other_termination)
-            and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _SHUTDOWN_SECONDS
-            and not snapshot.events(other_pod, "Unhealthy")
-        ):
+        termination, running = get_last_termination(status), get_mapping(status, "state", "running")
+        seconds_apart = abs(snapshot.age(termination.get("finishedAt")) - age)
+        was_shut_down = _has_stop_exit_code(termination) and seconds_apart <= _SHUTDOWN_SECONDS
+        if running and was_shut_down and not snapshot.events(other_pod, "Unhealthy"):
             stopped_workloads.add(identify_replica_group(snapshot, other_pod))
-        if (
-            _was_stopped(other_termination)
-            and abs(snapshot.age(other_termination.get("finishedAt")) - age) <= _CORRELATION_SECONDS
-        ):
+        if _was_stopped(termination) and seconds_apart <= _CORRELATION_SECONDS:
             stopped_pods.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
             survivors.add(other_pod)

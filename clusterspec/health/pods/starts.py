@@ -149,11 +149,10 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
         rule, message, grace = CONTAINER_CREATING, "does not start", CONTAINER_CREATING.grace
     else:
         rule, message = NOT_READY, "is not ready"
-        message += (
-            f": {to_single_line(unmet_conditions[0].get('message') or unmet_conditions[0]['type'])}"
-            if unmet_conditions
-            else ""
-        )
+        if unmet_conditions:
+            message += (
+                f": {to_single_line(unmet_conditions[0].get('message') or unmet_conditions[0]['type'])}"
+            )
         since = get_condition(pod, "Ready").get("lastTransitionTime") or since
     references = list_pod_references(snapshot, ref.namespace, pod) if is_being_set_up else ()
     return Finding.of(
@@ -181,11 +180,9 @@ def _seconds_on_node(snapshot: Snapshot, node: Ref, since: object) -> float:
 
 
 def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: JsonObject) -> Finding:
-    pod, rule, message = (
-        snapshot.get(ref),
-        _RULE_BY_EVENT[event["reason"]],
-        to_single_line(event.get("message")),
-    )
+    pod = snapshot.get(ref)
+    rule = _RULE_BY_EVENT[event["reason"]]
+    message = to_single_line(event.get("message"))
     node, started, remediation = node_of(pod), get_mapping(pod, "status").get("startTime"), rule.remediation
     if get_mapping(pod, "status").get("phase") == "Running":
         started = get_condition(pod, "Ready").get("lastTransitionTime") or started
@@ -258,42 +255,35 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         # The pod may have a controller that was not collected.
         pods = snapshot.derived(_index_replicas)[identify_replica_group(snapshot, workload)]
     is_unreplaced = workload.kind == "Pod" and not any(is_alive(snapshot.get(ref)) for ref in pods)
-    evictions = sorted(
-        (_get_last_change_time(snapshot.get(ref)), ref)
-        for ref in pods
-        if _is_terminated_by_node(snapshot.get(ref))
-    )
-    recent_evictions = [
-        (time, ref) for time, ref in evictions if is_unreplaced or snapshot.age(time) < _EVICTIONS_SECONDS
-    ]
-    if not recent_evictions or (workload.kind == "Pod" and workload != recent_evictions[-1][1]):
+    evicted = [ref for ref in pods if _is_terminated_by_node(snapshot.get(ref))]
+    times = {ref: _get_last_change_time(snapshot.get(ref)) for ref in evicted}
+    recent = [ref for ref in evicted if is_unreplaced or snapshot.age(times[ref]) < _EVICTIONS_SECONDS]
+    if not recent:
         return
-    is_short_of_pods = sum(is_ready(snapshot.get(ref)) for ref in pods) < get_desired_replicas(
-        workload, snapshot.get(workload)
+    latest = max(recent, key=lambda ref: (times[ref], ref))
+    if workload.kind == "Pod" and workload != latest:
+        return
+    ready_count = sum(is_ready(snapshot.get(ref)) for ref in pods)
+    if len(recent) > 1:
+        headline = f"{len(recent)} of its pods were terminated by their node"
+    elif ready_count < get_desired_replicas(workload, snapshot.get(workload)):
+        headline = f"pod {latest.name} was terminated by its node"
+    else:
+        return
+    status, node = get_mapping(snapshot.get(latest), "status"), node_of(snapshot.get(latest))
+    status_message = to_single_line(status.get("message"))
+    advice = "Remove the rejected setting from the pod, unless the node is meant to allow it."
+    yield Finding.of(
+        EVICTED,
+        workload,
+        f"{headline}: {status_message}",
+        Evidence(f"status of {latest}", status_message),
+        reason=status["reason"],
+        remediation=advice if _FORBIDDEN_BY_NODE.match(status["reason"]) else None,
+        related=(latest, node),
+        because=(node,) if "node" in status_message.lower() else (),
+        since=times[latest],
     )
-    if is_short_of_pods or len(recent_evictions) > 1:
-        since, ref = recent_evictions[-1]
-        status, node = get_mapping(snapshot.get(ref), "status"), node_of(snapshot.get(ref))
-        status_message = to_single_line(status.get("message"))
-        forbidden = _FORBIDDEN_BY_NODE.match(status["reason"])
-        headline = (
-            f"{len(recent_evictions)} of its pods were terminated by their node"
-            if len(recent_evictions) > 1
-            else f"pod {ref.name} was terminated by its node"
-        )
-        yield Finding.of(
-            EVICTED,
-            workload,
-            f"{headline}: {status_message}",
-            Evidence(f"status of {ref}", status_message),
-            reason=status["reason"],
-            remediation="Remove the rejected setting from the pod, unless the node is meant to allow it."
-            if forbidden
-            else None,
-            related=(ref, node),
-            because=(node,) if "node" in status_message.lower() else (),
-            since=since,
-        )
 
 
 def _index_replicas(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
@@ -304,10 +294,8 @@ def _index_replicas(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
 
 
 def _is_terminated_by_node(pod: JsonObject) -> bool:
-    status, is_long_running = (
-        get_mapping(pod, "status"),
-        get_mapping(pod, "spec").get("restartPolicy", "Always") == "Always",
-    )
+    status = get_mapping(pod, "status")
+    is_long_running = get_mapping(pod, "spec").get("restartPolicy", "Always") == "Always"
     reason = status.get("reason", "")
     by_node = _ENDED_BY_NODE.match(reason) or _FORBIDDEN_BY_NODE.match(reason)
     return status.get("phase") == "Failed" and bool(by_node) and is_long_running

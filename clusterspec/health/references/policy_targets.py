@@ -46,11 +46,7 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             )
         elif mismatch := next(_describe_missing_sections(snapshot, ref, target_refs), ""):
             yield _build_finding(snapshot, ref, mismatch, "Correct the sectionName in its targetRef.")
-        elif not target_refs and (
-            mismatch := _describe_unmatched_selectors(
-                snapshot, ref, filter_mappings(spec.get("targetSelectors"))
-            )
-        ):
+        elif not target_refs and (mismatch := _describe_unmatched_selectors(snapshot, ref, spec)):
             yield _build_finding(
                 snapshot, ref, mismatch, "Correct the selector, or label the intended targets."
             )
@@ -71,17 +67,17 @@ def _describe_missing_sections(
                 yield f"it has no effect on {target}, which has no section {section}"
 
 
-def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, selectors: list[JsonObject]) -> str:
+def _describe_unmatched_selectors(snapshot: Snapshot, policy: Ref, spec: JsonObject) -> str:
+    selectors = filter_mappings(spec.get("targetSelectors"))
     kinds = list(dict.fromkeys(str(selector.get("kind")) for selector in selectors))
-    is_known = bool(kinds) and all(snapshot.knows(kind, policy.namespace) for kind in kinds)
-    selected = (
-        selector_matches(selector, labels_of(item))
-        for selector in selectors
-        for item in snapshot.of(
-            str(selector.get("kind")), None if "namespaces" in selector else policy.namespace
-        ).values()
-    )
-    return f"its targetSelectors match no {join_with_and(kinds)}" if is_known and not any(selected) else ""
+    if not kinds or not all(snapshot.knows(kind, policy.namespace) for kind in kinds):
+        return ""
+    for selector in selectors:
+        namespace = None if "namespaces" in selector else policy.namespace
+        candidates = snapshot.of(str(selector.get("kind")), namespace).values()
+        if any(selector_matches(selector, labels_of(item)) for item in candidates):
+            return ""
+    return f"its targetSelectors match no {join_with_and(kinds)}"
 
 
 def _build_finding(snapshot: Snapshot, policy: Ref, message: str, remediation: str) -> Finding:
@@ -102,9 +98,10 @@ def _resolve_target(snapshot: Snapshot, policy: Ref, target_ref: JsonObject) -> 
         return None
     group = "" if target_ref.get("group") == "core" else target_ref.get("group")
     kind = qualify_kind(kind, f"{group}/" if group else str(target_ref.get("apiVersion") or ""))
-    is_cluster_scoped = any(not other.namespace for other in snapshot.of(kind))
+    if any(not other.namespace for other in snapshot.of(kind)):  # a cluster-scoped kind
+        return Ref(kind, "", name)
     namespace = str(target_ref.get("namespace") or policy.namespace)
-    return Ref(kind, "" if is_cluster_scoped else namespace, name) if is_cluster_scoped or namespace else None
+    return Ref(kind, namespace, name) if namespace else None
 
 
 def _report_missing_target(

@@ -66,11 +66,8 @@ def _list_websites(snapshot: Snapshot, states: States) -> Iterator[Application]:
         cause = min(causes, key=lambda cause: _look_up_state(cause, states) != "problem")
         namespace = cause.path[1].namespace if len(cause.path) > 1 else ""
         if cause.finding is not None:
-            failure_state = (
-                "down"
-                if host in snapshot.derived(outages.map_findings_to_down_hosts).get(cause.finding, ())
-                else "failing"
-            )
+            down_hosts = snapshot.derived(outages.map_findings_to_down_hosts).get(cause.finding, ())
+            failure_state = "down" if host in down_hosts else "failing"
             state = "accepted" if _look_up_state(cause, states) == "accepted" else failure_state
             yield _build_application("Website", host, namespace, state, "", cause)
         elif any(is_ready(pod) for _, pod in pods.alive(next(reversed(cause.path), cause.start))):
@@ -98,18 +95,13 @@ def _list_workloads(snapshot: Snapshot, states: States) -> Iterator[Application]
         keeps_running = ref.kind not in {"CronJob", "Job"}
         detail = f"{ready} of {desired_replicas} ready" if keeps_running else ""
         by_state = {_look_up_state(cause, states): cause for cause in reversed(causes.get(ref, ()))}
-        if worst_state := next(
-            (state for state in ("problem", "warning", "accepted") if state in by_state), ""
-        ):
+        worst_state = next((state for state in ("problem", "warning", "accepted") if state in by_state), "")
+        if worst_state:
             failure_state = "down" if keeps_running and desired_replicas and not ready else "failing"
             state = failure_state if worst_state == "problem" else worst_state
             yield _build_application(ref.kind, ref.name, ref.namespace, state, detail, by_state[worst_state])
+        elif ref in starting:
+            yield Application(ref.kind, ref.name, ref.namespace, "starting", detail)
         else:
-            state = (
-                "starting"
-                if ref in starting
-                else "idle"
-                if keeps_running and not (desired_replicas and ready)
-                else "ok"
-            )
-            yield Application(ref.kind, ref.name, ref.namespace, state, detail)
+            is_idle = keeps_running and not (desired_replicas and ready)
+            yield Application(ref.kind, ref.name, ref.namespace, "idle" if is_idle else "ok", detail)

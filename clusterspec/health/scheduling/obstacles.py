@@ -1,4 +1,8 @@
-"""Explain why a pod fits no node, from the Node objects or else from the scheduler's message."""
+"""Explain why a pod fits no node, from the Node objects or else from the scheduler's message.
+
+The message is split into reasons, each classified as an `Obstacle`. It is often vague or outdated, so `_Nodes` checks
+the pod's selectors, volumes and tolerations again.
+"""
 
 from __future__ import annotations
 
@@ -6,6 +10,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
@@ -103,86 +108,85 @@ class Verdict:
     closed: Sequence[Ref] = ()
 
 
+class _Reason(NamedTuple):
+    obstacle: Obstacle
+    text: str
+
+
 def explain_unschedulable(
     snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str
 ) -> Verdict:
-    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending.
-
-    If the Node objects show that no node fits, they supply the obstacle. If a node fits, the message does, unless the
-    fitting nodes are too small even when empty. Without nodes, or for an unbound PVC, only the message is used.
-    """
+    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
     reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
-    obstacle = reasons[0][0]
-    node_count_match = _COUNTED_NODES.search(message)
-    # A dump may omit the node that the scheduler found full.
-    lacks_nodes = (
-        obstacle in _POD_OBSTACLES
-        and node_count_match
-        and int(node_count_match[1]) > len(snapshot.of("Node"))
-    )
-    if obstacle is UNBOUND_PVC or not snapshot.of("Node"):
+    if reasons[0].obstacle is UNBOUND_PVC or not snapshot.of("Node"):
         return _explain_from_message(spec, reasons)
-    blocking_nodes = nodes.find_blocking_nodes(since)
-    if nodes.fitting or lacks_nodes:
-        descriptions = [text for kind, text in reasons if kind not in _NODE_OBSTACLES]
-        if nodes.fitting and not any(node_fit.has_room(snapshot.get(node), spec) for node in nodes.fitting):
-            descriptions = (
-                descriptions
-                if obstacle is INSUFFICIENT_RESOURCES
-                else [nodes.describe_shortfall(nodes.fitting), *descriptions]
-            )
-            taints = nodes.describe_blocking_taints()
-            obstacle, descriptions = _TAINT if taints else INSUFFICIENT_RESOURCES, [*taints, *descriptions]
-        elif obstacle in _NODE_OBSTACLES:
-            # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
-            obstacle, descriptions = _UNKNOWN, [text for _, text in reasons]
+    counted_nodes = _COUNTED_NODES.search(message)
+    lacks_nodes = counted_nodes and int(counted_nodes[1]) > len(snapshot.of("Node"))
+    # A dump may omit the node that the scheduler found full.
+    if nodes.fitting or (lacks_nodes and reasons[0].obstacle in _POD_OBSTACLES):
+        obstacle, descriptions = _explain_despite_fit(nodes, reasons)
         facts = [", ".join(descriptions)]
-        facts += _describe_selector(spec) if any(kind is _SELECTOR for kind, _ in reasons) else ()
+        if any(reason.obstacle is _SELECTOR for reason in reasons):
+            facts += _describe_selector(spec)
     else:
         obstacle, facts = nodes.explain_no_fit()
-        facts += (text for kind, text in reasons if kind in _POD_OBSTACLES)
-    states = nodes.states(
-        blocking_nodes or [node for node in nodes.unschedulable if node not in nodes.reserved]
-    )
-    ordered = (*states, *facts) if blocking_nodes else (*facts, *states)
-    return Verdict(obstacle, [*filter(None, dict.fromkeys(ordered))], blocking_nodes)
+        facts += (reason.text for reason in reasons if reason.obstacle in _POD_OBSTACLES)
+    if blocking_nodes := nodes.find_blocking_nodes(since):
+        facts = [*nodes.describe_states(blocking_nodes), *facts]
+    else:
+        facts += nodes.describe_states([node for node in nodes.unschedulable if node not in nodes.reserved])
+    return Verdict(obstacle, [*filter(None, dict.fromkeys(facts))], blocking_nodes)
 
 
-def _explain_from_message(spec: JsonObject, reasons: Sequence[tuple[Obstacle, str]]) -> Verdict:
+def _explain_despite_fit(nodes: _Nodes, reasons: Sequence[_Reason]) -> tuple[Obstacle, list[str]]:
+    """Use the scheduler's reasons, unless the fitting nodes would be too small even if they were empty."""
+    obstacle = reasons[0].obstacle
+    descriptions = [reason.text for reason in reasons if reason.obstacle not in _NODE_OBSTACLES]
+    if nodes.fitting and not nodes.can_run_pod():
+        if obstacle is not INSUFFICIENT_RESOURCES:
+            descriptions.insert(0, nodes.describe_shortfall(nodes.fitting))
+        taints = nodes.describe_blocking_taints()
+        return _TAINT if taints else INSUFFICIENT_RESOURCES, [*taints, *descriptions]
+    if obstacle in _NODE_OBSTACLES:
+        # The Node objects contradict the message: it is outdated, or the scheduler has custom rules.
+        return _UNKNOWN, [reason.text for reason in reasons]
+    return obstacle, descriptions
+
+
+def _explain_from_message(spec: JsonObject, reasons: Sequence[_Reason]) -> Verdict:
     """Explain the failure from the scheduler's message alone.
 
     A reported taint may then belong to the control plane, or to a node that the pod does not select.
     """
-    obstacle, kinds = reasons[0][0], {kind for kind, _ in reasons}
+    obstacle, reported = reasons[0].obstacle, {reason.obstacle for reason in reasons}
     descriptions = [
-        text for kind, text in reasons if kind is not _UNSCHEDULABLE or obstacle is _UNSCHEDULABLE
+        reason.text
+        for reason in reasons
+        if reason.obstacle is not _UNSCHEDULABLE or obstacle is _UNSCHEDULABLE
     ]
-    if obstacle in {_SELECTOR, _TAINT} and _TAINT in kinds and _describe_constraints(spec):
+    if obstacle in {_SELECTOR, _TAINT} and _TAINT in reported and _describe_constraints(spec):
         obstacle = _UNSEEN_LABELS
-    elif obstacle is _TAINT and not _NAMED_TAINT.search(reasons[0][1]):
+    elif obstacle is _TAINT and not _NAMED_TAINT.search(reasons[0].text):
         obstacle = _UNKNOWN
-    selector = _describe_selector(spec) if _SELECTOR in kinds else ()
+    selector = _describe_selector(spec) if _SELECTOR in reported else ()
     return Verdict(obstacle, [*filter(None, [", ".join(descriptions)]), *selector])
 
 
-def _parse_reasons(message: str) -> list[tuple[Obstacle, str]]:
-    """Return each part of a scheduler message like this one as (obstacle, text), most informative first.
+def _parse_reasons(message: str) -> list[_Reason]:
+    """Return the parts of a scheduler message like this one, most informative first.
 
     0/4 nodes are available: 1 node(s) were unschedulable, 3 Insufficient memory. preemption: 0/4 nodes are …
     """
     message = re.split(r" (?:no new claims to deallocate|preemption:)", message)[0]
     texts = re.split(r", (?=\d+ )", message.split("nodes are available: ")[-1].rstrip("., "))
-    reasons = [(_classify_reason(text), text) for text in texts]
-    return sorted(reasons, key=lambda reason: _OBSTACLES_BY_PRIORITY.index(reason[0]))
+    reasons = [_Reason(_classify_reason(text), text) for text in texts]
+    return sorted(reasons, key=lambda reason: _OBSTACLES_BY_PRIORITY.index(reason.obstacle))
 
 
 def _classify_reason(text: str) -> Obstacle:
     if taint := _NAMED_TAINT.search(text):
-        return (
-            _UNSCHEDULABLE
-            if node_fit.is_state_taint(taint[1]) or roles.is_reservation_marker(*taint.groups())
-            else _TAINT
-        )
+        is_system_taint = node_fit.is_state_taint(taint[1]) or roles.is_reservation_marker(*taint.groups())
+        return _UNSCHEDULABLE if is_system_taint else _TAINT
     known = (obstacle for obstacle in _OBSTACLES_BY_PRIORITY if obstacle.pattern)
     return next((kind for kind in known if re.search(kind.pattern, text, re.IGNORECASE)), _UNKNOWN)
 
@@ -265,32 +269,34 @@ class _Nodes:
             ref for ref in nodes if times[ref] is None and not (ref in self.reserved and self._taints[ref])
         }
 
+    def can_run_pod(self) -> bool:
+        """Whether a fitting node would be large enough for the pod if it were empty."""
+        return any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
+
     def find_blocking_nodes(self, since: str) -> list[Ref]:
         """Return the unschedulable nodes that displaced the pod, or that are its only option."""
-        age = self._snapshot.age
-        has_fitting_node = any(node_fit.has_room(self._snapshot.get(ref), self._spec) for ref in self.fitting)
-        requested_nodes = set(node_fit.find_selected_nodes(self._snapshot, _without_exclusions(self._spec)))
-        # Nodes that cannot access the pod's volume are not an alternative.
+        blocking: list[Ref] = []
+        for ref, time in self.unschedulable.items():
+            seconds_before_pod = self._snapshot.age(time) - self._snapshot.age(since)
+            has_displaced_pod = -_CLOCK_SLACK_SECONDS <= seconds_before_pod <= _DISPLACEMENT_WINDOW_SECONDS
+            if has_displaced_pod or self._is_only_option(ref):
+                blocking.append(ref)
+        return blocking
+
+    def _is_only_option(self, ref: Ref) -> bool:
+        if self.can_run_pod():
+            return False
         without_volume = set(self.selected).difference(self.eligible)
         alternatives = self.usable - without_volume
-        only_reserved = self.reserved.issuperset(self.eligible)
-
-        def is_only_option(ref: Ref, time: str) -> bool:
-            is_cordon = self._state(ref) == "cordoned"
-            if ref in self.reserved:
-                # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
-                return only_reserved and not has_fitting_node and not (is_cordon and alternatives)
+        is_cordoned = self._describe_state(ref) == "cordoned"
+        if ref in self.reserved:
+            # A control-plane node is often cordoned permanently, so problems of other nodes take priority.
+            return self.reserved.issuperset(self.eligible) and not (is_cordoned and alternatives)
+        if is_cordoned and not self.unschedulable[ref]:
             # A cordon of unknown age may be permanent. Blame it only if the pod selects no usable node.
-            return not has_fitting_node and (
-                bool(time) or not is_cordon or alternatives.isdisjoint(requested_nodes)
-            )
-
-        return [
-            ref
-            for ref, time in self.unschedulable.items()
-            if is_only_option(ref, time)
-            or -_CLOCK_SLACK_SECONDS <= age(time) - age(since) <= _DISPLACEMENT_WINDOW_SECONDS
-        ]
+            requested = node_fit.find_selected_nodes(self._snapshot, _without_exclusions(self._spec))
+            return alternatives.isdisjoint(requested)
+        return True
 
     def explain_no_fit(self) -> tuple[Obstacle, list[str]]:
         """Return the obstacle that excludes the closest candidates when no node fits."""
@@ -309,16 +315,13 @@ class _Nodes:
 
     def describe_blocking_taints(self) -> list[str]:
         """Describe the taints of the schedulable nodes that would fit the pod if it tolerated them."""
-        nodes = (ref for ref in self.eligible if ref in self.usable)
-        return [
-            *self._describe_untolerated_taints(
-                [ref for ref in nodes if node_fit.has_room(self._snapshot.get(ref), self._spec)]
-            )
-        ]
+        usable = (ref for ref in self.eligible if ref in self.usable)
+        large_enough = [ref for ref in usable if node_fit.has_room(self._snapshot.get(ref), self._spec)]
+        return [*self._describe_untolerated_taints(large_enough)]
 
     def _explain_all_unschedulable(self) -> tuple[Obstacle, list[str]]:
         workers = [ref for ref in self.eligible if ref not in self.reserved]
-        facts = [*self._describe_untolerated_taints(workers), *self.states(workers)]
+        facts = [*self._describe_untolerated_taints(workers), *self.describe_states(workers)]
         if not workers:
             facts.append(f"the control plane ({_format_names(self.eligible)}) does not accept it")
         if set(self.selected).intersection(self.usable):
@@ -335,11 +338,9 @@ class _Nodes:
         present = {pair for node in self._snapshot.of("Node").values() for pair in labels_of(node).items()}
         selector_labels = get_mapping(self._spec, "nodeSelector").items()
         absent = [f"{key}={value}" for key, value in selector_labels if (key, value) not in present]
-        return (
-            f"no node has the label {join_with_and(absent)}"
-            if absent
-            else "no node matches these constraints"
-        )
+        if absent:
+            return f"no node has the label {join_with_and(absent)}"
+        return "no node matches these constraints"
 
     def _describe_untolerated_taints(self, nodes: Sequence[Ref]) -> Iterator[str]:
         nodes_by_taint = defaultdict[str, list[Ref]](list)
@@ -359,18 +360,18 @@ class _Nodes:
         }
         return f"it requests more {join_with_and(sorted(lacking))} than there is on {_format_names(nodes)}"
 
-    def states(self, nodes: Sequence[Ref]) -> list[str]:
+    def describe_states(self, nodes: Sequence[Ref]) -> list[str]:
         """Describe the state of each unschedulable node among `nodes`."""
         by_state = defaultdict[str, list[Ref]](list)
         for ref in nodes:
-            by_state[self._state(ref)].append(ref)
+            by_state[self._describe_state(ref)].append(ref)
         by_state.pop("", None)
         return [
             f"{_format_names(refs)} {'are' if len(refs) > 1 else 'is'} {state}"
             for state, refs in by_state.items()
         ]
 
-    def _state(self, ref: Ref) -> str:
+    def _describe_state(self, ref: Ref) -> str:
         node = self._snapshot.get(ref)
         if node_fit.get_unschedulable_since(node, self._spec) is None:
             return ""

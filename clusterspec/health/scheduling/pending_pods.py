@@ -107,10 +107,8 @@ def _report_unprocessed_pod(
     ]
     remediation = None
     if possible_causes:
-        message, remediation = (
-            f"pod {ref.name} waits for {possible_causes[0]}",
-            obstacles.UNBOUND_PVC.remediation,
-        )
+        message = f"pod {ref.name} waits for {possible_causes[0]}"
+        remediation = obstacles.UNBOUND_PVC.remediation
     elif scheduler != _DEFAULT_SCHEDULER:
         possible_causes = [other for other in snapshot.of("Deployment") if other.name == scheduler]
     elif within_grace or _has_scheduled_since(snapshot, since):
@@ -173,7 +171,7 @@ def _report_unschedulable_pod(
     )
     obstacle, blocking_nodes = verdict.obstacle, verdict.closed
     pvcs = node_fit.list_pvcs(ref.namespace, spec)
-    local_pvcs = [pvc for pvc in pvcs if _node_affinity(snapshot, pvc)]
+    local_pvcs = [pvc for pvc in pvcs if _get_node_affinity(snapshot, pvc)]
     is_volume_elsewhere = bool(node_fit.find_selected_nodes(snapshot, spec)) and not eligible
     conflict = is_volume_elsewhere or (obstacle is obstacles.VOLUME_AFFINITY and not blocking_nodes)
 
@@ -184,7 +182,10 @@ def _report_unschedulable_pod(
     shortage = _node_resources.explain_missing_device(snapshot, ref, str(scheduled_condition.get("message")))
     if obstacle.pattern == _node_resources.PORT_IN_USE:
         shortage = shortage or _node_resources.explain_taken_port(snapshot, workload, ref, eligible)
-    facts += [shortage.fact] if shortage else ()
+    causes = [*blocking_nodes]
+    if shortage:
+        facts.append(shortage.fact)
+        causes += shortage.providers
     if conflict:
         remediation = obstacles.VOLUME_AFFINITY.remediation
     elif blocking_nodes:
@@ -192,19 +193,7 @@ def _report_unschedulable_pod(
     else:
         remediation = (shortage or obstacle).remediation or f"Read its Events: `{ref.kubectl('describe')}`"
 
-    siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(PodIndex).of[workload])
-    # Job pods may wait for capacity to become free, unless no node is large enough for them.
-    is_task = spec.get("restartPolicy", "Always") != "Always"
-    waits_for_capacity = (
-        is_task
-        and obstacle is obstacles.INSUFFICIENT_RESOURCES
-        and any(node_fit.can_host_pod(snapshot.get(node), spec) for node in eligible)
-    )
-    may_be_transient = (
-        obstacle is obstacles.UNBOUND_PVC
-        or waits_for_capacity
-        or any("deletionTimestamp" in metadata for metadata in siblings)
-    )
+    may_be_transient = _may_resolve_itself(snapshot, workload, spec, obstacle, eligible)
     return Finding.of(
         VOLUME_NODE_CONFLICT if conflict else UNSCHEDULABLE,
         workload,
@@ -212,11 +201,23 @@ def _report_unschedulable_pod(
         quote_condition(ref, scheduled_condition),
         remediation=remediation,
         related=(ref, *local_pvcs, *(node_fit.get_bound_pv(snapshot, pvc) for pvc in local_pvcs)),
-        because=pvcs
-        if obstacle is obstacles.UNBOUND_PVC
-        else (*blocking_nodes, *(shortage.providers if shortage else ())),
+        because=pvcs if obstacle is obstacles.UNBOUND_PVC else causes,
         young=may_be_transient and snapshot.age(since) < UNSCHEDULABLE.grace,
         since=since,
+    )
+
+
+def _may_resolve_itself(
+    snapshot: Snapshot, workload: Ref, spec: JsonObject, obstacle: obstacles.Obstacle, nodes: Sequence[Ref]
+) -> bool:
+    siblings = (snapshot.get(pod)["metadata"] for pod in snapshot.derived(PodIndex).of[workload])
+    if obstacle is obstacles.UNBOUND_PVC or any("deletionTimestamp" in metadata for metadata in siblings):
+        return True
+    # Job pods may wait for capacity to become free, unless no node is large enough for them.
+    is_task = spec.get("restartPolicy", "Always") != "Always"
+    lacks_capacity = obstacle is obstacles.INSUFFICIENT_RESOURCES
+    return (
+        is_task and lacks_capacity and any(node_fit.can_host_pod(snapshot.get(node), spec) for node in nodes)
     )
 
 
@@ -228,7 +229,7 @@ def _describe_requests(spec: JsonObject, facts: Sequence[str]) -> Iterator[str]:
                 yield f"container {container['name']} requests {resource} {amount}"
 
 
-def _node_affinity(snapshot: Snapshot, pvc: Ref) -> JsonObject:
+def _get_node_affinity(snapshot: Snapshot, pvc: Ref) -> JsonObject:
     return get_mapping(snapshot.get(node_fit.get_bound_pv(snapshot, pvc)), "spec", "nodeAffinity", "required")
 
 
@@ -238,7 +239,7 @@ def _describe_volume_location(snapshot: Snapshot, pvc: Ref) -> str:
         return f"{volume} of {pvc} is on {join_with_and([node.name for node in nodes])}"
     names = [
         name
-        for term in get_list(_node_affinity(snapshot, pvc), "nodeSelectorTerms")
+        for term in get_list(_get_node_affinity(snapshot, pvc), "nodeSelectorTerms")
         for expression in get_list(term, "matchExpressions")
         for name in expression.get("values") or ()
     ]

@@ -120,10 +120,9 @@ def check_rescheduling(snapshot: Snapshot) -> Iterator[Finding]:
         cluster.begin(running_pods)
         reasons = next((refused for pod in pods if (refused := cluster.place(pod))), dict[str, str]())
         current_nodes = (pod["spec"]["nodeName"] for pod in running_pods)
-        if current_node := next(
-            (node for node in current_nodes if reasons.get(node, "").startswith(scheduler.TAINT)), ""
-        ):
-            stranded[current_node, reasons[current_node]].append(workload)
+        tainted = [node for node in current_nodes if reasons.get(node, "").startswith(scheduler.TAINT)]
+        if tainted:
+            stranded[tainted[0], reasons[tainted[0]]].append(workload)
         elif reasons:
             message = "a new pod could not be scheduled on any node"
             yield _report_no_node(snapshot, NEXT_POD_UNSCHEDULABLE, workload, message, reasons)
@@ -172,11 +171,9 @@ def _surges_first(template: Template) -> bool:
     if not update or str(update.get("maxSurge")).rstrip("%") == "0":
         return False
     max_unavailable = str(update.get("maxUnavailable", "25%"))
-    return (
-        int(max_unavailable[:-1]) * template.replicas // 100
-        if max_unavailable.endswith("%")
-        else int(max_unavailable)
-    ) == 0
+    if max_unavailable.endswith("%"):
+        return int(max_unavailable[:-1]) * template.replicas // 100 == 0
+    return int(max_unavailable) == 0
 
 
 def _format_reasons(reasons: Mapping[str, str]) -> str:

@@ -180,9 +180,8 @@ def _list_similar_paths(path: str, items: Sequence[JsonObject]) -> Iterator[str]
     ]
     for depth in reversed(range(1, len(steps))):
         if nodes := [node for item in items for node in values_at(item, ".".join(steps[:depth]))]:
-            for key, value in {
-                key: value for node in nodes for key, value in mapping_or_empty(node).items()
-            }.items():
+            fields = {key: value for node in nodes for key, value in mapping_or_empty(node).items()}
+            for key, value in fields.items():
                 types = values_at({"all": value}, "all.type") if "[" in steps[depth] else []
                 for step in [f"{key}[{name}]" for name in types] or [key]:
                     yield ".".join((*steps[:depth], step, *steps[depth + 1 :]))

@@ -29,23 +29,7 @@ _UNREGISTERED = re.compile(r"does not contain driver|not found in the list of re
 def add_volume_causes(snapshot: Snapshot, finding: Finding) -> Finding:
     """Add possible causes and, where available, a more specific remediation to a finding about a volume."""
     if finding.object.kind == "VolumeAttachment":
-        spec = get_mapping(snapshot.get(finding.object), "spec")
-        attachers = _find_driver_workloads(snapshot, str(spec.get("attacher")), _ATTACHER)
-        causes = [
-            *_select_without_ready_pods(snapshot, attachers),
-            *_find_unready_node(snapshot, finding.object),
-        ]
-        advice = _advise_reading_driver_log(attachers)
-        if not advice and get_mapping(snapshot.get(finding.object), "status").keys() & {
-            "attachError",
-            "detachError",
-        }:
-            volume = Ref("PersistentVolume", "", str(get_mapping(spec, "source").get("persistentVolumeName")))
-            advice = (
-                f"Check the volume in the storage system behind {spec.get('attacher')}: "
-                f"`{volume.kubectl('describe')}`"
-            )
-        return _annotate(finding, causes, advice)
+        return _explain_attachment(snapshot, finding)
     if finding.rule is CLAIM_PENDING and not get_bound_pv(snapshot, finding.object).name:
         provisioners = _find_driver_workloads(snapshot, read_driver(snapshot, finding.object), _PROVISIONER)
         return _annotate(finding, _select_without_ready_pods(snapshot, provisioners), "")
@@ -80,6 +64,19 @@ def read_driver(snapshot: Snapshot, pvc: Ref) -> str:
 def _annotate(finding: Finding, causes: list[Ref], advice: str) -> Finding:
     because = tuple(dict.fromkeys((*finding.because, *causes)))
     return replace(finding, because=because, remediation=advice or finding.remediation)
+
+
+def _explain_attachment(snapshot: Snapshot, finding: Finding) -> Finding:
+    attachment = snapshot.get(finding.object)
+    spec, status = get_mapping(attachment, "spec"), get_mapping(attachment, "status")
+    driver = str(spec.get("attacher"))
+    attachers = _find_driver_workloads(snapshot, driver, _ATTACHER)
+    causes = [*_select_without_ready_pods(snapshot, attachers), *_find_unready_node(snapshot, finding.object)]
+    advice = _advise_reading_driver_log(attachers)
+    if not advice and status.keys() & {"attachError", "detachError"}:
+        volume = Ref("PersistentVolume", "", str(get_mapping(spec, "source").get("persistentVolumeName")))
+        advice = f"Check the volume in the storage system behind {driver}: `{volume.kubectl('describe')}`"
+    return _annotate(finding, causes, advice)
 
 
 def _explain_multi_attach(snapshot: Snapshot, finding: Finding, pod: Ref, volume: str, pvc: Ref) -> Finding:
@@ -134,11 +131,8 @@ def _explain_driver_failure(snapshot: Snapshot, finding: Finding, pod: Ref, pvc:
     elif is_unregistered:
         command = Ref("CSINode", "", node.name).kubectl("describe")
         advice = f"Check that the CSI driver is installed on {node}: `{command}`"
-    return _annotate(
-        finding,
-        [*attachments, *([] if any(map(is_ready, plugin_pods_on_node.values())) else plugins)],
-        advice,
-    )
+    has_ready_plugin = any(map(is_ready, plugin_pods_on_node.values()))
+    return _annotate(finding, attachments if has_ready_plugin else [*attachments, *plugins], advice)
 
 
 def _is_attached(attachment: JsonObject) -> bool:
@@ -168,11 +162,9 @@ def _select_without_ready_pods(snapshot: Snapshot, workloads: list[Ref]) -> list
 
 
 def _advise_reading_driver_log(refs: list[Ref]) -> str:
-    return (
-        f"Read the CSI driver's log: `{refs[0].kubectl('logs', '--all-containers', '--tail=50')}`"
-        if refs
-        else ""
-    )
+    if not refs:
+        return ""
+    return f"Read the CSI driver's log: `{refs[0].kubectl('logs', '--all-containers', '--tail=50')}`"
 
 
 def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str]) -> list[Ref]:

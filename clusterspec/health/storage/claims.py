@@ -124,9 +124,8 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
     ]
     has_node = "volume.kubernetes.io/selected-node" in get_mapping(pvc, "metadata", "annotations")
     events = snapshot.events(ref)[:1]
-    binds_late = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer" and not spec.get(
-        "volumeName"
-    )
+    has_late_binding_class = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer"
+    binds_late = has_late_binding_class and not spec.get("volumeName")
     may_bind_late = binds_late or (not snapshot.knows("StorageClass") and spec.get("storageClassName") != "")
     waits_for_pod = may_bind_late and not (events or has_node)
     if waits_for_pod and not pods:
@@ -138,7 +137,15 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
             "scheduler"
         )
         yield Finding.of(NO_NODE_SELECTED, ref, message, related=pods_with_node[:1])
-        return
+    else:
+        yield _report_pending_pvc(snapshot, ref, storage_class, waits_for_pod=waits_for_pod)
+
+
+def _report_pending_pvc(
+    snapshot: Snapshot, ref: Ref, storage_class: JsonObject, *, waits_for_pod: bool
+) -> Finding:
+    pvc, events = snapshot.get(ref), snapshot.events(ref)[:1]
+    spec = get_mapping(pvc, "spec")
 
     provisioner = storage_class.get("provisioner", _NO_PROVISIONER)
     static = provisioner == _NO_PROVISIONER or bool(spec.get("volumeName") or spec.get("selector"))
@@ -163,21 +170,18 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
 
     dependencies = [reference.target for reference in snapshot.derived(ReferenceIndex).of.get(ref, ())]
     # If nothing explains the delay, trace the provisioners: the controllers that may create PersistentVolumes.
-    is_unexplained = storage_class and not events and not explanation
-    provisioners = (
-        messages.find_controllers_by_permission(snapshot, "", "persistentvolumes", "create")
-        if is_unexplained
-        else []
-    )
-    yield Finding.of(
+    provisioners: list[Ref] = []
+    if storage_class and not events and not explanation:
+        provisioners = messages.find_controllers_by_permission(snapshot, "", "persistentvolumes", "create")
+    default_message = f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}"
+    return Finding.of(
         rule,
         ref,
-        "; ".join(notes)
-        or f"no volume has been provisioned by {storage_class.get('provisioner') or 'its class'}",
+        "; ".join(notes) or default_message,
         *(quote_event(ref, event) for event in events),
         reason=str(events[0].get("reason") or "") if events else "",
         remediation=remediation,
-        check="other" if waits_for_pod else None,  # it only waits for its pod to be scheduled
+        check="other" if waits_for_pod else None,
         related=(*dependencies, *([explanation.volume] if explanation else ())),
         because=(*dependencies, *provisioners),
         young=not notes and snapshot.age(get_creation_time(pvc)) < CLAIM_PENDING.grace,

@@ -90,18 +90,15 @@ def _check_driver_volume(snapshot: Snapshot, pvc: Ref, ref: Ref) -> Iterator[Fin
 
 
 def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterator[Finding]:
-    pvc_item, old_volume, new_volume = (
-        snapshot.get(pvc),
-        snapshot.get(former_pv),
-        snapshot.get(get_bound_pv(snapshot, pvc)),
-    )
+    pvc_item = snapshot.get(pvc)
+    old_volume = snapshot.get(former_pv)
+    new_volume = snapshot.get(get_bound_pv(snapshot, pvc))
     is_retained = mapping_or_empty(old_volume, "spec").get("persistentVolumeReclaimPolicy") == "Retain"
     former_uid = str(mapping_or_empty(old_volume, "spec", "claimRef").get("uid") or "")
     is_different_pvc = not former_uid or former_uid != uid_of(pvc_item)
     # A volume that is older than its PVC was deliberately chosen for its data.
-    is_new = bool(new_volume) and get_creation_time(old_volume) < get_creation_time(
-        pvc_item
-    ) <= get_creation_time(new_volume)
+    created = get_creation_time(pvc_item)
+    is_new = bool(new_volume) and get_creation_time(old_volume) < created <= get_creation_time(new_volume)
     if not (is_retained and is_different_pvc and is_new) or _is_temporary(snapshot, pvc):
         return
     evidence = emptiness.describe_data_loss(snapshot, pvc, old_volume)
@@ -112,11 +109,11 @@ def _check_recreated_pvc(snapshot: Snapshot, pvc: Ref, former_pv: Ref) -> Iterat
     yield Finding.of(
         CLAIM_MADE_ANEW,
         pvc,
-        f"it was recreated at {get_creation_time(pvc_item)}, and its former volume, {former_pv}, is Released; {state}",
+        f"it was recreated at {created}, and its former volume, {former_pv}, is Released; {state}",
         # A replica gets its data from its peers.
         level="problem" if evidence and not _has_peers(snapshot, pvc) else "warning",
         related=(former_pv,),
-        since=get_creation_time(pvc_item),
+        since=created,
     )
 
 

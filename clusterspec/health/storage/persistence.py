@@ -127,20 +127,18 @@ def _check_data_paths(workload: Ref, item: JsonObject) -> Iterator[Finding]:
             if mount.get("name") in pvc_volume_names and not mount.get("readOnly")
         ]
         for setting in container.get(data_paths.UNMOUNTED_DATA_FIELD, ()):
-            if persistent_mounts or (
-                data_paths.DATABASE_SETTING_PATTERN.fullmatch(setting)
-                and get_desired_replicas(workload, item) == 1
-            ):
-                location = (
-                    f"outside its volume at {', '.join(persistent_mounts)}"
-                    if persistent_mounts
-                    else "on no volume"
-                )
-                message = (
-                    f"{setting} puts the data of container {container['name']} {location}, "
-                    "so the data is lost when the container restarts"
-                )
-                yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True, aside=True)
+            is_database = data_paths.DATABASE_SETTING_PATTERN.fullmatch(setting)
+            if persistent_mounts:
+                location = f"outside its volume at {', '.join(persistent_mounts)}"
+            elif is_database and get_desired_replicas(workload, item) == 1:
+                location = "on no volume"
+            else:
+                continue
+            message = (
+                f"{setting} puts the data of container {container['name']} {location}, "
+                "so the data is lost when the container restarts"
+            )
+            yield Finding.of(DATA_NOT_PERSISTENT, workload, message, latent=True, aside=True)
 
 
 def _check_empty_dir_database(workload: Ref, item: JsonObject) -> Iterator[Finding]:
@@ -190,23 +188,16 @@ def _check_replaced_pvcs(snapshot: Snapshot, deployment: Ref) -> Iterator[Findin
         new_pvc = Ref("PersistentVolumeClaim", deployment.namespace, name)
         for earlier, later in pairwise(replica_sets):
             old_pvc = Ref(new_pvc.kind, new_pvc.namespace, _map_volumes_to_pvcs(earlier).get(volume, name))
+            has_switched = old_pvc != new_pvc and _map_volumes_to_pvcs(later).get(volume) == name
             rollout_age = snapshot.age(get_creation_time(later))
-            if (
-                old_pvc == new_pvc
-                or _map_volumes_to_pvcs(later).get(volume) != name
-                or rollout_age >= _WEEK_SECONDS
-            ):
+            if not has_switched or rollout_age >= _WEEK_SECONDS:
                 continue
+            new_item, old_status = snapshot.get(new_pvc), mapping_or_empty(snapshot.get(old_pvc), "status")
             came_with_rollout = (
-                abs(snapshot.age(get_creation_time(snapshot.get(new_pvc))) - rollout_age)
-                < _SAME_ROLLOUT_SECONDS
+                abs(snapshot.age(get_creation_time(new_item)) - rollout_age) < _SAME_ROLLOUT_SECONDS
             )
-            is_empty = came_with_rollout and not mapping_or_empty(
-                snapshot.get(new_pvc), "spec", "dataSourceRef"
-            )
-            is_abandoned = mapping_or_empty(snapshot.get(old_pvc), "status").get(
-                "phase"
-            ) == "Bound" and not _is_used(snapshot, old_pvc)
+            is_empty = came_with_rollout and not mapping_or_empty(new_item, "spec", "dataSourceRef")
+            is_abandoned = old_status.get("phase") == "Bound" and not _is_used(snapshot, old_pvc)
             if is_empty and is_abandoned:
                 yield Finding.of(
                     CLAIM_REPLACED,

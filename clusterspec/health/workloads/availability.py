@@ -215,20 +215,16 @@ def check_workload_pods(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     yield from current_findings
     yield from _warn_about_retries(snapshot, current_findings)
     reported = {finding for finding in current_findings if not finding.young and finding.level == "problem"}
-    for finding in (
-        finding
-        for ref in failing_pods
-        if ref in outdated
-        for finding in _check_pod(snapshot, workload, ref, grace)
-    ):
-        if finding.object != workload:
-            yield finding
-        elif finding in reported:
-            # A current pod has the same finding, and the two are merged later. Drop the old pod's evidence, which may
-            # concern a mistake that is already fixed.
-            yield replace(finding, evidence=(), because=(), outdated=True)
-        else:
-            yield replace(finding, message=_OUTDATED_POD_PREFIX + finding.message, outdated=True)
+    for ref in filter(outdated.__contains__, failing_pods):
+        for finding in _check_pod(snapshot, workload, ref, grace):
+            if finding.object != workload:
+                yield finding
+            elif finding in reported:
+                # A current pod has the same finding, and the two are merged later. Drop the old pod's evidence, which
+                # may concern a mistake that is already fixed.
+                yield replace(finding, evidence=(), because=(), outdated=True)
+            else:
+                yield replace(finding, message=_OUTDATED_POD_PREFIX + finding.message, outdated=True)
 
 
 def _warn_about_retries(snapshot: Snapshot, findings: Sequence[Finding]) -> Iterator[Finding]:
@@ -257,31 +253,16 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
     """Report the first stage at which a pod fails: scheduling, CNI plugin, node, sandbox, containers or readiness."""
     pod = snapshot.get(ref)
     node, running = node_of(pod), get_mapping(pod, "status").get("phase") == "Running"
-    node_ready, scheduled = (
-        get_condition(snapshot.get(node), "Ready"),
-        get_condition(pod, "PodScheduled").get("status"),
-    )
+    node_status = get_condition(snapshot.get(node), "Ready").get("status")
+    scheduled = get_condition(pod, "PodScheduled").get("status")
     if scheduled == "False" or not (node.name or scheduled or list_container_statuses(pod) or running):
         yield from explain_unscheduled_pod(snapshot, workload, ref, pod)
     elif pod_network.is_waiting_for_cni(snapshot.get(node)) and (
         findings := _check_network_provider(snapshot, workload, ref, grace)
     ):
         yield from findings
-    elif node_ready.get("status") == "Unknown" or (node_ready.get("status") == "False" and not is_ready(pod)):
-        since = node_ready.get("lastTransitionTime") or ""
-        is_optional_and_offline = is_offline_optional_node(snapshot, node)
-        yield Finding.of(
-            NODE_NOT_READY,
-            workload,
-            f"pod {ref.name} is on {node}, which is {'offline' if is_optional_and_offline else 'not Ready'}",
-            remediation="Use node affinity or taints to keep its pods off optional nodes."
-            if is_optional_and_offline
-            else f"Find out why: `{node.kubectl('describe')}`",
-            related=(ref,),
-            because=(node,),
-            young=is_optional_and_offline and snapshot.age(since) < _EVICTION_SECONDS,
-            since=since,
-        )
+    elif node_status == "Unknown" or (node_status == "False" and not is_ready(pod)):
+        yield _report_unready_node(snapshot, workload, ref, node)
     elif pod_network.lacks_sandbox(pod) and node in snapshot.derived(pod_network.index_outages):
         yield starts.explain_unready_pod(snapshot, workload, ref, grace)
     elif findings := _check_containers(snapshot, workload, ref, grace):
@@ -291,6 +272,24 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
         is_task = get_mapping(pod, "spec").get("restartPolicy", "Always") != "Always"
         if not is_ready(pod) and not (is_task and running):
             yield starts.explain_unready_pod(snapshot, workload, ref, grace)
+
+
+def _report_unready_node(snapshot: Snapshot, workload: Ref, pod: Ref, node: Ref) -> Finding:
+    since = get_condition(snapshot.get(node), "Ready").get("lastTransitionTime") or ""
+    state, advice, young = "not Ready", f"Find out why: `{node.kubectl('describe')}`", False
+    if is_offline_optional_node(snapshot, node):
+        state, advice = "offline", "Use node affinity or taints to keep its pods off optional nodes."
+        young = snapshot.age(since) < _EVICTION_SECONDS
+    return Finding.of(
+        NODE_NOT_READY,
+        workload,
+        f"pod {pod.name} is on {node}, which is {state}",
+        remediation=advice,
+        related=(pod,),
+        because=(node,),
+        young=young,
+        since=since,
+    )
 
 
 def _check_containers(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> list[Finding]:
@@ -325,10 +324,8 @@ def _check_network_provider(snapshot: Snapshot, workload: Ref, ref: Ref, grace: 
 def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Finding]) -> Iterator[Finding]:
     """Yield workload-level problems that the existing findings do not explain."""
     item = snapshot.get(ref)
-    progress, allowed_missing_pods = (
-        get_condition(item, "Progressing"),
-        absent_pods.count_offline_pods(snapshot, ref),
-    )
+    progress = get_condition(item, "Progressing")
+    allowed_missing_pods = absent_pods.count_offline_pods(snapshot, ref)
     if not get_desired_replicas(ref, item):
         if not allowed_missing_pods and not idle.is_zero_intended(snapshot, ref):
             rule = SELECTS_NO_NODE if ref.kind == "DaemonSet" else SCALED_TO_ZERO
@@ -349,10 +346,10 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
                 remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
-    elif _count_ready_pods(ref, item) + allowed_missing_pods < get_desired_replicas(ref, item) and not any(
-        finding.young for finding in findings
-    ):
-        yield _report_unavailable(snapshot, ref)
+    elif _count_ready_pods(ref, item) + allowed_missing_pods < get_desired_replicas(ref, item):
+        is_starting = any(finding.young for finding in findings)
+        if not is_starting:
+            yield _report_unavailable(snapshot, ref)
 
 
 def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:

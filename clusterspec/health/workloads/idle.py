@@ -35,17 +35,13 @@ def is_zero_intended(snapshot: Snapshot, workload: Ref) -> bool:
     if autoscalers := autoscalers_of(snapshot, workload):
         return any(_can_scale_to_zero(snapshot, autoscaler) for autoscaler in autoscalers)
     item, owner_ref = snapshot.get(workload), get_owner(snapshot, workload)
-    return (
-        (workload.kind not in WORKLOAD_KINDS and _has_zero_replicas(item))
-        or _is_declared_idle(snapshot, item)
-        or (
-            owner_ref is not None
-            and (
-                is_intentionally_idle(snapshot, owner_ref)
-                or is_condition_true(snapshot.get(owner_ref), "Ready")
-            )
-        )
-    )
+    if (workload.kind not in WORKLOAD_KINDS and _has_zero_replicas(item)) or _is_declared_idle(
+        snapshot, item
+    ):
+        return True
+    if owner_ref is None:
+        return False
+    return is_intentionally_idle(snapshot, owner_ref) or is_condition_true(snapshot.get(owner_ref), "Ready")
 
 
 def autoscalers_of(snapshot: Snapshot, workload: Ref) -> list[Ref]:
@@ -111,14 +107,10 @@ def _is_declared_idle(snapshot: Snapshot, item: JsonObject) -> bool:
 
 def _has_idle_status(item: JsonObject) -> bool:
     phases = (str(mapping_or_empty(item, "status").get(key)) for key in ("phase", "state"))
-    return any(map(_IDLE_STATE.fullmatch, phases)) or any(
-        (
-            status_condition.get("status") == "True"
-            and _IDLE_STATE.fullmatch(str(status_condition.get("type")))
-        )
-        or (
-            status_condition.get("type") == "Synced"
-            and _IDLE_REASON.search(str(status_condition.get("reason")))
-        )
-        for status_condition in list_conditions(item)
-    )
+    return any(map(_IDLE_STATE.fullmatch, phases)) or any(map(_is_idle_condition, list_conditions(item)))
+
+
+def _is_idle_condition(condition: JsonObject) -> bool:
+    if condition.get("type") == "Synced":
+        return bool(_IDLE_REASON.search(str(condition.get("reason"))))
+    return condition.get("status") == "True" and bool(_IDLE_STATE.fullmatch(str(condition.get("type"))))

@@ -189,11 +189,8 @@ def _is_failure_current(snapshot: Snapshot, ref: Ref, job: JsonObject) -> bool:
         and not metadata_keys & _HOOK_METADATA_KEYS
         and not get_list(job, "metadata", "ownerReferences")
     )
-    return (
-        bool(from_git)
-        or snapshot.age(_get_final_condition(job).get("lastTransitionTime") or get_creation_time(job))
-        < _HISTORY_SECONDS
-    )
+    failed_at = _get_final_condition(job).get("lastTransitionTime") or get_creation_time(job)
+    return bool(from_git) or snapshot.age(failed_at) < _HISTORY_SECONDS
 
 
 def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Iterator[Finding]:
@@ -210,34 +207,19 @@ def _check_unfinished_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) ->
 def _check_last_run(
     snapshot: Snapshot, ref: Ref, cron_job: JsonObject, jobs: Sequence[Ref]
 ) -> Iterator[Finding]:
-    status, finished_jobs = (
-        get_mapping(cron_job, "status"),
-        [job for job in jobs if _get_final_condition(snapshot.get(job))],
-    )
+    status = get_mapping(cron_job, "status")
     last_success, last_start = status.get("lastSuccessfulTime") or "", status.get("lastScheduleTime") or ""
-    if (
-        finished_jobs
-        and _get_final_condition(last_job := snapshot.get(finished_jobs[-1]))["type"] == "Failed"
-        and last_success <= get_creation_time(last_job)
-    ):
-        yield from _report_failed_job(snapshot, ref, finished_jobs[-1])
-    elif (
-        last_success < last_start
-        and not status.get("active")
-        and all(get_creation_time(snapshot.get(job)) < last_start for job in jobs)
-    ):
+    finished_jobs = [job for job in jobs if _get_final_condition(snapshot.get(job))]
+    if finished_jobs:
+        last_job = snapshot.get(finished_jobs[-1])
+        if _get_final_condition(last_job)["type"] == "Failed" and last_success <= get_creation_time(last_job):
+            yield from _report_failed_job(snapshot, ref, finished_jobs[-1])
+            return
+    ended_without_success = last_success < last_start and not status.get("active")
+    if ended_without_success and all(get_creation_time(snapshot.get(job)) < last_start for job in jobs):
         # The Job itself has been removed, or the snapshot has none.
-        command = shlex.join(
-            (
-                "kubectl",
-                "create",
-                "job",
-                f"{ref.name[:50]}-by-hand",
-                "-n",
-                ref.namespace,
-                f"--from=cronjob/{ref.name}",
-            )
-        )
+        options = ("-n", ref.namespace, f"--from=cronjob/{ref.name}")
+        command = shlex.join(("kubectl", "create", "job", f"{ref.name[:50]}-by-hand", *options))
         yield Finding.of(
             JOB_FAILED,
             ref,

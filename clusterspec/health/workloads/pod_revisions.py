@@ -29,9 +29,8 @@ def newest_first(snapshot: Snapshot, pods: list[Ref]) -> list[Ref]:
 def _get_revisions(snapshot: Snapshot, workload: Ref, pod: Ref) -> tuple[str, str]:
     """Return the pod's revision and the workload's desired revision; "" where unknown."""
     rollout = RolloutStatus(workload.kind, snapshot.get(workload))
-    return rollout.revision_of(
-        snapshot.get(pod), snapshot.get(get_owner(snapshot, pod) or pod)
-    ), rollout.revision
+    owner = snapshot.get(get_owner(snapshot, pod) or pod)
+    return rollout.revision_of(snapshot.get(pod), owner), rollout.revision
 
 
 def _get_images(pod: JsonObject) -> set[tuple[object, object]]:

@@ -149,12 +149,9 @@ def _list_starts_missed_in_all_zones(
         if since.astimezone(dst_zone).utcoffset() != until.astimezone(dst_zone).utcoffset()
         and (not matching_zones or fires_at_last_start(dst_zone))
     ]
-    return (
-        due
-        if not zones_with_dst_change
-        or _list_missed_starts(expression, since, zones_with_dst_change, starts, deadline)
-        else []
-    )
+    if not zones_with_dst_change:
+        return due
+    return due if _list_missed_starts(expression, since, zones_with_dst_change, starts, deadline) else []
 
 
 @cache

@@ -71,15 +71,15 @@ class _Client:
     def hosts(self) -> list[str]:
         """The hosts named in the rejection. Other errors in the log may concern other servers."""
         # Access denied for user 'shop'@'10.42.0.7'
-        named_hosts = (*self._hosts_in(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
+        named_hosts = (*self._extract_hosts(self.error), *_ADDRESS.findall(self.error.partition("'@'")[0]))
         pod_ip = get_mapping(self.log.snapshot.get(self.log.pod), "status").get("podIP")
         return [host for host in named_hosts if host != pod_ip]
 
-    def _hosts_in(self, text: str) -> list[str]:
+    def _extract_hosts(self, text: str) -> list[str]:
         service_names = {service.name for service in self.log.snapshot.of("Service", self.log.pod.namespace)}
         return [host for host, _ in extract_addresses(text, service_names)]
 
-    def _services(self, hosts: Iterable[str]) -> list[Ref]:
+    def _resolve_services(self, hosts: Iterable[str]) -> list[Ref]:
         services = (resolve_service(self.log.snapshot, host, self.log.pod.namespace) for host in hosts)
         return [service for service in services if service]
 
@@ -93,18 +93,18 @@ class _Client:
             if is_ready(pod)
         } - {self.log.workload}
 
-    def server(self) -> Ref | None:
+    def identify_server(self) -> Ref | None:
         """Return the workload of the rejecting server; None if it cannot be identified.
 
         An address in the error decides. Otherwise, look for a single server of the right type that the client's
         errors name, that the client calls, or that logs the same rejection.
         """
         if hosts := self.hosts:
-            return _get_single(self._find_servers(self._services(hosts), None))
+            return _get_single(self._find_servers(self._resolve_services(hosts), None))
         if not self.kind:
             return None
         servers_in_errors = self._find_servers(
-            self._services(self._hosts_in(self.log.last_errors())), self.kind
+            self._resolve_services(self._extract_hosts(self.log.last_errors())), self.kind
         )
         called_servers = self._find_servers(self.log.list_called_services(), self.kind)
         if server := _get_single(servers_in_errors) or _get_single(called_servers):
@@ -123,12 +123,10 @@ class _Client:
 
     def guess_server(self) -> Ref | None:
         """Guess the server: the only one of the right type in the namespace. The real one may be external."""
+        if not self.kind or self.hosts:
+            return None
         local_services = self.log.snapshot.of("Service", self.log.pod.namespace)
-        return (
-            _get_single(self._find_servers(local_services, self.kind))
-            if self.kind and not self.hosts
-            else None
-        )
+        return _get_single(self._find_servers(local_services, self.kind))
 
     @property
     def grouping_key(self) -> tuple[object, ...]:
@@ -151,24 +149,31 @@ def group_by_shared_server(snapshot: Snapshot, findings: Sequence[Finding]) -> I
         if pod.kind == "Pod"
     }
     clients = {client.log.workload: client for client in _find_rejected_clients(snapshot, failing_pods)}
-    by_server = defaultdict[tuple[Ref, Rule], list[_Client]](list)
-    by_grouping_key = defaultdict[object, list[_Client]](list)
-    for client in clients.values():
-        server = client.server()
-        (by_server[server, client.refusal] if server else by_grouping_key[client.grouping_key]).append(client)
-    causes = [
-        _report_known_server(server, group)
-        for (server, _), group in by_server.items()
-        if len(group) >= _MIN_CLIENTS
-    ]
-    # An object has only one finding per reason, so each namespace reports its largest group.
-    unknown = (group for group in sorted(by_grouping_key.values(), key=len) if len(group) >= _MIN_CLIENTS)
-    causes += {cause.object: cause for cause in map(_report_unknown_server, unknown)}.values()
+    causes = _report_shared_servers(clients.values())
     yield from causes
     cause_of = {workload: cause.object for cause in causes for workload in cause.related}
     for finding in findings:
         cause = cause_of.get(finding.object) if any(pod in failing_pods for pod in finding.related) else None
         yield replace(finding, because=(*finding.because, cause)) if cause else finding
+
+
+def _report_shared_servers(clients: Iterable[_Client]) -> list[Finding]:
+    by_server = defaultdict[tuple[Ref, Rule], list[_Client]](list)
+    by_unknown_server = defaultdict[object, list[_Client]](list)
+    for client in clients:
+        if server := client.identify_server():
+            by_server[server, client.refusal].append(client)
+        else:
+            by_unknown_server[client.grouping_key].append(client)
+    known = [
+        _report_known_server(server, group)
+        for (server, _), group in by_server.items()
+        if len(group) >= _MIN_CLIENTS
+    ]
+    # An object has only one finding per reason, so each namespace reports its largest group.
+    groups = (group for group in sorted(by_unknown_server.values(), key=len) if len(group) >= _MIN_CLIENTS)
+    by_namespace = {finding.object: finding for finding in map(_report_unknown_server, groups)}
+    return [*known, *by_namespace.values()]
 
 
 def _find_rejected_clients(snapshot: Snapshot, failing: dict[Ref, Ref]) -> Iterator[_Client]:
