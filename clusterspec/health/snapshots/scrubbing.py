@@ -269,9 +269,7 @@ class Scrubber:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(parent[key])
         parent[key] = reduced = self._scrub_setting(name, value)
-        addresses = (
-            () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
-        )  # those without a scheme
+        addresses = () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
         if not addresses or not reduced.startswith(REDACTED) or "//" in reduced:
             return
         parent[key] = " ".join((reduced, *(_format_address(host, port) for host, port in addresses)))
@@ -353,10 +351,8 @@ class Scrubber:
         is_custom_status = section is _Section.CUSTOM_STATUS
         if is_custom_status and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
             return REDACTED
-        is_status_text = is_custom_status and not (
-            value.isalnum() or value.endswith("Z")
-        )  # Z ends a timestamp
-        if key in _MESSAGE_FIELDS or "://" in value or is_status_text:
+        is_word_or_timestamp = value.isalnum() or value.endswith("Z")
+        if key in _MESSAGE_FIELDS or "://" in value or (is_custom_status and not is_word_or_timestamp):
             self._message_fields.append((node, key))
             return value if key in _MESSAGE_FIELDS else self._scrub_field(value)
         return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_field(value))
