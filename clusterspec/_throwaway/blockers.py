@@ -41,23 +41,18 @@ def find_blockers(api: Api, workspace: Workspace, rule: Rule) -> list[Finding]:
 def explain_pending(pending: Sequence[State], snapshot: health.Snapshot, rule: Rule) -> list[Finding]:
     """See `find_blockers`."""
     # After a permanent failure the run ends early, and the other objects may merely have had too little time.
-    origins = [state for state in pending if state.blame is Blame.PERMANENT] or [
-        state for state in pending if state.blame is not Blame.WAITING
-    ]
+    permanent = [state for state in pending if state.blame is Blame.PERMANENT]
+    not_waiting = [state for state in pending if state.blame is not Blame.WAITING]
     findings: list[Finding] = []
-    for state in (origins or pending)[:_MAX_TRACED]:
+    for state in (permanent or not_waiting or pending)[:_MAX_TRACED]:
         causes = [cause for cause in objects.find_causes_behind(snapshot, state.ref) if not cause.suspect]
         # The diagnosis only warns about a recent failure, but this run has shown that the failure persists.
         # In a new cluster, the preceding change is always the object's creation.
-        findings += [replace(cause, level="problem", change="") for cause in causes] or [
-            Finding.of(
-                rule,
-                state.ref,
-                shorten_error(state.message, _MAX_MESSAGE_LENGTH),
-                reason=state.reason,
-                remediation=f"Run again with --keep, then `{state.ref.kubectl('describe')}`.",
-            )
-        ]
+        findings += [replace(cause, level="problem", change="") for cause in causes]
+        if not causes:
+            message = shorten_error(state.message, _MAX_MESSAGE_LENGTH)
+            advice = f"Run again with --keep, then `{state.ref.kubectl('describe')}`."
+            findings.append(Finding.of(rule, state.ref, message, reason=state.reason, remediation=advice))
     return list(dict.fromkeys(findings))
 
 

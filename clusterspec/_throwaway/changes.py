@@ -97,24 +97,21 @@ class ChangeLog:
         lost_parents |= {f"{obj.namespace}/{obj.name}" for obj in lost if flux.is_kustomization(obj)}
         replaced = {change.subject for change in self._replaced}
         trimmed = {change.subject for change in self.changes if change.is_outside}
-        for obj in (obj for obj in lost if obj.renderer not in lost_parents and str(obj) not in replaced):
-            if str(obj) in trimmed:
-                self.record_left_out(str(obj), "a patch makes it reach the outside", is_outside=True)
-            self.record_left_out(
-                str(obj), "it shares its manifest or its parent with another left-out object"
-            )
+        for obj in lost:
+            name = str(obj)
+            if obj.renderer in lost_parents or name in replaced:
+                continue
+            if name in trimmed:
+                self.record_left_out(name, "a patch makes it reach the outside", is_outside=True)
+            else:
+                self.record_left_out(
+                    name, "it shares its manifest or its parent with another left-out object"
+                )
         self.gone.update(map(str, lost))
 
     def complete(self, deployment: Deployment, url: str) -> None:
         """Record the unlisted differences between both renders. Raises UserError if an accepted object changed."""
-        # For a left-out object, keep only the reason or its replacement.
-        self.changes = {
-            change
-            for change in self.changes
-            if change.subject not in self.gone
-            or change.what.startswith(_LEFT_OUT)
-            or change in self._replaced
-        }
+        self.changes = set(filter(self._is_still_relevant, self.changes))
         listed = {_drop_hashes(change.subject) for change in self.changes}
         protected = {*map(_drop_hashes, self._accept - self.patched)}
         old_bodies, new_bodies = _index_bodies(self._original), _index_bodies(deployment)
@@ -125,7 +122,9 @@ class ChangeLog:
                     "accept that object too and do not skip it, or remove this one from throwaway.accept",
                 )
         for name, bodies in new_bodies.items():
-            for body in (body for body in bodies if name in old_bodies and body not in old_bodies[name]):
+            for body in bodies:
+                if name not in old_bodies or body in old_bodies[name]:
+                    continue
                 fields = [*dict.fromkeys(self._explain_differences(name, old_bodies[name], body, url))]
                 if fields and name in protected:
                     raise UserError(
@@ -136,11 +135,18 @@ class ChangeLog:
                 if fields and name not in listed:
                     self.record(name, f"has other values in {join_with_and(fields, limit=3)}")
 
+    def _is_still_relevant(self, change: Change) -> bool:
+        """For a left-out object, only the reason or its replacement matters."""
+        return (
+            change.subject not in self.gone or change.what.startswith(_LEFT_OUT) or change in self._replaced
+        )
+
     def _explain_differences(self, name: str, old_bodies: list[Any], body: Any, url: str) -> Iterator[str]:
         """Record the changed sources and dependencies of an object. Yield the other changed fields."""
-        differences = min(
-            ([*yaml_files.iter_differences(_normalize(old), _normalize(body))] for old in old_bodies), key=len
-        )
+        comparisons = [
+            [*yaml_files.iter_differences(_normalize(old), _normalize(body))] for old in old_bodies
+        ]
+        differences = min(comparisons, key=len)  # from the most similar old manifest
         is_source = get(body, "kind") == "GitRepository" and get(body, "spec", "url") == url
         for path, old, new in differences:
             if is_source or url in str(new) or _SOURCE_KEYS.intersection(path):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -28,7 +28,9 @@ def list_dangling(deployment: Deployment, gone: Collection[str]) -> Iterator[Dan
     gone_releases = {name.rpartition("/")[2] for name in gone if name.startswith("HelmRelease ")}
     present = {*map(str, deployment.objects)} - {*gone}
     for obj in deployment.objects:
-        for key in REFERENCE_KEYS if obj.group.endswith("toolkit.fluxcd.io") and str(obj) in present else ():
+        if not obj.group.endswith("toolkit.fluxcd.io") or str(obj) not in present:
+            continue
+        for key in REFERENCE_KEYS:
             for index, entry in enumerate(iter_mappings(obj.get("spec", key))):
                 kind, name = entry.get("kind", obj.kind), str(entry.get("name"))
                 names = {f"{kind} {entry.get('namespace', obj.namespace)}/{name}", f"{kind} {name}"}
@@ -45,15 +47,11 @@ def remove_from_manifests(dangling: list[Dangling], editor: Editor) -> list[Dang
     for reference in dangling:
         owner, key, index, entry = reference
         written = get(owner.source.body if owner.source else owner.body, "spec", key, default=[])
-        # If the manifest uses variables, its entry differs from the rendered one, so match by position.
-        candidates = (
-            [entry] if entry in written else written[index : index + 1] if "${" in str(written) else []
-        )
-        if candidates:
-            editor.edit(
-                owner,
-                partial(kustomize_patches.filter_list, key=key, is_kept=partial(_differs, candidates[0])),
-            )
+        if entry in written:
+            editor.edit(owner, _make_removal(key, entry))
+        elif "${" in str(written) and index < len(written):
+            # With variables, the written entry differs from the rendered one, so match by position.
+            editor.edit(owner, _make_removal(key, written[index]))
         else:
             from_patches.append(reference)
     return from_patches
@@ -64,10 +62,15 @@ def remove_from_patches(dangling: list[Dangling], copy: Copy) -> bool:
 
     def edit(_target: object, patch: Any) -> None:
         for reference in dangling:
-            kustomize_patches.filter_list(patch, reference.key, partial(_differs, reference.entry))
+            _make_removal(reference.key, reference.entry)(patch)
 
     return bool(dangling) and kustomize_patches.edit_patches(copy, edit)
 
 
-def _differs(entry: Any, other: Any) -> bool:
-    return any(get(entry, key) != get(other, key) for key in ("kind", "namespace", "name"))
+def _make_removal(key: str, entry: Any) -> Callable[[Any], None]:
+    """Return an edit that removes an entry from the list `spec.KEY` of a manifest or patch."""
+
+    def is_kept(other: Any) -> bool:
+        return any(get(entry, field) != get(other, field) for field in ("kind", "namespace", "name"))
+
+    return partial(kustomize_patches.filter_list, key=key, is_kept=is_kept)

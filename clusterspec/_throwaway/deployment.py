@@ -64,40 +64,32 @@ class Deployment:
         """Raise UserError if Flux' root renders no object, so that nothing could be examined or tested."""
         if self.cluster and not self.cluster.objects:
             name = "/".join(self.cluster.root.key)
-            causes = (
-                f": {unread.place}: {unread.why}"
-                for unread in self.repository.unread
-                if unread.renderer == name
-            )
+            causes = [
+                f": {file.place}: {file.why}" for file in self.repository.unread if file.renderer == name
+            ]
             raise UserError(
-                f"the root {self.root} deploys nothing{next(causes, '')}",
+                f"the root {self.root} deploys nothing{causes[0] if causes else ''}",
                 "correct the root Kustomization, or set throwaway.root to another one",
             )
 
     def list_hosts(self) -> set[str]:
         """Return the hostnames that routes publish. A wildcard or a template stands for its parent domain."""
-        bodies = [(obj.kind, obj.body) for obj in self.objects] + [
-            ("", release.values) for release in self.releases
-        ]
-        return {
-            host
-            for kind, body in bodies
-            if not kind or _ROUTING.search(kind)
-            for path, value in walk_values(body)
-            if isinstance(value, str) and _is_host_field((kind, *path))
-            for host in _HOST.findall(value.lower())
-            if not host.endswith((".svc", ".cluster.local"))
-        }
+        bodies = [(obj.kind, obj.body) for obj in self.objects if not obj.kind or _ROUTING.search(obj.kind)]
+        bodies += [("", release.values) for release in self.releases]
+        hosts: set[str] = set()
+        for kind, body in bodies:
+            for path, value in walk_values(body):
+                if isinstance(value, str) and _is_host_field((kind, *path)):
+                    hosts.update(_HOST.findall(value.lower()))
+        return {host for host in hosts if not host.endswith((".svc", ".cluster.local"))}
 
 
 def name_release(release: HelmRelease) -> str:
     """Return a release's name in the settings. A chart without a manifest needs its folder to be unique."""
     obj = release.object
-    return (
-        str(obj)
-        if obj.api_version
-        else f"Chart {join_path(folder_of(obj.file), file_name_of(release.chart))}"
-    )
+    if obj.api_version:
+        return str(obj)
+    return f"Chart {join_path(folder_of(obj.file), file_name_of(release.chart))}"
 
 
 def _is_host_field(path: tuple[str | int, ...]) -> bool:
@@ -118,34 +110,24 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
     }
     if selected_root is None and len(clusters) > 1:
         raise SeveralRoots([path or "." for path in clusters])
-    if (
-        cluster := clusters.get(selected_root)
-        if selected_root is not None
-        else next(iter(clusters.values()), None)
-    ):
-        other_cluster_object_ids = {
-            id(obj) for other in repository.clusters if other is not cluster for obj in other.objects
-        }
-        releases = [
-            release for release in repository.releases if id(release.object) not in other_cluster_object_ids
-        ]
-        objects = (*cluster.objects, *(obj for output in repository.synced for obj in output.objects))
-        return Deployment(
-            repository, "Flux", cluster.root.path or ".", cluster, (), *_drop_left_out(objects, releases)
-        )
+    cluster = next(iter(clusters.values()), None) if selected_root is None else clusters.get(selected_root)
+    if cluster:
+        return _build_flux_deployment(repository, cluster)
     has_applications = any(map(argo.is_application, (*repository.objects, *repository.charted)))
     # The Applications may be values of the chart argocd-apps. Write them as manifests, and read again.
     if not (clusters or has_applications) and argocd_apps.write_manifests(copy, repository.releases):
         return read_deployment(copy, root)
     folder, applications = _find_root_applications(repository, selected_root, clusters)
-    return Deployment(
-        repository,
-        "Argo CD",
-        folder or ".",
-        None,
-        applications,
-        *_drop_left_out(repository.objects, repository.releases),
-    )
+    objects, releases = _drop_left_out(repository.objects, repository.releases)
+    return Deployment(repository, "Argo CD", folder or ".", None, applications, objects, releases)
+
+
+def _build_flux_deployment(repository: Repository, cluster: Cluster) -> Deployment:
+    foreign_ids = {id(obj) for other in repository.clusters if other is not cluster for obj in other.objects}
+    own_releases = [release for release in repository.releases if id(release.object) not in foreign_ids]
+    synced_by_argo = [obj for output in repository.synced for obj in output.objects]
+    objects, releases = _drop_left_out((*cluster.objects, *synced_by_argo), own_releases)
+    return Deployment(repository, "Flux", cluster.root.path or ".", cluster, (), objects, releases)
 
 
 def _drop_left_out(
@@ -181,11 +163,10 @@ def _find_root_applications(
     if not roots_by_folder:
         where = "the repository" if selected_root is None else f"throwaway.root ({selected_root})"
         known = " or ".join(path or "." for path in flux_roots)
+        advice = "pass the checkout of the manifests with --repository"
         raise UserError(
             f"{where} has no root Kustomization of Flux and no Application of Argo CD",
-            f"set throwaway.root to {known}"
-            if known
-            else "pass the checkout of the manifests with --repository",
+            f"set throwaway.root to {known}" if known else advice,
         )
     sizes = {
         folder: sum(1 + len(descendants[_make_object_key(obj)]) for obj in roots)
@@ -209,10 +190,10 @@ def _map_descendants(repository: Repository) -> defaultdict[str, set[str]]:
     for output in repository.synced:
         created = (*output.objects, *((output.release and output.release.rendered) or ()))
         children[_make_object_key(output.source.object)].update(map(_make_object_key, created))
-    return defaultdict(set, {key: set(_walk(children, key)) for key in list(children)})
+    return defaultdict(set, {key: set(_walk_descendants(children, key)) for key in list(children)})
 
 
-def _walk(children: defaultdict[str, set[str]], start: str) -> Iterator[str]:
+def _walk_descendants(children: defaultdict[str, set[str]], start: str) -> Iterator[str]:
     seen, pending = set[str](), list(children[start])
     while pending:
         if (key := pending.pop()) not in seen:

@@ -16,7 +16,7 @@ from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN
 from clusterspec._throwaway.plan import Plan, draft_plan
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.reading.clusters import decode_data
-from clusterspec.repository.values import get, iter_mappings
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 from clusterspec.text import join_with_and, pluralize, sanitize_text
 
 _DEVICE_RESOURCES = (
@@ -57,14 +57,7 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
         for change in plan.changes
         if change.is_outside and change.subject not in unavailable
     }
-    lines = ["[throwaway]", f"root = {_quote(deployment.root)}"]
-    lines += [f"# Other roots: {sanitize_text(join_with_and(other_roots))}"] if other_roots else []
-    if installation:
-        lines.append(f"install = [{_quote(installation[0])}]")
-    elif deployment.cluster:
-        lines.append("# The repository has no manifests of Flux, so a run needs the flux CLI.")
-    else:
-        lines.append('# install = ["https://…/install.yaml"]  # required: the manifests that install Argo CD')
+    lines = list(_format_head(deployment, other_roots, installation))
     lines += _format_list(
         "domains", "Pods resolve every name in these zones to the ingress.", _guess_domains(deployment)
     )
@@ -90,6 +83,19 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
     return ThrowawayDraft("\n".join([*lines, *variables, ""]), [*map(sanitize_text, notes)])
 
 
+def _format_head(deployment: Deployment, other_roots: list[str], installation: list[str]) -> Iterator[str]:
+    yield "[throwaway]"
+    yield f"root = {_quote(deployment.root)}"
+    if other_roots:
+        yield f"# Other roots: {sanitize_text(join_with_and(other_roots))}"
+    if installation:
+        yield f"install = [{_quote(installation[0])}]"
+    elif deployment.cluster:
+        yield "# The repository has no manifests of Flux, so a run needs the flux CLI."
+    else:
+        yield '# install = ["https://…/install.yaml"]  # required: the manifests that install Argo CD'
+
+
 def _quote(text: str) -> str:
     return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
 
@@ -111,20 +117,19 @@ def _list_unavailable(deployment: Deployment) -> Iterator[tuple[str, str]]:
     for release in deployment.releases:
         if need := classify_release("unavailable", release) or _find_device(release.values):
             yield name_release(release), f"needs {need}"
-    for obj in (
-        obj
-        for obj in deployment.objects
-        if obj.kind != "CustomResourceDefinition" and (obj.source or obj.template)
-    ):
-        is_workload = obj.kind in {"Deployment", "StatefulSet", "DaemonSet", "Job"}
-        by_pod = is_workload and (
-            outside.classify_containers("unavailable", obj.body) or _find_device(obj.body)
-        )
-        is_disk = obj.kind == "StorageClass" and any(
-            word in str(obj.get("provisioner")) for word in ("ceph", "longhorn")
-        )
-        if need := outside.classify_kind("unavailable", obj.body) or by_pod or (is_disk and "raw disks"):
+    for obj in deployment.objects:
+        has_manifest = obj.source or obj.template
+        if has_manifest and obj.kind != "CustomResourceDefinition" and (need := _find_unmet_need(obj)):
             yield str(obj), f"needs {need}"
+
+
+def _find_unmet_need(obj: RenderedObject) -> str:
+    if need := outside.classify_kind("unavailable", obj.body):
+        return need
+    if obj.kind in {"Deployment", "StatefulSet", "DaemonSet", "Job"}:
+        return outside.classify_containers("unavailable", obj.body) or _find_device(obj.body)
+    provisioner = str(obj.get("provisioner")) if obj.kind == "StorageClass" else ""
+    return "raw disks" if "ceph" in provisioner or "longhorn" in provisioner else ""
 
 
 def _find_device(body: object) -> str:
@@ -137,28 +142,30 @@ def _find_device(body: object) -> str:
 def _list_missing_classes(deployment: Deployment, skipped: Mapping[str, str]) -> set[str]:
     """Return the StorageClasses that PVCs request and that no deployed manifest defines."""
     bodies = [*(obj.body for obj in deployment.objects), *(release.values for release in deployment.releases)]
-    requested = {
-        name
-        for body in bodies
-        for mapping in yaml_files.iter_nested_mappings(body)
-        if isinstance(name := mapping.get("storageClassName") or mapping.get("storageClass"), str)
-        and name.replace("-", "").replace(".", "").isalnum()
-        and name == name.lower()
-    }
-    provided = {
-        obj.name for obj in deployment.objects if obj.kind == "StorageClass" and str(obj) not in skipped
-    }
-    provided |= {
-        obj.get("spec", "storageClassName") for obj in deployment.objects if obj.kind == "PersistentVolume"
-    }
-    # The chart of a provisioner that runs here creates its own class.
-    for release in (
-        release for release in deployment.releases if release.chart in {"openebs", "local-path-provisioner"}
-    ):
-        provided |= {
-            name for name in requested if name in str(release.values) or release.chart.startswith(name)
-        }
-    return requested - provided - {_KIND_STORAGE_CLASS}
+    requested = {name for body in bodies for name in _list_requested_classes(body)}
+    provided = {_KIND_STORAGE_CLASS}
+    for obj in deployment.objects:
+        if obj.kind == "StorageClass" and str(obj) not in skipped:
+            provided.add(obj.name)
+        elif obj.kind == "PersistentVolume":
+            provided.add(obj.get("spec", "storageClassName"))
+    for release in deployment.releases:
+        if release.chart in {"openebs", "local-path-provisioner"}:  # these charts create their own classes
+            values = str(release.values)
+            provided.update(name for name in requested if name in values or release.chart.startswith(name))
+    return requested - provided
+
+
+def _list_requested_classes(body: object) -> Iterator[str]:
+    """Yield the valid StorageClass names in a manifest or in Helm values, which excludes variables."""
+    for mapping in yaml_files.iter_nested_mappings(body):
+        name = mapping.get("storageClassName") or mapping.get("storageClass")
+        if (
+            isinstance(name, str)
+            and name == name.lower()
+            and name.replace("-", "").replace(".", "").isalnum()
+        ):
+            yield name
 
 
 def _format_variables(plan: Plan) -> Iterator[str]:
@@ -171,15 +178,13 @@ def _format_variables(plan: Plan) -> Iterator[str]:
         for source in iter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
     }
     for obj in {str(obj): obj for obj in deployment.objects if str(obj) in generated}.values():
-        settings = {
-            key: value
-            for key, value in decode_data(obj).items()
-            if value
-            and value != plan.placeholders.password
-            and "\n" not in value
-            and "AGE-SECRET" not in value
-        }
+        settings = {key: value for key, value in decode_data(obj).items() if _is_setting(value, plan)}
         if settings and (obj.namespace, obj.name) in sources:
             yield f"\n# Flux substitutes these generated values. Replace {DEFAULT_DOMAIN} by your domain."
             yield f"# [throwaway.secrets.{_quote(f'{obj.namespace}/{obj.name}')}]"
             yield from (f"# {_quote(key)} = {_quote(value)}" for key, value in settings.items())
+
+
+def _is_setting(value: str, plan: Plan) -> bool:
+    is_secret = value == plan.placeholders.password or "\n" in value or "AGE-SECRET" in value
+    return bool(value) and not is_secret

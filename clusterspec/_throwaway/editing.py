@@ -100,11 +100,10 @@ class Editor:
             key, before = identify_document(file, manifest), deepcopy(manifest)
             for edit in self._document_edits.get(key, ()):
                 edit(manifest)
-            self._removed_fields.update(
-                kustomize_patches.Field(key[1], key[3], path)
-                for path, _, new in yaml_files.iter_differences(before, manifest)
-                if new is yaml_files.MISSING
-            )
+            _, kind, _, name = key
+            for path, _, new in yaml_files.iter_differences(before, manifest):
+                if new is yaml_files.MISSING:
+                    self._removed_fields.add(kustomize_patches.Field(kind, name, path))
         if documents != unedited:
             self._copy.save(file, documents)
 
@@ -126,7 +125,8 @@ class Editor:
 
 
 def _is_archive_of(name: str, chart: str) -> bool:
-    return name.endswith(".tgz") and name.removeprefix(f"{chart}-").lstrip("v")[:1].isdigit()
+    version = name.removeprefix(f"{chart}-").lstrip("v")
+    return name.endswith(".tgz") and version[:1].isdigit()
 
 
 def _edit_output(release: HelmRelease, file: str, edits: Mapping[str, list[Edit]]) -> list[dict[str, Any]]:
@@ -157,12 +157,7 @@ def merge_fields(target: dict[str, Any], fields: Mapping[str, Any]) -> None:
         existing = target.get(key)
         if isinstance(value, Mapping) and isinstance(existing, dict):
             merge_fields(existing, value)
-        elif (
-            value
-            and isinstance(value, list)
-            and isinstance(existing, list)
-            and all(get(entry, "name") for entry in value)
-        ):
+        elif isinstance(existing, list) and _is_named_list(value):
             for entry in value:
                 if same_name := next((old for old in existing if get(old, "name") == entry["name"]), None):
                     merge_fields(same_name, entry)
@@ -170,6 +165,10 @@ def merge_fields(target: dict[str, Any], fields: Mapping[str, Any]) -> None:
                     existing.append(to_builtin_types(entry))
         else:
             target[key] = to_builtin_types(value)
+
+
+def _is_named_list(value: Any) -> bool:
+    return bool(value) and isinstance(value, list) and all(get(entry, "name") for entry in value)
 
 
 def remove_field(manifest: dict[str, Any], pointer: str) -> bool:

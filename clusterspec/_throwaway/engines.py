@@ -30,10 +30,10 @@ class Engine:
             engine |= {name: os.environ[name] for name in ("HOME", "XDG_DATA_HOME") if name in os.environ}
             engine.setdefault("KIND_EXPERIMENTAL_PROVIDER", "docker" if shutil.which("docker") else "podman")
         delete = settings.delete or ("kind", "delete", "cluster", f"--name={NAME_PLACEHOLDER}")
-        self.journal = Journal(self._fill(delete), settings.environment, engine)
-        self._program = engine.get("KIND_EXPERIMENTAL_PROVIDER", "")
+        self.journal = Journal(self._insert_cluster_name(delete), settings.environment, engine)
+        self._container_engine = engine.get("KIND_EXPERIMENTAL_PROVIDER", "")
 
-    def _fill(self, command: Iterable[str]) -> list[str]:
+    def _insert_cluster_name(self, command: Iterable[str]) -> list[str]:
         return [word.replace(NAME_PLACEHOLDER, self._workspace.name) for word in command]
 
     def _run(self, *argv: str, timeout: float = _QUERY_TIMEOUT_SECONDS, stdin: str = "") -> str:
@@ -43,24 +43,30 @@ class Engine:
         """Check that the programs exist, and that kind's engine answers. Raises UserError."""
         settings = self._settings
         programs = (
-            [settings.create[0], self.journal.delete[0]] if settings.create else ["kind", self._program]
+            [settings.create[0], self.journal.delete[0]]
+            if settings.create
+            else ["kind", self._container_engine]
         )
-        for program in (program for program in ("git", "kubectl", *programs) if not shutil.which(program)):
+        for program in ("git", "kubectl", *programs):
+            if shutil.which(program):
+                continue
+            label = "Docker or Podman" if program == self._container_engine else program
             is_engine = self.is_kind and program in programs
             raise UserError(
-                f"{'Docker or Podman' if program == self._program else program} is not installed, or is not executable",
+                f"{label} is not installed, or is not executable",
                 "install it, or set throwaway.create and throwaway.delete" if is_engine else "install it",
             )
-        for name in (name for name in settings.environment if name not in os.environ):
-            raise UserError(f"throwaway.environment lists {name}, which is not set", f"set {name}")
+        for name in settings.environment:
+            if name not in os.environ:
+                raise UserError(f"throwaway.environment lists {name}, which is not set", f"set {name}")
         if not self.is_kind:
             return
         try:
             existing = self._run("kind", "get", "clusters").split()
         except UserError as error:
             raise UserError(
-                f"kind cannot use {self._program}: {error.says}",
-                f"make `{self._program} ps` work for this user",
+                f"kind cannot use {self._container_engine}: {error.says}",
+                f"make `{self._container_engine} ps` work for this user",
             ) from None
         if self._workspace.name in existing:
             raise Refusal(
@@ -74,7 +80,10 @@ class Engine:
         options |= {"image": settings.image or "", "config": settings.kind_config or ""}
         kind = ["kind", "create", "cluster", *(f"--{key}={value}" for key, value in options.items() if value)]
         workspace.write_journal(self.journal)
-        self._run(*(self._fill(settings.create) if settings.create else kind), timeout=settings.deadline)
+        self._run(
+            *(self._insert_cluster_name(settings.create) if settings.create else kind),
+            timeout=settings.deadline,
+        )
         if not workspace.kubeconfig.is_file():
             raise UserError("throwaway.create wrote no kubeconfig", "let the command write it to $KUBECONFIG")
 
@@ -90,7 +99,7 @@ class Engine:
             )
         for node in (node for node in nodes if not node.endswith("-external-load-balancer")):
             try:
-                self._run(self._program, "exec", node, "sh", "-ec", script)
+                self._run(self._container_engine, "exec", node, "sh", "-ec", script)
             except UserError as error:
                 raise UserError(
                     f"the egress of the node {node} cannot be blocked: {error.says}", ""

@@ -16,7 +16,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import programs
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
-from clusterspec.repository.values import get
+from clusterspec.repository.values import Document, get
 
 _TIMEOUT_SECONDS = 600.0
 _CONTROLLERS = {"Flux": "kustomize-controller", "Argo CD": "argocd-application-controller"}
@@ -33,20 +33,22 @@ def find_installation(deployment: Deployment) -> list[str]:
 
     files = [obj.file for obj in (*deployment.objects, *repository.written) if is_controller(obj)]
     if not files and not deployment.cluster:
-        files = [
-            document.file
-            for document in repository.documents
-            if any(
-                _ARGO_INSTALLATION.search(str(get(entry, "name") or entry))
-                for key in ("resources", "helmCharts", "dependencies")
-                for entry in get(document.body, key, default=[])
-            )
-            and not document.file.endswith(".lock")
-        ]
-    for file in files[:1]:
-        names = (join_path(folder_of(file), name) for name in (*KUSTOMIZATION_FILE_NAMES, "Chart.yaml"))
-        return [folder_of(file) or "." if any(name in repository.files for name in names) else file]
-    return []
+        files = [document.file for document in repository.documents if _references_argo(document)]
+    if not files:
+        return []
+    folder = folder_of(files[0])
+    entry_points = (*KUSTOMIZATION_FILE_NAMES, "Chart.yaml")
+    is_rendered_folder = any(join_path(folder, name) in repository.files for name in entry_points)
+    return [folder or "."] if is_rendered_folder else files[:1]
+
+
+def _references_argo(document: Document) -> bool:
+    """Return whether a kustomization or a chart includes Argo CD's manifests or its chart."""
+    for key in ("resources", "helmCharts", "dependencies"):
+        for entry in get(document.body, key, default=[]):
+            if _ARGO_INSTALLATION.search(str(get(entry, "name") or entry)):
+                return not document.file.endswith(".lock")
+    return False
 
 
 def render_installation(
@@ -63,10 +65,7 @@ def render_installation(
     # The controller applies its own custom resources later, in the order that the repository gives.
     built_in = re.compile(r"v1|(apps|batch|policy|autoscaling|[\w.]+\.k8s\.io)/\w+")
     namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": plan.namespace}}
-    return [
-        namespace,
-        *(manifest for manifest in manifests if built_in.fullmatch(str(manifest.get("apiVersion")))),
-    ]
+    return [namespace, *(item for item in manifests if built_in.fullmatch(str(item.get("apiVersion"))))]
 
 
 def _export_flux(workspace: Workspace, deployment: Deployment) -> str:
@@ -80,14 +79,10 @@ def _export_flux(workspace: Workspace, deployment: Deployment) -> str:
             "the repository has no manifests that install Flux, and the flux CLI is not installed",
             "install the flux CLI, or set throwaway.install to the URL of Flux' install.yaml",
         )
-    has_generators = any(obj.kind == "ArtifactGenerator" for obj in deployment.objects)
-    command = [
-        "flux",
-        "install",
-        "--export",
-        f"--namespace={deployment.cluster.root.key[0] or 'flux-system'}",
-    ]
-    command += ["--components-extra=source-watcher"] if has_generators else []
+    namespace = deployment.cluster.root.key[0] or "flux-system"
+    command = ["flux", "install", "--export", f"--namespace={namespace}"]
+    if any(obj.kind == "ArtifactGenerator" for obj in deployment.objects):
+        command.append("--components-extra=source-watcher")
     return workspace.run(command, workspace.build_environment(), _TIMEOUT_SECONDS)
 
 
@@ -95,12 +90,8 @@ def _render_entry(workspace: Workspace, plan: Plan, entry: str) -> str:
     def run(*argv: str) -> str:
         return workspace.run(argv, workspace.build_environment(), _TIMEOUT_SECONDS)
 
-    name = join_path("", entry)
-    if (
-        name not in plan.copy.names
-        and name not in plan.deployment.repository.files.folders
-        and "://" not in entry
-    ):
+    name, is_url = join_path("", entry), "://" in entry
+    if not (is_url or name in plan.copy.names or name in plan.deployment.repository.files.folders):
         raise UserError(f"throwaway.install: the repository has no {entry}", "correct the path")
     path = plan.copy.root / name
     try:
@@ -112,14 +103,11 @@ def _render_entry(workspace: Workspace, plan: Plan, entry: str) -> str:
             )
         kustomize = programs.render_command("kustomize")
         if not any((path / file).is_file() for file in KUSTOMIZATION_FILE_NAMES):
-            path = _wrap_in_kustomization(workspace, [entry] if "://" in entry else _list_files(plan, name))
-        uses_helm = any(
-            "helmCharts" in file.read_text(errors="replace") for file in path.glob("[kK]ustomization*")
-        )
-        options = (
-            ["--enable-helm", f"--helm-command={programs.render_command('helm')[0]}"] if uses_helm else []
-        )
-        return run(*kustomize, "--load-restrictor=LoadRestrictionsNone", *options, str(path))
+            path = _wrap_in_kustomization(workspace, [entry] if is_url else _list_files(plan, name))
+        options = ["--load-restrictor=LoadRestrictionsNone"]
+        if any("helmCharts" in file.read_text(errors="replace") for file in path.glob("[kK]ustomization*")):
+            options += ["--enable-helm", f"--helm-command={programs.render_command('helm')[0]}"]
+        return run(*kustomize, *options, str(path))
     except programs.Missing as error:
         raise UserError(f"throwaway.install: {error}", "") from None
 
@@ -156,6 +144,6 @@ def apply_manifests(workspace: Workspace, manifests: Iterable[dict[str, Any]]) -
     definitions = [
         {"apiVersion": crd["apiVersion"], "kind": crd["kind"], "metadata": {"name": crd["metadata"]["name"]}}
         for crd in prerequisites
-        if crd["kind"] == _FIRST_KINDS[0]
+        if crd["kind"] == "CustomResourceDefinition"
     ]
     run_kubectl(f"wait --for=condition=Established --timeout={_TIMEOUT_SECONDS:g}s", definitions)

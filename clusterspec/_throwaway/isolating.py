@@ -28,11 +28,8 @@ def classify_release(table: outside.Table, release: HelmRelease) -> str:
     if table == "outside" and (release.chart, release.namespace) == ("coredns", "kube-system"):
         return outside.explain_writer({"kind": "ConfigMap", "metadata": {"name": "coredns"}})
     by_values = outside.explain_writer(release.values) if table == "outside" else ""
-    return (
-        outside.classify_name(table, release.chart)
-        or by_values
-        or outside.classify_image(table, release.values)
-    )
+    by_chart_name = outside.classify_name(table, release.chart)
+    return by_chart_name or by_values or outside.classify_image(table, release.values)
 
 
 def _classify_foreign_sources(deployment: Deployment) -> dict[str, str]:
@@ -42,7 +39,8 @@ def _classify_foreign_sources(deployment: Deployment) -> dict[str, str]:
     sources = {(obj.kind, obj.name): obj.get("spec", "url") for obj in deployment.objects}
     for obj in filter(flux.is_kustomization, deployment.objects):
         url = str(sources.get((obj.get("spec", "sourceRef", "kind"), obj.get("spec", "sourceRef", "name"))))
-        urls += [] if normalize_repo_url(url) in repository.addresses else [(obj, url)]
+        if normalize_repo_url(url) not in repository.addresses:
+            urls.append((obj, url))
     reasons = ((str(obj), outside.classify_name("outside", normalize_repo_url(url))) for obj, url in urls)
     return {name: why for name, why in reasons if why}
 
@@ -78,27 +76,30 @@ def isolate(
         if omit_reason and may_trim and name in log.patched:
             continue  # The next render shows whether the user's patch has made it harmless.
         affected_names.append(name)
-        obj = subject if isinstance(subject, RenderedObject) else subject.object
         if removed and may_trim:
-            if obj.api_version:
+            obj = subject if isinstance(subject, RenderedObject) else subject.object
+            if obj.api_version:  # `isolate_files` trims the values of a chart without a manifest
                 editor.edit(obj, trimmer.trim)
             log.record(name, f"deployed without its {settings}", is_outside=True)
-            continue
-        if isinstance(subject, HelmRelease):
-            editor.leave_out_release(subject)
-        elif not editor.leave_out(obj):
-            _leave_out_parent(obj, deployment, editor, log)
-        reason = f"it {omit_reason}" if omit_reason else f"its {settings} cannot be removed from its manifest"
-        log.record_left_out(name, reason, is_outside=True)
+        else:
+            _leave_out(subject, deployment, editor, log)
+            why = (
+                f"it {omit_reason}" if omit_reason else f"its {settings} cannot be removed from its manifest"
+            )
+            log.record_left_out(name, why, is_outside=True)
     return affected_names
 
 
-def _leave_out_parent(
-    generated: RenderedObject, deployment: Deployment, editor: Editor, log: ChangeLog
+def _leave_out(
+    subject: RenderedObject | HelmRelease, deployment: Deployment, editor: Editor, log: ChangeLog
 ) -> None:
-    for obj in filter(flux.is_kustomization, deployment.objects):
-        if f"{obj.namespace}/{obj.name}" == generated.renderer and editor.leave_out(obj):
-            log.record_left_out(str(obj), f"it generates {generated}")
+    """Omit a release or object. A generated object has no manifest, so its Kustomization is omitted instead."""
+    if isinstance(subject, HelmRelease):
+        editor.leave_out_release(subject)
+    elif not editor.leave_out(subject):
+        for parent in filter(flux.is_kustomization, deployment.objects):
+            if f"{parent.namespace}/{parent.name}" == subject.renderer and editor.leave_out(parent):
+                log.record_left_out(str(parent), f"it generates {subject}")
 
 
 def isolate_files(
@@ -110,27 +111,29 @@ def isolate_files(
     replacer: secret_stores.Replacer,
 ) -> None:
     """Edit values files, patches and unread manifests that the cluster may render. Accepted objects keep theirs."""
-    objects = [obj for obj in deployment.objects if log.is_accepted(str(obj))]
+    accepted = [obj for obj in deployment.objects if log.is_accepted(str(obj))]
     releases = [release for release in deployment.releases if log.is_accepted(name_release(release))]
-    accepted_names = {(obj.kind, get(obj.source.body, "metadata", "name")) for obj in objects if obj.source}
-    values_files = {layer.at().file for release in releases for layer in release.layers}
-    accepted_text = json.dumps([*(obj.body for obj in objects), *(release.values for release in releases)])
+    accepted_names = [(obj.kind, get(obj.source.body, "metadata", "name")) for obj in accepted if obj.source]
+    accepted_values_files = {layer.at().file for release in releases for layer in release.layers}
+    accepted_text = json.dumps([*(obj.body for obj in accepted), *(release.values for release in releases)])
     rendered = {obj.source for obj in deployment.objects}
-    for document in (document for document in deployment.repository.documents if document not in rendered):
+    for document in deployment.repository.documents:
         body, kind = document.body, get(document.body, "kind")
-        is_values = document.file in values_files and (not kind or get(body, "helmCharts"))
-        if is_values or (str(kind), get(body, "metadata", "name", default="")) in [*accepted_names]:
+        has_accepted_values = document.file in accepted_values_files and (not kind or get(body, "helmCharts"))
+        has_accepted_name = (str(kind), get(body, "metadata", "name", default="")) in accepted_names
+        if document in rendered or has_accepted_values or has_accepted_name:
             continue
         chart = get(body, "spec", "chart", "spec", "chart", default="")
         if kind and (outside.explain_writer(body) or outside.classify_name("outside", str(chart))):
             editor.edit_document(document, editing.mark_left_out)
         elif secret_stores.describe_replacement(body):
             editor.edit_document(document, replacer.replace)
-        elif trimmer.trim(trimmed := to_builtin_types(body)):
-            affected_bodies = [obj.body for obj in objects if _may_come_from(obj, document)]
-            if not _are_trimmed_values_accepted(json.dumps(affected_bodies), body, trimmed):
-                editor.edit_document(document, trimmer.trim)
-    # Files that could not be parsed as YAML are trimmed as text.
+        elif _needs_trimming(document, accepted, trimmer):
+            editor.edit_document(document, trimmer.trim)
+    _trim_unparsed_files(copy, deployment, trimmer, accepted_text)
+
+
+def _trim_unparsed_files(copy: Copy, deployment: Deployment, trimmer: Trimmer, accepted_text: str) -> None:
     parsed = {document.file for document in deployment.repository.documents}
     parsed -= {unread.place.file for unread in deployment.repository.unread if unread.kind == "yaml"}
     for name, text in copy.iter_texts():
@@ -143,15 +146,21 @@ def _may_come_from(obj: RenderedObject, document: Document) -> bool:
     kind = get(document.body, "kind")
     if isinstance(document.body, list) or file_name_of(document.file) in KUSTOMIZATION_FILE_NAMES:
         return True
-    return obj.kind == kind if kind else obj.source is None and is_within(document.file, folder_of(obj.file))
+    if kind:
+        return obj.kind == kind
+    return obj.source is None and is_within(document.file, folder_of(obj.file))
 
 
-def _are_trimmed_values_accepted(accepted_text: str, body: Any, trimmed: Any) -> bool:
-    """Return whether an accepted object has every removed value, so that the document is probably its patch."""
+def _needs_trimming(document: Document, accepted: list[RenderedObject], trimmer: Trimmer) -> bool:
+    """A document is spared if accepted objects have every value that it would lose: it is probably their patch."""
+    trimmed = to_builtin_types(document.body)
+    if not trimmer.trim(trimmed):
+        return False
+    accepted_text = json.dumps([obj.body for obj in accepted if _may_come_from(obj, document)])
     removed = [
-        value
-        for _, old, _ in yaml_files.iter_differences(body, trimmed)
+        json.dumps(value)[1:-1]
+        for _, old, _ in yaml_files.iter_differences(document.body, trimmed)
         for _, value in walk_values(old)
         if isinstance(value, str)
     ]
-    return bool(removed) and all(json.dumps(value)[1:-1] in accepted_text for value in removed)
+    return not removed or any(value not in accepted_text for value in removed)

@@ -70,26 +70,27 @@ def explain_writer(body: Any) -> str:  # noqa: PLR0911 - one return for each sig
     kind, name = get(body, "kind"), str(get(body, "metadata", "name", default=""))
     if kind == "CustomResourceDefinition":
         return ""
-    if re.search(_WRITING_JOBS.get(str(kind), "(?!)"), name):  # (?!) never matches
+    if str(kind) in _WRITING_JOBS and re.search(_WRITING_JOBS[str(kind)], name):
         return classify_name("outside", "ddns" if "ddns" in name else "backup")
     if kind == "StorageClass" and REMOTE_DRIVER.search(str(get(body, "provisioner"))):
         return "provisions storage outside the cluster"
     if _deploys_elsewhere(body):
         return "deploys to another cluster"
-    if kind == "ApplicationSet" and any(
-        {"scmProvider", "pullRequest"} & mapping.keys()
-        for mapping in iter_nested_mappings(get(body, "spec", "generators"))
-    ):
+    if kind == "ApplicationSet" and _has_git_server_generator(body):
         return "deploys what it finds on a Git server"
     if (kind, name) == ("ConfigMap", "coredns"):
         return "would replace the DNS settings that lead pods to the throwaway ingress"
-    if (kind, name) == ("ConfigMap", "argocd-notifications-cm") and any(
-        key.startswith("service.") for key in get(body, "data", default={})
-    ):
+    is_notification_config = (kind, name) == ("ConfigMap", "argocd-notifications-cm")
+    if is_notification_config and any(key.startswith("service.") for key in get(body, "data", default={})):
         return "sends notifications"
     if _calls_external_webhook(body):
         return "calls a webhook outside the cluster"
     return classify_kind("outside", body) or _explain_main_containers(body)
+
+
+def _has_git_server_generator(application_set: Any) -> bool:
+    generators = iter_nested_mappings(get(application_set, "spec", "generators"))
+    return any({"scmProvider", "pullRequest"} & generator.keys() for generator in generators)
 
 
 def _deploys_elsewhere(body: Any) -> bool:

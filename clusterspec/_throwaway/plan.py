@@ -1,6 +1,7 @@
 """Plan the bootstrap of a throwaway cluster, before the cluster exists.
 
-The cluster deploys a copy of the user's repository, which is rewritten so that it cannot affect production.
+The working tree is copied, and `Rewriter` edits the copy so that it cannot affect production. The plan adds what an
+operator would apply by hand, the root objects and some Secrets, and lists how the copy differs from the repository.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from clusterspec._throwaway.changes import Change
 from clusterspec._throwaway.deployment import Deployment
 from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN, Placeholders
 from clusterspec._throwaway.rewriting import Rewriter
+from clusterspec._throwaway.sources import Redirection
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import flux
@@ -66,49 +68,34 @@ class Plan:
 
 
 def make_plan(checkout: Path, folder: Path, settings: Throwaway, url: str, domain: str | None = None) -> Plan:
-    """Write the copy below the private `folder`, for a cluster that fetches it from `url`. Raises UserError."""
+    """Like `draft_plan`, but reject a plan with defects, whose bootstrap would fail only because of the rewriting."""
     plan = draft_plan(checkout, folder, settings, url, domain)
-    for defect in plan.defects:
-        # The bootstrap would fail for a reason that the repository does not have.
-        raise UserError(
-            defect, "add the object that applies it to throwaway.skip, or change it in throwaway.patches"
-        )
+    if plan.defects:
+        advice = "add the object that applies it to throwaway.skip, or change it in throwaway.patches"
+        raise UserError(plan.defects[0], advice)
     return plan
 
 
 def draft_plan(
     checkout: Path, folder: Path, settings: Throwaway, url: str, domain: str | None = None
 ) -> Plan:
-    """Like `make_plan`, but return a plan even if it has defects."""
+    """Write the copy below the private `folder`, for a cluster that fetches it from `url`. Raises UserError."""
     copy = working_tree.copy_working_tree(checkout, folder / "copy")
     placeholders = Placeholders(folder, settings.secrets, domain or DEFAULT_DOMAIN)
     rewriter = Rewriter(copy, settings, placeholders, url)
     deployment = rewriter.rewrite()
-    served = copy.root
     if cluster := deployment.cluster:
-        root = _build_flux_root(cluster, rewriter.redirection.sync_name)
-        reference = root["spec"]["sourceRef"]
-        namespace = reference.get("namespace") or root["metadata"]["namespace"]
-        roots = (rewriter.redirection.build_source(namespace, reference["name"]), root)
-        served /= (cluster.root.path or "").removesuffix(get_source_path(cluster.root.object))
+        roots = _build_flux_roots(cluster, rewriter.redirection)
+        artifact_folder = (cluster.root.path or "").removesuffix(get_source_path(cluster.root.object))
     else:
-        roots = tuple(_list_argo_roots(deployment))
-    secrets = _list_manual_secrets(deployment, placeholders, rewriter.replaced_files)
-    changes = {
-        *rewriter.log.changes,
-        *(Change(name, "created by the run, not by the repository") for name in secrets),
-        *(
-            Change(f"StorageClass {name}", "a copy of the default StorageClass")
-            for name in rewriter.storage_classes
-        ),
-        *_list_unread(deployment),
-        *_list_manual_syncs(deployment),
-    }
+        roots, artifact_folder = tuple(_list_argo_roots(deployment)), ""
+    secrets = _build_manual_secrets(deployment, placeholders, rewriter.replaced_files)
+    changes = set(_list_changes(rewriter, deployment, secrets))
     return Plan(
         copy=copy,
         original=rewriter.original,
         deployment=deployment,
-        served=served,
+        served=copy.root / artifact_folder,
         branches=frozenset(rewriter.redirection.branches),
         roots=roots,
         secrets=tuple(secrets.values()),
@@ -120,19 +107,17 @@ def draft_plan(
     )
 
 
-def _build_flux_root(cluster: Cluster, source_name: str) -> dict[str, Any]:
-    """Return the root Kustomization, completed with what `flux bootstrap` or Flux Operator would add."""
+def _build_flux_roots(cluster: Cluster, redirection: Redirection) -> tuple[dict[str, Any], ...]:
+    """Return the GitRepository and the root Kustomization, as `flux bootstrap` or Flux Operator would create them."""
     written = cluster.root.object
-    applied = (obj for obj in filter(flux.is_kustomization, cluster.objects) if obj.key == written.key)
-    root = to_builtin_types(next(applied, written).body)
+    # A root that applies itself also has a rendered version, which is preferred.
+    rendered = (obj for obj in cluster.objects if flux.is_kustomization(obj) and obj.key == written.key)
+    root = to_builtin_types(next(rendered, written).body)
     root["metadata"].setdefault("namespace", FLUX_SYSTEM)
-    root["spec"] = {"interval": "10m", "prune": True, **root["spec"]}
-    root["spec"]["sourceRef"] = {
-        "name": source_name,
-        **root["spec"].get("sourceRef", {}),
-        "kind": "GitRepository",
-    }
-    return root
+    source_ref = {"name": redirection.sync_name, **root["spec"].get("sourceRef", {}), "kind": "GitRepository"}
+    root["spec"] = {"interval": "10m", "prune": True, **root["spec"], "sourceRef": source_ref}
+    source_namespace = source_ref.get("namespace") or root["metadata"]["namespace"]
+    return redirection.build_source(source_namespace, source_ref["name"]), root
 
 
 def _list_argo_roots(deployment: Deployment) -> Iterator[dict[str, Any]]:
@@ -149,31 +134,20 @@ def _list_argo_roots(deployment: Deployment) -> Iterator[dict[str, Any]]:
         yield manifest
 
 
-def _list_manual_secrets(
-    deployment: Deployment, placeholders: Placeholders, files: Collection[str]
+def _build_manual_secrets(
+    deployment: Deployment, placeholders: Placeholders, encrypted_files: Collection[str]
 ) -> dict[str, dict[str, Any]]:
     """Return the decryption Secrets, which are empty, and the user's test Secrets that the repository lacks."""
-    kustomizations = deployment.cluster.kustomizations if deployment.cluster else ()
-    values_by_name: dict[tuple[str, str], dict[str, str]] = {
-        (member.key[0], str(name)): {}
-        for member in kustomizations
-        if (name := member.object.get("spec", "decryption", "secretRef", "name"))
-    }
-    # A Secret that the operator applies by hand often has a manifest, too, which no controller deploys.
-    provided = {
-        (obj.namespace, str(obj.get("spec", "target", "name", default=obj.name)))
-        for obj in deployment.objects
-        if obj.kind in {"Secret", "ExternalSecret"}
-    }
-    provided |= {("", obj.name) for obj in deployment.objects if obj.kind == "ClusterExternalSecret"}
-    for entry in (entry for entry in placeholders.given if entry not in files):
-        if not (match := _SECRET_NAME.fullmatch(entry)):
-            raise UserError(
-                f'throwaway.secrets: "{entry}" is neither "NAMESPACE/NAME" nor an encrypted file of the repository',
-                "",
-            )
-        if provided.isdisjoint({(match[1], match[2]), ("", match[2])}):
-            values_by_name[match[1], match[2]] = dict(placeholders.given[entry])
+    values_by_name: dict[tuple[str, str], dict[str, str]] = {}
+    for kustomization in deployment.cluster.kustomizations if deployment.cluster else ():
+        if name := kustomization.object.get("spec", "decryption", "secretRef", "name"):
+            values_by_name[kustomization.key[0], str(name)] = {}
+    for entry, test_values in placeholders.given.items():
+        if entry in encrypted_files:
+            continue
+        namespace, name = _parse_secret_name(entry)
+        if not any(_creates_secret(obj, namespace, name) for obj in deployment.objects):
+            values_by_name[namespace, name] = dict(test_values)
     secrets: dict[str, dict[str, Any]] = {}
     for (namespace, name), values in values_by_name.items():
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"namespace": namespace, "name": name}}
@@ -182,18 +156,37 @@ def _list_manual_secrets(
     return secrets
 
 
-def _list_unread(deployment: Deployment) -> Iterator[Change]:
+def _parse_secret_name(entry: str) -> tuple[str, str]:
+    if match := _SECRET_NAME.fullmatch(entry):
+        return match[1], match[2]
+    raise UserError(
+        f'throwaway.secrets: "{entry}" is neither "NAMESPACE/NAME" nor an encrypted file of the repository',
+        "",
+    )
+
+
+def _creates_secret(deployed: RenderedObject, namespace: str, name: str) -> bool:
+    """Only deployed objects count: a Secret that is applied by hand often has a manifest that no controller uses."""
+    if deployed.kind in {"Secret", "ExternalSecret"} and deployed.namespace in {"", namespace}:
+        return str(deployed.get("spec", "target", "name", default=deployed.name)) == name
+    return deployed.kind == "ClusterExternalSecret" and deployed.name == name
+
+
+def _list_changes(rewriter: Rewriter, deployment: Deployment, secrets: Collection[str]) -> Iterator[Change]:
+    """Yield everything in which the throwaway cluster differs from a real bootstrap of the repository."""
+    yield from rewriter.log.changes
+    for name in secrets:
+        yield Change(name, "created by the run, not by the repository")
+    for name in rewriter.storage_classes:
+        yield Change(f"StorageClass {name}", "a copy of the default StorageClass")
     for unread in deployment.repository.unread:
-        if unread.kind == "rendered" and (unread.renderer or not deployment.cluster):
+        is_applied = unread.kind == "rendered" and (unread.renderer or not deployment.cluster)
+        if is_applied:
             yield Change(f"File {unread.place.file}", f"not examined for outside writers: {unread.why}")
-
-
-def _list_manual_syncs(deployment: Deployment) -> Iterator[Change]:
-    deployed = {*deployment.objects}
+    deployed = set(deployment.objects)
     for output in deployment.repository.synced:
         if output.source.object in deployed and not is_automated(output.source.application):
-            owner: RenderedObject = output.source.object
-            yield Change(str(owner), "has no automated sync, so the run starts its sync")
+            yield Change(str(output.source.object), "has no automated sync, so the run starts its sync")
 
 
 def is_automated(application: Any) -> bool:

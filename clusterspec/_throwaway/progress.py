@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Hashable, Iterator
+from typing import NamedTuple
 
 from clusterspec._throwaway import states
 from clusterspec._throwaway.states import Observation
@@ -27,6 +28,14 @@ _VARIABLE_TEXT = re.compile(r"\S*\d\S*")
 _LOG_LIMITS = "tailLines=20&limitBytes=65536"
 
 
+class _Attempt(NamedTuple):
+    """The latest attempt of something that is in a back-off."""
+
+    kind: str  # a key of `_MAX_BACKOFF_SECONDS`
+    subject: str
+    number: object
+
+
 class ProgressTracker:
     """Records when each milestone was first seen. All times are seconds on one monotonic clock.
 
@@ -40,29 +49,30 @@ class ProgressTracker:
         self.last_progress = self.last_ready = now
         self._first_seen: dict[Hashable, float] = {}
 
-    def _record_event(self, event: Hashable, now: float, *, is_progress: bool = True) -> float:
-        """Record an event, and return when it was first seen."""
-        if event not in self._first_seen:
-            self._first_seen[event] = now
-            self.last_progress = now if is_progress else self.last_progress
-        return self._first_seen[event]
-
     def update(self, observation: Observation, now: float) -> None:
-        """Note the milestones of an observation. One is new if `_record_event` returns `now`."""
+        """Record the milestones and the retries of an observation."""
         for state in observation.states:
-            self._record_event(state.ref, now)
-            if not state.message and self._record_event((state.ref, "ready"), now) == now:
-                self.last_ready = now
-        for pod in filter(_is_deployed, observation.pods):
-            for status in list_container_statuses(pod):
-                key = _identify_container(pod, status)
-                self._record_event(key, now)
-                if status.get("containerID"):
-                    self._record_event((key, "started"), now)
-                if status.get("ready") and self._record_event((key, "ready"), now) == now:
-                    self.last_ready = now
+            self._record_milestone(state.ref, now)
+            if not state.message:
+                self._record_readiness(state.ref, now)
+        for pod, status in _list_containers(observation):
+            container = _identify_container(pod, status)
+            self._record_milestone(container, now)
+            if status.get("containerID"):
+                self._record_milestone((container, "started"), now)
+            if status.get("ready"):
+                self._record_readiness(container, now)
         for attempt in _list_attempts(observation):
-            self._record_event(attempt, now, is_progress=False)
+            self._first_seen.setdefault(attempt, now)
+
+    def _record_milestone(self, milestone: Hashable, now: float) -> None:
+        if milestone not in self._first_seen:
+            self._first_seen[milestone] = self.last_progress = now
+
+    def _record_readiness(self, subject: Hashable, now: float) -> None:
+        self._record_milestone((subject, "ready"), now)
+        if self._first_seen[subject, "ready"] == now:
+            self.last_ready = now
 
     def explain_patience(self, observation: Observation, now: float) -> str:
         """Return a reason to keep waiting, or "".
@@ -71,21 +81,10 @@ class ProgressTracker:
         and a container that is still within the startup time of its probes.
         """
         for attempt in _list_attempts(observation):
-            kind, subject, _ = attempt
             attempted = self._first_seen.get(attempt, now)
-            if attempted < self.last_ready and now - attempted < _MAX_BACKOFF_SECONDS[kind]:
-                return f"the next attempt of {subject}"
-        kustomizations = [state for state in observation.pending if state.ref.kind == "Kustomization"]
-        running = [
-            state for state in kustomizations if get_condition(state.item, "Ready").get("status") == "Unknown"
-        ]
-        queued = [
-            state
-            for state in kustomizations
-            if state not in running
-            and (not get_condition(state.item, "Ready") or states.is_request_open(state.item))
-        ]
-        if queued and len(running) >= _FLUX_WORKERS:
+            if attempted < self.last_ready and now - attempted < _MAX_BACKOFF_SECONDS[attempt.kind]:
+                return f"the next attempt of {attempt.subject}"
+        if queued := _list_queued_kustomizations(observation):
             return f"a free worker of Flux for {queued[0].ref}"
         for pod, status in _list_starting(observation):
             started = self._first_seen.get((_identify_container(pod, status), "started"), now)
@@ -104,13 +103,33 @@ class ProgressTracker:
             if is_busy and status.get("restartCount", 0) < _CRASH_LOOP_RESTARTS:
                 self.last_progress = now
             for line in _read_log(api, pod, status["name"]):
-                self._record_event((_identify_container(pod, status), _VARIABLE_TEXT.sub("", line)), now)
+                self._record_milestone((_identify_container(pod, status), _VARIABLE_TEXT.sub("", line)), now)
         warned = {get_mapping(event, "involvedObject").get("uid") for event in observation.warnings}
         creating = [pod for pod in filter(_is_deployed, observation.pods) if _is_being_created(pod)]
         pulling = _list_pulling_pods(api) if creating else set[str]()
         # A pod that is being created progresses while it pulls an image, or has no Warning event.
         if any(pod["metadata"]["uid"] in pulling or pod["metadata"]["uid"] not in warned for pod in creating):
             self.last_progress = now
+
+
+def _list_queued_kustomizations(observation: Observation) -> list[states.State]:
+    """Return the Kustomizations that wait because all of Flux' workers are busy."""
+    busy_workers, queued = 0, list[states.State]()
+    for state in observation.pending:
+        if state.ref.kind != "Kustomization":
+            continue
+        ready = get_condition(state.item, "Ready")
+        if ready.get("status") == "Unknown":
+            busy_workers += 1
+        elif not ready or states.is_request_open(state.item):
+            queued.append(state)
+    return queued if busy_workers >= _FLUX_WORKERS else []
+
+
+def _list_containers(observation: Observation) -> Iterator[tuple[JsonObject, JsonObject]]:
+    for pod in filter(_is_deployed, observation.pods):
+        for status in list_container_statuses(pod):
+            yield pod, status
 
 
 def _is_deployed(pod: JsonObject) -> bool:
@@ -130,47 +149,42 @@ def _identify_container(pod: JsonObject, status: JsonObject) -> tuple[str, ...]:
 def _is_being_created(pod: JsonObject) -> bool:
     """Return whether the kubelet is working on the first container of a pod that has not started."""
     statuses = list_container_statuses(pod)
-    unfinished = (status for status in statuses if not status.get("ready"))
-    reason = get_mapping(next(unfinished, {}), "state", "waiting").get("reason")
-    is_unreported = (
-        bool(pod["spec"].get("nodeName")) and not statuses and pod["status"].get("phase") == "Pending"
-    )
-    return is_unreported or reason in {"ContainerCreating", "PodInitializing"}
+    if not statuses:
+        return bool(pod["spec"].get("nodeName")) and pod["status"].get("phase") == "Pending"
+    unready = (status for status in statuses if not status.get("ready"))
+    reason = get_mapping(next(unready, {}), "state", "waiting").get("reason")
+    return reason in {"ContainerCreating", "PodInitializing"}
 
 
 def _list_starting(observation: Observation) -> Iterator[tuple[JsonObject, JsonObject]]:
     """Yield the running containers that are not ready, and those of Jobs."""
-    for pod in filter(_is_deployed, observation.pods):
-        for status in list_container_statuses(pod):
-            is_task = pod["spec"].get("restartPolicy", "Always") != "Always"
-            if "running" in get_mapping(status, "state") and (is_task or not status.get("ready")):
-                yield pod, status
+    for pod, status in _list_containers(observation):
+        is_task = pod["spec"].get("restartPolicy", "Always") != "Always"
+        if "running" in get_mapping(status, "state") and (is_task or not status.get("ready")):
+            yield pod, status
 
 
-def _list_attempts(observation: Observation) -> Iterator[tuple[str, str, object]]:
-    """Yield the kind, the subject and the number of the latest attempt of everything that is in a back-off."""
+def _list_attempts(observation: Observation) -> Iterator[_Attempt]:
     mounting = {pod["metadata"]["uid"] for pod in observation.pods if _is_being_created(pod)}
-    for pod in filter(_is_deployed, observation.pods):
-        for status in list_container_statuses(pod):
-            has_exited = get_mapping(status, "state", "terminated").get("exitCode")
-            is_restarted = pod["status"].get("phase") != "Failed" and has_exited
-            if is_restarted or get_mapping(status, "state", "waiting").get("reason") == "CrashLoopBackOff":
-                yield "container", states.get_ref("Pod", pod), status.get("restartCount")
+    for pod, status in _list_containers(observation):
+        has_exited = get_mapping(status, "state", "terminated").get("exitCode")
+        is_restarted = pod["status"].get("phase") != "Failed" and has_exited
+        if is_restarted or get_mapping(status, "state", "waiting").get("reason") == "CrashLoopBackOff":
+            yield _Attempt("container", states.get_ref("Pod", pod), status.get("restartCount"))
     for event in observation.warnings:
         pod = get_mapping(event, "involvedObject")
         if event.get("reason") == "FailedMount" and pod.get("uid") in mounting:
-            yield "mount", f"Pod {pod.get('namespace')}/{pod.get('name')}", event.get("count")
+            yield _Attempt("mount", f"Pod {pod.get('namespace')}/{pod.get('name')}", event.get("count"))
     for state in observation.pending:
         operation = get_mapping(state.item, "status", "operationState")
         if operation.get("phase") == "Running" and operation.get("retryCount"):
-            yield "sync", state.ref, operation["retryCount"]
+            yield _Attempt("sync", state.ref, operation["retryCount"])
 
 
 def _get_startup_seconds(pod: JsonObject, name: str) -> float:
     """Return the seconds that a container's probes allow for its start."""
-    container = next(
-        (entry for entry in get_list(pod, "spec", "containers") if entry["name"] == name), dict[str, object]()
-    )
+    containers = {entry["name"]: entry for entry in get_list(pod, "spec", "containers")}
+    container = containers.get(name, {})
     startup, readiness = get_mapping(container, "startupProbe"), get_mapping(container, "readinessProbe")
     allowed = startup.get("failureThreshold", 0) * startup.get("periodSeconds", 0)
     delay = readiness.get("initialDelaySeconds", 0) + readiness.get("periodSeconds", 0)
@@ -187,9 +201,8 @@ def _read_log(api: Api, pod: JsonObject, container: str) -> list[str]:
 def _list_busy_containers(api: Api, node: str) -> set[tuple[str, str]]:
     """Return (pod UID, name) of each container that is using CPU; empty if the kubelet's statistics are unavailable."""
     with contextlib.suppress(CannotObserve):
-        summary = (
-            api.get("the CPU use", f"/api/v1/nodes/{node}/proxy/stats/summary?only_cpu_and_memory=true") or {}
-        )
+        path = f"/api/v1/nodes/{node}/proxy/stats/summary?only_cpu_and_memory=true"
+        summary = api.get("the CPU use", path) or {}
         return {
             (pod["podRef"]["uid"], container["name"])
             for pod in get_list(summary, "pods")

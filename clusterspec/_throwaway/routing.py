@@ -39,18 +39,34 @@ def rank_ingress_services(services: Iterable[JsonObject], configured: str | None
     """Return the Services that may be an ingress controller's, the most likely first."""
     if configured:
         return [service for service in services if name_of(service) == configured]
-    ranked: list[tuple[tuple[bool, bool, bool, str], JsonObject]] = []
-    for service in services:
-        spec, name = get_mapping(service, "spec"), name_of(service)
-        ports = {port.get("port") for port in get_list(spec, "ports")}
-        is_exposed = spec.get("type") in {"LoadBalancer", "NodePort"}
-        is_known = bool(_INGRESS_PRODUCT.search(f"{name} {' '.join(get_mapping(spec, 'selector').values())}"))
-        is_candidate = (
-            (is_known or (is_exposed and ports >= _WEB_PORTS)) and spec.get("selector") and ports & _WEB_PORTS
-        )
-        if is_candidate and not _AUXILIARY.search(name) and not name.endswith(f"/{MIRROR_NAME}"):
-            ranked.append(((not is_known, not is_exposed, not ports >= _WEB_PORTS, name), service))
-    return [service for _, service in sorted(ranked, key=lambda entry: entry[0])]
+    return sorted(filter(_may_be_ingress, services), key=_rank_service)
+
+
+def _may_be_ingress(service: JsonObject) -> bool:
+    name, ports = name_of(service), _list_ports(service)
+    if _AUXILIARY.search(name) or name.endswith(f"/{MIRROR_NAME}"):
+        return False
+    if not get_mapping(service, "spec", "selector") or ports.isdisjoint(_WEB_PORTS):
+        return False
+    return _is_known_product(service) or (_is_exposed(service) and ports >= _WEB_PORTS)
+
+
+def _rank_service(service: JsonObject) -> tuple[bool, bool, bool, str]:
+    has_both_ports = _list_ports(service) >= _WEB_PORTS
+    return not _is_known_product(service), not _is_exposed(service), not has_both_ports, name_of(service)
+
+
+def _list_ports(service: JsonObject) -> set[object]:
+    return {port.get("port") for port in get_list(service, "spec", "ports")}
+
+
+def _is_known_product(service: JsonObject) -> bool:
+    selector_values = " ".join(get_mapping(service, "spec", "selector").values())
+    return bool(_INGRESS_PRODUCT.search(f"{name_of(service)} {selector_values}"))
+
+
+def _is_exposed(service: JsonObject) -> bool:
+    return get_mapping(service, "spec").get("type") in {"LoadBalancer", "NodePort"}
 
 
 @dataclass(frozen=True, slots=True)

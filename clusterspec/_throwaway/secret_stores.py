@@ -98,12 +98,13 @@ class Replacer:
         """An entry of the provider `fake` for every remote key of every ExternalSecret."""
         fields_by_entry = defaultdict[tuple[str, str], dict[str, str]](dict)
         for obj in self._objects:
-            for reference, key, value in self._list_remote_values(obj):
-                fields = fields_by_entry[str(reference.get("key")), str(reference.get("version") or "")]
+            for reference, field, value in self._list_remote_values(obj):
+                remote_key = str(reference.get("key"))
+                fields = fields_by_entry[remote_key, str(reference.get("version") or "")]
                 if value is not None:
-                    fields[key] = value
-                elif key not in fields:
-                    fields[key] = self._placeholders.generate(key or str(reference.get("key")))
+                    fields[field] = value
+                elif field not in fields:
+                    fields[field] = self._placeholders.generate(field or remote_key)
         return [
             {"key": key, "value": _encode_entry(fields), **({"version": version} if version else {})}
             for (key, version), fields in fields_by_entry.items()
@@ -122,38 +123,30 @@ class Replacer:
             if reference.get("decodingStrategy") in {"Base64", "Base64URL"}:
                 value = test_values[key] if key in test_values else self._placeholders.generate(key)
                 yield reference, field, base64.b64encode(value.encode()).decode()
+            elif field or key in test_values:
+                yield reference, field, test_values.get(key)
             else:
-                yield (
-                    reference,
-                    field,
-                    test_values.get(key) if field or key in test_values else self._placeholders.generate(key),
-                )
+                yield reference, "", self._placeholders.generate(key)
         # `dataFrom.extract` names no keys, so infer them from the templates, or else from the Secret's readers.
-        template = get(spec, "target", "template", default={})
-        config_maps = [get(entry, "configMap", "name") for entry in get(template, "templateFrom", default=[])]
-        config_map_bodies = [
-            other.body for other in self._objects if other.kind == "ConfigMap" and other.name in config_maps
-        ]
-        templates = " ".join(
-            str(text)
-            for holder in (template, *config_map_bodies)
-            for text in get(holder, "data", default={}).values()
-        )
-        template_keys = {
-            "".join(field)
-            for action in _TEMPLATE_ACTION.findall(templates)
-            for field in _TEMPLATE_FIELD.findall(action)
-        }
+        template_keys = self._find_template_keys(get(spec, "target", "template", default={}))
         for entry in iter_mappings(spec.get("dataFrom")):
             if reference := get(entry, "extract", default={}):
                 prefix = _find_added_prefix(entry)
-                expected_keys = {
-                    key
-                    for key in (*test_values, *(template_keys or self._expected_keys[name]))
-                    if key.startswith(prefix)
-                }
-                for key in sorted(expected_keys or {f"{prefix}password"}):
+                keys = {*test_values, *(template_keys or self._expected_keys[name])}
+                for key in sorted(key for key in keys if key.startswith(prefix)) or [f"{prefix}password"]:
                     yield reference, key.removeprefix(prefix), test_values.get(key)
+
+    def _find_template_keys(self, template: dict[str, Any]) -> set[str]:
+        """Return the keys that an ExternalSecret's Go templates read, inline or from ConfigMaps."""
+        names = [get(entry, "configMap", "name") for entry in get(template, "templateFrom", default=[])]
+        config_maps = [obj.body for obj in self._objects if obj.kind == "ConfigMap" and obj.name in names]
+        texts: list[Any] = []
+        for holder in (template, *config_maps):
+            texts += get(holder, "data", default={}).values()
+        actions = _TEMPLATE_ACTION.findall(" ".join(map(str, texts)))
+        return {
+            dotted or indexed for action in actions for dotted, indexed in _TEMPLATE_FIELD.findall(action)
+        }
 
 
 def _find_added_prefix(entry: dict[str, Any]) -> str:

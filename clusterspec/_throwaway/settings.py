@@ -14,6 +14,10 @@ from clusterspec.inventory.problem import UserError
 
 _KUBECONFIG = "kubeconfig"
 _MAX_NAME_LENGTH = 53
+_APPLICATION_SECTIONS = (
+    *("identity", "relying_parties", "services", "sign_in", "users", "extra", "accepted", "patience"),
+    *("metrics", "alerts", "logs", "traces", "dashboards"),
+)
 
 
 def get_workspace(run_id: str) -> Workspace:
@@ -51,22 +55,7 @@ def derive_inventory(production: Inventory, workspace: Workspace) -> Inventory:
         credentials={**credentials, _KUBECONFIG: Credential(file=workspace.kubeconfig)},
         repository=repository and type(repository)(repository.path, repository.waivers),
         throwaway=settings,
-        **{
-            section: getattr(production, section)
-            for section in (
-                *(
-                    "identity",
-                    "relying_parties",
-                    "services",
-                    "sign_in",
-                    "users",
-                    "extra",
-                    "accepted",
-                    "patience",
-                ),
-                *("metrics", "alerts", "logs", "traces", "dashboards"),
-            )
-        },
+        **{section: getattr(production, section) for section in _APPLICATION_SECTIONS},
     )
 
 

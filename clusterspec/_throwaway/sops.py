@@ -102,9 +102,10 @@ def _replace_value(key: str, value: Any, test_values: Mapping[str, str], placeho
         return [_replace_value(key, item, test_values, placeholders) for item in value]
     if not isinstance(value, str) or not (match := _ENCRYPTED.fullmatch(value)):
         return value
-    if key in test_values:
-        return yaml_files.Plain(test_values[key]) if match[1] in _VALUES_BY_TYPE else test_values[key]
-    return _VALUES_BY_TYPE[match[1]] if match[1] in _VALUES_BY_TYPE else placeholders.generate(key)
+    value_type = match[1]
+    if value_type in _VALUES_BY_TYPE:
+        return yaml_files.Plain(test_values[key]) if key in test_values else _VALUES_BY_TYPE[value_type]
+    return test_values[key] if key in test_values else placeholders.generate(key)
 
 
 def get_secret_name(manifest: Mapping[str, Any]) -> tuple[str, str]:
@@ -128,35 +129,30 @@ def _inline_ksops_generators(copy: Copy) -> None:
             entries = get(kustomization, "generators", default=[])
             kept: list[str] = []
             for entry in entries:
-                documents = copy.load(join_path(folder_of(name), str(entry))) or yaml_files.parse_if_valid(
-                    str(entry)
-                )
+                file = join_path(folder_of(name), str(entry))  # an entry is a path or inline YAML
+                documents = copy.load(file) or yaml_files.parse_if_valid(str(entry))
                 generators = [document for document in documents if get(document, "kind") == "ksops"]
-                kept += [] if generators else [entry]
                 for generator in generators:
                     _inline_generator(kustomization, generator)
+                if not generators:
+                    kept.append(entry)
             if kept != entries:
                 copy.save(name, [{**kustomization, "generators": kept}])
 
 
 def _inline_generator(kustomization: dict[str, Any], generator: Mapping[str, Any]) -> None:
-    secrets = [
-        {
-            **{
-                key: get(entry, "metadata", key)
-                for key in ("name", "namespace")
-                if get(entry, "metadata", key)
-            },
-            "type": entry.get("type") or "Opaque",
-            "files": [*get(entry, "files", default=[]), *get(entry, "binaryFiles", default=[])],
-            "envs": get(entry, "envs", default=[]),
-            "options": {
-                "labels": get(entry, "metadata", "labels", default={}),
-                "disableNameSuffixHash": True,
-            },
-        }
-        for entry in iter_mappings(generator.get("secretFrom"))
-    ]
+    secrets = [_build_secret_generator(entry) for entry in iter_mappings(generator.get("secretFrom"))]
     for key, additions in (("resources", get(generator, "files", default=[])), ("secretGenerator", secrets)):
         if additions:
             kustomization[key] = [*get(kustomization, key, default=[]), *additions]
+
+
+def _build_secret_generator(secret_from: dict[str, Any]) -> dict[str, Any]:
+    metadata = get(secret_from, "metadata", default={})
+    return {
+        **{key: metadata[key] for key in ("name", "namespace") if metadata.get(key)},
+        "type": secret_from.get("type") or "Opaque",
+        "files": [*get(secret_from, "files", default=[]), *get(secret_from, "binaryFiles", default=[])],
+        "envs": get(secret_from, "envs", default=[]),
+        "options": {"labels": get(metadata, "labels", default={}), "disableNameSuffixHash": True},
+    }

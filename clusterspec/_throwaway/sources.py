@@ -29,7 +29,7 @@ class Redirection:
     def __init__(self, original: Deployment, url: str) -> None:
         self._url = url
         repository = original.repository
-        syncs = [sync for document in repository.documents if (sync := _get_sync(document.body))]
+        syncs = [sync for document in repository.documents if (sync := _get_operator_sync(document.body))]
         urls = [
             *(str(sync["url"]) for sync in syncs),
             # `repository.addresses` lacks the URL of an Application that applies the top folder.
@@ -37,7 +37,7 @@ class Redirection:
         ]
         self._addresses = {*repository.addresses, *map(normalize_repo_url, urls)} - {""}
         flux_sources = [obj for obj in repository.written if self._is_flux_source(obj)]
-        self._names = {(obj.kind, obj.name) for obj in flux_sources}
+        self._original_sources = {(obj.kind, obj.name) for obj in flux_sources}
         root_path = get_source_path(original.cluster.root.object) if original.cluster else None
         names = (
             sync.get("name")
@@ -48,7 +48,7 @@ class Redirection:
         """The name of the source that `flux bootstrap` or Flux Operator creates."""
         # If no manifest defines that source, its kind is unknown, so references to any kind must match.
         if not any(obj.name == self.sync_name for obj in flux_sources):
-            self._names |= {(kind, self.sync_name) for kind in FLUX_SOURCE_KINDS}
+            self._original_sources |= {(kind, self.sync_name) for kind in FLUX_SOURCE_KINDS}
         self.branches = {
             revision
             for output in original.repository.synced
@@ -62,9 +62,8 @@ class Redirection:
 
     def _is_flux_source(self, obj: RenderedObject) -> bool:
         written_url = get(obj.source.body, "spec", "url") if obj.source else None
-        return obj.kind in FLUX_SOURCE_KINDS and any(
-            map(self._is_original_url, (obj.get("spec", "url"), written_url))
-        )
+        urls = (obj.get("spec", "url"), written_url)
+        return obj.kind in FLUX_SOURCE_KINDS and any(map(self._is_original_url, urls))
 
     def edit_manifests(self, deployment: Deployment, editor: Editor, log: ChangeLog) -> None:
         """Edit Flux' sources and Argo CD's Applications, and leave out their credentials."""
@@ -74,11 +73,7 @@ class Redirection:
                 editor.edit(obj, self._convert_source)
                 if obj.kind != "GitRepository" and id(obj) in deployed:
                     log.record_replaced(str(obj), "replaced by a GitRepository for the copy")
-            elif (
-                obj.kind == "Secret"
-                and _is_for_argo(obj)
-                and self._is_original_url(decode_data(obj).get("url"))
-            ):
+            elif _is_argo_secret(obj) and self._is_original_url(decode_data(obj).get("url")):
                 if editor.leave_out(obj) and id(obj) in deployed:
                     log.record_left_out(str(obj), "it has the credentials for the real repository")
             elif obj.kind == "AppProject" and self._allow_in_project(to_builtin_types(obj.body)):  # dry run
@@ -95,7 +90,7 @@ class Redirection:
 
     def _is_artifact_reference(self, mapping: dict[str, Any]) -> bool:
         kind = str(mapping.get("kind"))
-        return kind != "GitRepository" and (kind, str(mapping.get("name"))) in self._names
+        return kind != "GitRepository" and (kind, str(mapping.get("name"))) in self._original_sources
 
     def _convert_source(self, manifest: dict[str, Any]) -> None:
         kept = {key: value for key, value in get(manifest, "spec", default={}).items() if key == "ignore"}
@@ -107,7 +102,8 @@ class Redirection:
         spec = get(manifest, "spec", default={})
         allowed = get(spec, "sourceRepos", default=[])
         # A wildcard may have matched the original. `replace_in_texts` handles exact URLs.
-        is_added = not {self._url, "*"} & {*map(str, allowed)} and any("*" in str(entry) for entry in allowed)
+        is_allowed = bool({self._url, "*"} & {*map(str, allowed)})
+        is_added = not is_allowed and any("*" in str(entry) for entry in allowed)
         if is_added:
             spec["sourceRepos"] = [*allowed, self._url]
         return bool(spec.pop("signatureKeys", None)) or is_added
@@ -145,8 +141,13 @@ class Redirection:
         """Yield the objects that would still fetch the original repository."""
         bodies = [(obj, obj.body) for obj in deployment.objects]
         for obj, body in (*bodies, *((release.object, release.values) for release in deployment.releases)):
-            urls = [get(body, "spec", "url") if obj.kind in FLUX_SOURCE_KINDS else _get_sync(body).get("url")]
-            if argo.is_application(obj) or body is not obj.body:  # the body is Helm values
+            urls = [
+                get(body, "spec", "url")
+                if obj.kind in FLUX_SOURCE_KINDS
+                else _get_operator_sync(body).get("url")
+            ]
+            is_helm_values = body is not obj.body
+            if is_helm_values or argo.is_application(obj):
                 mappings = yaml_files.iter_nested_mappings(body.get("spec", body))
                 urls += (mapping.get("repoURL") for mapping in mappings)
             if any(map(self._is_original_url, urls)):
@@ -167,7 +168,7 @@ def _remove_decryption(manifest: dict[str, Any]) -> None:
     get(manifest, "spec", default={}).pop("decryption", None)
 
 
-def _get_sync(body: Any) -> dict[str, Any]:
+def _get_operator_sync(body: Any) -> dict[str, Any]:
     """Return the source that Flux Operator syncs, from a FluxInstance or its Helm values; empty if there is none."""
     if get(body, "kind") == "FluxInstance":
         sync = get(body, "spec", "sync", default={})
@@ -176,5 +177,5 @@ def _get_sync(body: Any) -> dict[str, Any]:
     return sync if sync.get("url") else {}
 
 
-def _is_for_argo(secret: RenderedObject) -> bool:
-    return bool(secret.get("metadata", "labels", "argocd.argoproj.io/secret-type"))
+def _is_argo_secret(obj: RenderedObject) -> bool:
+    return obj.kind == "Secret" and bool(obj.get("metadata", "labels", "argocd.argoproj.io/secret-type"))

@@ -74,26 +74,25 @@ class Observation:
     @property
     def pending(self) -> list[State]:
         """The objects that are not ready, the most likely origin first."""
-        return sorted(
-            (state for state in self.states if state.message), key=lambda state: (state.blame, state.ref)
-        )
+        unready = [state for state in self.states if state.message]
+        return sorted(unready, key=lambda state: (state.blame, state.ref))
 
 
 def observe(api: Api) -> Observation:
     """Read the GitOps objects, then the workloads that they have created. Raises CannotObserve."""
     with api.burst:
         versions, crd_names = objects.discover_group_versions(api), _list_custom_kinds(api)
-        states = [
-            _read_gitops_state(kind, f"{versions[group][0]}/namespaces/{{}}/{plural}/{{}}", item)
-            for kind, (group, plural) in GITOPS_KINDS.items()
-            if group in versions and f"{plural}.{group}" in crd_names
-            for item in api.list(f"the {plural}", f"{versions[group][0]}/{plural}")
-        ]
+        states: list[State] = []
+        for kind, (group, plural) in GITOPS_KINDS.items():
+            if group in versions and f"{plural}.{group}" in crd_names:
+                api_root = versions[group][0]
+                for item in api.list(f"the {plural}", f"{api_root}/{plural}"):
+                    ref = get_ref(kind, item)
+                    path = f"{api_root}/namespaces/{ref.namespace}/{plural}/{ref.name}"
+                    states.append(_read_gitops_state(ref, path, item))
         for kind, plural in _WORKLOAD_KINDS.items():
-            states += (
-                _read_workload_state(kind, item)
-                for item in api.list(f"the {plural}", f"/apis/apps/v1/{plural}")
-            )
+            workloads = api.list(f"the {plural}", f"/apis/apps/v1/{plural}")
+            states += (_read_workload_state(kind, workload) for workload in workloads)
         jobs = api.list("the Jobs", "/apis/batch/v1/jobs")
         states += (
             _read_job_state(job) for job in jobs if not _is_owned(job) and not job["spec"].get("suspend")
@@ -122,8 +121,8 @@ def read_custom_states(api: Api) -> Iterator[State]:
         kind = qualify_kind(str(item.get("kind")), item.get("apiVersion"))
         # Skip owned objects: the owner reports their state, and may keep failed attempts as a history.
         is_dependent = _is_owned(item) and kind != "Certificate"
-        if get_condition(item, "Ready") and not is_dependent and not get_mapping(item, "spec").get("suspend"):
-            ready = get_condition(item, "Ready")
+        ready = get_condition(item, "Ready")
+        if ready and not is_dependent and not get_mapping(item, "spec").get("suspend"):
             message = "" if ready.get("status") == "True" else str(ready.get("message") or "it is not Ready")
             yield State(get_ref(kind, item), "", item, message, str(ready.get("reason", "")))
 
@@ -137,14 +136,12 @@ def _is_owned(item: JsonObject) -> bool:
     return bool(get_list(item, "metadata", "ownerReferences"))
 
 
-def _read_gitops_state(kind: str, path_template: str, item: JsonObject) -> State:
-    ref = get_ref(kind, item)
-    explain = {"Application": _explain_application, "ApplicationSet": _explain_application_set}.get(
-        kind, _explain_flux
-    )
-    message, reason, blame = explain(item)
-    blame = Blame.PERMANENT if blame is Blame.FAILING and _PERMANENT_ERRORS.search(message) else blame
-    return State(ref, path_template.format(ref.namespace, ref.name), item, message, reason, blame)
+def _read_gitops_state(ref: Ref, path: str, item: JsonObject) -> State:
+    argo_explainers = {"Application": _explain_application, "ApplicationSet": _explain_application_set}
+    message, reason, blame = argo_explainers.get(ref.kind, _explain_flux)(item)
+    if blame is Blame.FAILING and _PERMANENT_ERRORS.search(message):
+        blame = Blame.PERMANENT
+    return State(ref, path, item, message, reason, blame)
 
 
 def _explain_flux(item: JsonObject) -> tuple[str, str, Blame]:
@@ -173,15 +170,11 @@ def is_mid_attempt(state: State) -> bool:
 def keep_failures(earlier: Observation, later: Observation) -> Observation:
     """Return the later observation, with the earlier error of each Kustomization that is being retried."""
     failed = {state.ref: state for state in earlier.states if state.blame is Blame.FAILING}
-    return replace(
-        later,
-        states=[
-            replace(failed[state.ref], item=state.item)
-            if state.ref in failed and is_mid_attempt(state)
-            else state
-            for state in later.states
-        ],
-    )
+    states = list(later.states)
+    for index, state in enumerate(later.states):
+        if state.ref in failed and is_mid_attempt(state):
+            states[index] = replace(failed[state.ref], item=state.item)
+    return replace(later, states=states)
 
 
 def is_request_open(item: JsonObject) -> bool:
@@ -197,8 +190,9 @@ def _explain_application(item: JsonObject) -> tuple[str, str, Blame]:
     is_running = bool(item.get("operation")) or operation.get("phase") == "Running"
     if sync == "Synced" and health in {"Healthy", "Suspended"} and not is_running:
         return "", "", Blame.WAITING
-    for error in (entry for entry in list_conditions(item) if str(entry.get("type")).endswith("Error")):
-        return str(error.get("message")), str(error["type"]), Blame.FAILING
+    for condition in list_conditions(item):
+        if str(condition.get("type")).endswith("Error"):
+            return str(condition.get("message")), str(condition["type"]), Blame.FAILING
     # Argo CD does not sync a revision again once its retries are used up.
     if not is_running and operation.get("phase") in {"Failed", "Error"}:
         return str(operation.get("message")), "SyncFailed", Blame.PERMANENT

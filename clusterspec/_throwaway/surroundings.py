@@ -69,31 +69,20 @@ class Surroundings:
                 "let throwaway.create wait until CoreDNS is installed",
             )
         placeholder = _build_mirror({"ports": [{"port": 443}]})
-        self._address = send(self._api, "POST", _get_services_path(NAMESPACE), placeholder)["spec"][
-            "clusterIP"
-        ]
+        created = send(self._api, "POST", _get_services_path(NAMESPACE), placeholder)
+        self._address = created["spec"]["clusterIP"]
         zone = _ZONE.format(zones=" ".join(f"{name}:53" for name in names), address=self._address)
         send(self._api, "PATCH", _COREDNS, {"data": {"Corefile": corefile + zone}})
         # CoreDNS would need up to two minutes to notice the change.
-        send(
-            self._api,
-            "DELETE",
-            "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns&gracePeriodSeconds=1",
-        )
+        dns_pods = "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"
+        send(self._api, "DELETE", f"{dns_pods}&gracePeriodSeconds=1")
 
     def add_storage_classes(self) -> None:
         """Create the substitute StorageClasses. Raises UserError."""
         if not self._plan.storage_classes:
             return
         classes = self._api.list("the StorageClasses", _STORAGE_CLASSES)
-        default = next(
-            (
-                item
-                for item in classes
-                if get_mapping(item, "metadata", "annotations").get(_DEFAULT_CLASS) == "true"
-            ),
-            None,
-        )
+        default = next(filter(_is_default_class, classes), None)
         if default is None:
             raise UserError(
                 "the cluster has no default StorageClass to copy", "let throwaway.create install one"
@@ -113,15 +102,17 @@ class Surroundings:
                 self._supplied.add(namespace)
         with contextlib.suppress(CannotObserve):
             self._mirror_ingress(observation.services)
-        for service in () if self._has_load_balancer else observation.services:
-            spec = get_mapping(service, "spec")
-            if spec.get("type") == "LoadBalancer" and not get_list(
-                service, "status", "loadBalancer", "ingress"
-            ):
-                path = f"{_get_services_path(service['metadata']['namespace'])}/{service['metadata']['name']}/status"
-                status = {"loadBalancer": {"ingress": [{"ip": spec.get("clusterIP"), "ipMode": "Proxy"}]}}
-                with contextlib.suppress(CannotObserve):
-                    send(self._api, "PATCH", path, {"status": status})
+        if not self._has_load_balancer:
+            for service in observation.services:
+                self._assign_address(service)
+
+    def _assign_address(self, service: JsonObject) -> None:
+        spec, metadata = get_mapping(service, "spec"), service["metadata"]
+        if spec.get("type") == "LoadBalancer" and not get_list(service, "status", "loadBalancer", "ingress"):
+            path = f"{_get_services_path(metadata['namespace'])}/{metadata['name']}/status"
+            status = {"loadBalancer": {"ingress": [{"ip": spec.get("clusterIP"), "ipMode": "Proxy"}]}}
+            with contextlib.suppress(CannotObserve):
+                send(self._api, "PATCH", path, {"status": status})
 
     def _list_initial_objects(self, namespace: str) -> Iterator[tuple[str, dict[str, Any]]]:
         pair, metadata = self._plan.placeholders.read_pair("ca"), {"name": CA_NAME}
@@ -131,11 +122,9 @@ class Surroundings:
             secret = {"metadata": metadata, "type": "kubernetes.io/tls"}
             sops.set_secret_values(secret, pair)
             yield "secrets", secret
-        yield from (
-            ("secrets", secret)
-            for secret in self._plan.secrets
-            if secret["metadata"]["namespace"] == namespace
-        )
+        for secret in self._plan.secrets:
+            if secret["metadata"]["namespace"] == namespace:
+                yield "secrets", secret
 
     def _mirror_ingress(self, services: list[JsonObject]) -> None:
         """Move the reserved address to a Service that selects the ingress controller's pods."""
@@ -144,22 +133,20 @@ class Surroundings:
             return
         namespace, selector = ingress["metadata"]["namespace"], get_mapping(ingress, "spec", "selector")
         for mirror in (service for service in services if service["metadata"]["name"] == routing.MIRROR_NAME):
-            if (mirror["metadata"]["namespace"], get_mapping(mirror, "spec", "selector")) == (
-                namespace,
-                selector,
-            ):
+            old_namespace = mirror["metadata"]["namespace"]
+            if old_namespace == namespace and get_mapping(mirror, "spec", "selector") == selector:
                 return
-            send(
-                self._api,
-                "DELETE",
-                f"{_get_services_path(mirror['metadata']['namespace'])}/{routing.MIRROR_NAME}",
-            )
+            send(self._api, "DELETE", f"{_get_services_path(old_namespace)}/{routing.MIRROR_NAME}")
         ports = [
             {key: value for key, value in port.items() if key != "nodePort"}
             for port in get_list(ingress, "spec", "ports")
         ]
         mirror = _build_mirror({"clusterIP": self._address, "selector": selector, "ports": ports})
         send(self._api, "POST", _get_services_path(namespace), mirror)
+
+
+def _is_default_class(storage_class: JsonObject) -> bool:
+    return get_mapping(storage_class, "metadata", "annotations").get(_DEFAULT_CLASS) == "true"
 
 
 def _build_mirror(spec: JsonObject) -> JsonObject:

@@ -90,14 +90,17 @@ class Trimmer:
         for mapping in yaml_files.iter_nested_mappings(body):
             removed += (*_trim_volume(mapping), *_trim_sidecars(mapping), *self._trim_senders(mapping))
         removed += self._trim_texts(body, "")
-        removed += self._trim_encoded(get(body, "data", default={})) if get(body, "kind") == "Secret" else ()
+        if get(body, "kind") == "Secret":
+            removed += self._trim_encoded(get(body, "data", default={}))
         return list(dict.fromkeys(removed))
 
     def trim_file(self, name: str, text: str, keep: str) -> str:
         """Return a file that is not YAML without its outside addresses, except those that occur in `keep`."""
 
         def replace_assignment(match: re.Match[str]) -> str:
-            return match[0] if match[2] in keep else f"{match[1]}={self._trim_address(match[1], match[2])[0]}"
+            key, value = match[1], match[2]
+            new_value = value if value in keep else self._trim_address(key, value)[0]
+            return f"{key}={new_value}"
 
         text = _RECEIVER_BLOCK.sub(lambda match: match[0] if json.dumps(match[0])[1:-1] in keep else "", text)
         text = _SERVICE_URL.sub(lambda match: match[0] if match[0] in keep else LEFT_OUT_URL, text)
@@ -132,11 +135,13 @@ class Trimmer:
 
     def _trim_texts(self, parent: Any, parent_key: str) -> Iterator[str]:
         """Trim all nested strings. A setting is named PARENT_KEY, or by `name` in a name/value pair such as `env`."""
-        is_mapping = isinstance(parent, dict)
-        for key, value in list(
-            parent.items() if is_mapping else enumerate(parent) if isinstance(parent, list) else ()
-        ):
-            name = str(key) if is_mapping else parent_key
+        if not isinstance(parent, dict | list):
+            return
+        children: list[tuple[Any, Any]] = list(
+            parent.items() if isinstance(parent, dict) else enumerate(parent)
+        )
+        for key, value in children:
+            name = str(key) if isinstance(parent, dict) else parent_key
             if not isinstance(value, str):
                 yield from self._trim_texts(value, name)
                 continue
@@ -178,15 +183,12 @@ class Trimmer:
         if match is None:
             return text, []
         words = re.sub(r"[^a-z0-9]+", "_", setting.lower())
-        setting_kind = next(
-            (setting_kind for setting_kind, pattern in _ADDRESS_SETTINGS.items() if pattern.search(words)), ""
-        )
-        setting_kind = (
-            "mail server" if re.search(r"(smtps?|submissions?)://", match["before"]) else setting_kind
-        )
-        if not (setting_kind and self._is_external(text)):
+        labels = [label for label, pattern in _ADDRESS_SETTINGS.items() if pattern.search(words)]
+        if re.search(r"(smtps?|submissions?)://", match["before"]):
+            labels = ["mail server"]
+        if not (labels and self._is_external(text)):
             return text, []
-        return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", [setting_kind]
+        return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", labels[:1]
 
 
 def _is_set(value: Any) -> bool:
@@ -210,9 +212,9 @@ def _trim_persistent_volume(body: Any) -> Iterator[str]:
 
 def _trim_database(body: Any) -> Iterator[str]:
     """Remove the archiving of a CloudNativePG cluster, and its recovery from that archive."""
-    spec = get(body, "spec", default={}) if "cnpg.io" in str(get(body, "apiVersion")) else {}
-    if get(body, "kind") != "Cluster":
+    if get(body, "kind") != "Cluster" or "cnpg.io" not in str(get(body, "apiVersion")):
         return
+    spec = get(body, "spec", default={})
     for key in ("backup", "plugins", "externalClusters"):
         if "barman" in str(spec.get(key)):
             del spec[key]
@@ -249,10 +251,7 @@ def _trim_volume(mapping: dict[str, Any]) -> Iterator[str]:
 
 def _trim_sidecars(mapping: dict[str, Any]) -> Iterator[str]:
     """Remove the containers that reach external systems, unless no main container would remain."""
-    if not any(
-        not outside.classify_container(container)
-        for container in outside.list_containers(mapping.get("containers"))
-    ):
+    if all(map(outside.classify_container, outside.list_containers(mapping.get("containers")))):
         return
     for key in ("containers", "initContainers"):
         for container in filter(outside.classify_container, outside.list_containers(mapping.get(key))):

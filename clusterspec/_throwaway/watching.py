@@ -1,4 +1,4 @@
-"""Wait until a bootstrap is complete or blocked, and report each GitOps object as a phase of the timeline."""
+"""Poll a cluster until its bootstrap is complete or blocked, and meanwhile trigger the controllers' retries."""
 
 from __future__ import annotations
 
@@ -35,12 +35,8 @@ class Result:
 def request_reconciliation(api: Api, state: State, *, sync: bool = False) -> None:
     """Ask the controller to process an object now. With `sync`, Argo CD applies it. Raises CannotObserve."""
     if state.ref.kind in {"Kustomization", "HelmRelease"}:
-        send(
-            api,
-            "PATCH",
-            state.path,
-            {"metadata": {"annotations": {states.REQUESTED_AT: str(time.time_ns())}}},
-        )
+        annotations = {states.REQUESTED_AT: str(time.time_ns())}
+        send(api, "PATCH", state.path, {"metadata": {"annotations": annotations}})
     elif state.ref.kind == "Application" and sync:
         policy = get_mapping(state.item, "spec", "syncPolicy")
         operation = {
@@ -82,9 +78,7 @@ class Watcher:
                 observation = states.keep_failures(observation, states.observe(self.api))
                 now = self.clock.now()
                 self.on_observation(observation)
-                is_complete = not observation.pending and {*required} <= {
-                    state.ref for state in observation.states
-                }
+                is_complete = _is_complete(observation, required)
                 tracker.update(observation, now)
                 should_inspect = now - max(tracker.last_progress, last_inspection_at) >= _INSPECTION_SECONDS
                 is_quiet_too_long = now - tracker.last_progress >= self.quiet
@@ -101,13 +95,13 @@ class Watcher:
                     raise
                 self.clock.sleep(POLL_SECONDS)
                 continue
-            permanent = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
-            # The outcome is the permanent failures, or else the object count if all are ready. It must be the same for
-            # two observations, since a controller may be about to create more objects.
-            outcome = permanent or (is_complete and not observation.pending and len(observation.states))
+            failed = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
+            ready_count = len(observation.states) if is_complete and not observation.pending else 0
+            # Two polls in a row must agree, since a controller may be about to create more objects.
+            outcome = failed or ready_count
             if outcome and outcome == previous_outcome:
-                return Result(observation, "its controller will not get past this" if permanent else "")
-            if why := "" if outcome else self._explain_giving_up(tracker, observation, now):
+                return Result(observation, "its controller will not get past this" if failed else "")
+            if not outcome and (why := self._explain_giving_up(tracker, observation, now)):
                 return Result(observation, why)
             previous_outcome = outcome
             self._retry(observation, tracker.last_ready, now)
@@ -124,18 +118,24 @@ class Watcher:
         """Sync each manual Application once, and request now the retries that a controller may delay for an hour."""
         ready = {state.ref for state in observation.states if not state.message}
         for state in observation.pending:
-            status = get_mapping(state.item, "status")
-            needs_sync = (
-                state.ref.kind == "Application"
-                and not is_automated(state.item)
-                and get_mapping(status, "sync").get("status") == "OutOfSync"
-                and not (state.item.get("operation") or status.get("operationState"))
-            )
+            needs_sync = _needs_first_sync(state)
             may_succeed_now = self._retried.get(state.ref, 0.0) < last_ready and _awaits_retry(state, ready)
             if needs_sync or may_succeed_now:
                 with contextlib.suppress(CannotObserve):
                     request_reconciliation(self.api, state, sync=needs_sync)
                     self._retried[state.ref] = now
+
+
+def _is_complete(observation: Observation, required: Collection[Ref]) -> bool:
+    return not observation.pending and {state.ref for state in observation.states}.issuperset(required)
+
+
+def _needs_first_sync(state: State) -> bool:
+    if state.ref.kind != "Application" or is_automated(state.item):
+        return False
+    status = get_mapping(state.item, "status")
+    has_synced = state.item.get("operation") or status.get("operationState")
+    return get_mapping(status, "sync").get("status") == "OutOfSync" and not has_synced
 
 
 def _awaits_retry(state: State, ready: Collection[Ref]) -> bool:

@@ -20,14 +20,8 @@ from clusterspec.state.locks import lock_exclusively
 FORMAT = Format("journal of a throwaway cluster", private=True)
 NAME_PREFIX = "clusterspec-"
 ENGINE_VARIABLES = (
-    *(
-        "DOCKER_HOST",
-        "DOCKER_CONTEXT",
-        "DOCKER_CONFIG",
-        "DOCKER_CERT_PATH",
-        "DOCKER_TLS_VERIFY",
-        "CONTAINER_HOST",
-    ),
+    *("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_CERT_PATH", "DOCKER_TLS_VERIFY"),
+    "CONTAINER_HOST",
     *("KIND_EXPERIMENTAL_PROVIDER", "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS"),
 )
 """The variables that select the container engine. They hold no credential."""

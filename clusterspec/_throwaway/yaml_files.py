@@ -73,10 +73,10 @@ def iter_nested_mappings(value: Any) -> Iterator[dict[str, Any]]:
     """Yield every mapping in a value, parents first. The caller may change each one."""
     if isinstance(value, dict):
         yield value
-    for child in (
-        list(value.values()) if isinstance(value, dict) else value if isinstance(value, list) else ()
-    ):
-        yield from iter_nested_mappings(child)
+        value = list(value.values())
+    if isinstance(value, list):
+        for child in value:
+            yield from iter_nested_mappings(child)
 
 
 def ensure_mapping(parent: dict[str, Any], *keys: str) -> dict[str, Any]:
