@@ -86,10 +86,8 @@ def _collect_lines(hunks: Iterable[_Hunk]) -> set[tuple[str, str]]:
 
 def _is_undone_at(checkout: Checkout, commit: Commit, revision: str) -> bool:
     """Whether a revision has restored all lines that a commit changed. False for a comment-only commit."""
-    commit_hunks, remaining_hunks = (
-        _read_commit_hunks(checkout, commit),
-        _read_hunks(checkout, commit.parents[0], revision, commit),
-    )
+    commit_hunks = _read_commit_hunks(checkout, commit)
+    remaining_hunks = _read_hunks(checkout, commit.parents[0], revision, commit)
     is_more_than_comments = not all(_COMMENT.fullmatch(line) for hunk in commit_hunks for line in hunk.lines)
     return is_more_than_comments and not any(
         hunk.file == other.file and _overlap(hunk.old, other.old)
@@ -146,9 +144,8 @@ def _undoes_earlier_commit(checkout: Checkout, commit: Commit) -> bool:
     for seconds, commit_id, *parents in entries[1:]:
         if parents and int(entries[0][0]) - int(seconds) < _ROLLBACK_SECONDS:
             earlier = Commit(commit_id, parents=tuple(parents), files=commit.files)
-            if _is_undone_at(checkout, earlier, commit.id) and not _is_undone_at(
-                checkout, earlier, commit.parents[0]
-            ):
+            is_undone_now = _is_undone_at(checkout, earlier, commit.id)
+            if is_undone_now and not _is_undone_at(checkout, earlier, commit.parents[0]):
                 return True
     return False
 

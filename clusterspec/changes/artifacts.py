@@ -24,9 +24,8 @@ class CopyOperation:
         """Return the destination path of a file, or "" if it is not copied."""
         pattern = posixpath.normpath(self.pattern)
         root = "/".join(takewhile(lambda name: not globs.has_wildcard(name), pattern.split("/")))
-        if not globs.matches_path_or_parent(pattern, file) or self._excludes(
-            file, file.removeprefix(f"{root}/")
-        ):
+        is_selected = globs.matches_path_or_parent(pattern, file)
+        if not is_selected or self._excludes(file, file.removeprefix(f"{root}/")):
             return ""
         if pattern == file:  # a single file: `to` is its new directory or its new name
             is_folder = not self.to or self.to.endswith("/")

@@ -75,19 +75,16 @@ def _blame_commits(
         return Blame(changed.range)
     ratings = _classify_commits(checkout, commits, changed, folder)
     ratings |= {commit: Affected.NO for commit in commits if commit in ruled_out}
-    ratings |= dict.fromkeys(_find_cancelled(checkout, [*filter(ratings.get, commits)]), Affected.NO)
+    affecting_commits = [commit for commit in commits if ratings[commit] is not Affected.NO]
+    ratings |= dict.fromkeys(_find_cancelled(checkout, affecting_commits), Affected.NO)
     certain_commits = [commit for commit in commits if ratings[commit] is Affected.YES]
-    candidates = tuple(
-        certain_commits or [commit for commit in commits if ratings[commit] is Affected.PERHAPS]
-    )
-    if not candidates:
+    possible_commits = [commit for commit in commits if ratings[commit] is not Affected.NO]
+    if not possible_commits:
         # The branch was reset, or the change came from elsewhere: a variable, a chart, another client.
         return Blame(changed.range)
-    is_known = len(commits) == 1 or (
-        len(certain_commits) == 1 and not _has_other_candidates(ratings, changed)
-    )
-    if not is_known:
-        candidates = tuple(commit for commit in commits if ratings[commit])  # YES or PERHAPS
+    is_alone_certain = len(certain_commits) == 1 and not _has_other_candidates(ratings, changed)
+    is_known = is_alone_certain or len(commits) == 1
+    candidates = tuple(certain_commits if is_alone_certain else possible_commits)
     return _build_blame(checkout, changed.range, candidates, is_known=is_known)
 
 

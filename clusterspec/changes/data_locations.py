@@ -107,9 +107,10 @@ def read_data_settings(
             if _DISPOSABLE.search(name) or not is_name(name):
                 continue
             resolved = {_resolve_path(path, mounts) for path in _ABSOLUTE_PATH.findall(value)} - {""}
+            path = value.strip("\"',; ")
             if not resolved and value and _STORE_SETTING.fullmatch(name):
-                resolved = {posixpath.normpath(value.strip("\"',; "))}
-            label, path = f"{name} in {source}" if source else name, value.strip("\"',; ")
+                resolved = {posixpath.normpath(path)}
+            label = f"{name} in {source}" if source else name
             if resolved:
                 locations.setdefault(label, set()).update(resolved)
             elif _is_data_path(name, path):
@@ -224,4 +225,5 @@ def _parse_arguments(container: JsonObject) -> Iterator[tuple[str, str]]:
         if option := _OPTION.fullmatch(word):
             yield option[1], option[2] or ""
         else:
-            yield previous if _OPTION.fullmatch(previous) and "=" not in previous else "args", word
+            is_option_value = _OPTION.fullmatch(previous) and "=" not in previous
+            yield (previous if is_option_value else "args"), word

@@ -77,21 +77,31 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
     is_recreated = bool(volume and former.uid and uid_of(volume) != former.uid)
     if not (pvc_object or snapshot.lacks(pvc)):
         return None
-    is_in_use = any(
-        _is_bound_to(candidate, former.name)
-        for candidate in (pvc_object, volume and snapshot.get(get_bound_pvc(volume)))
-    )
+    claimants = (pvc_object, volume and snapshot.get(get_bound_pvc(volume)))
+    is_in_use = any(_is_bound_to(claimant, former.name) for claimant in claimants)
     if is_in_use and (not is_recreated or former.reclaim_policy == "Retain"):
         return None
-    # Every instance of a database has all of its data.
-    databases = map(snapshot.get, get_by_kind(snapshot, postgres.CLUSTER_KIND))
-    if former.database_uid and any(
-        uid_of(database) == former.database_uid and mapping_or_empty(database, "status").get("readyInstances")
-        for database in databases
-    ):
-        return None
+    if former.database_uid and _has_ready_instance(snapshot, former.database_uid):
+        return None  # every instance of a database has all of its data
+    return _describe_lost_volume(snapshot, pvc, former, is_recreated=is_recreated)
+
+
+def _has_ready_instance(snapshot: Snapshot, database_uid: str) -> bool:
+    return any(
+        uid_of(database) == database_uid and mapping_or_empty(database, "status").get("readyInstances")
+        for database in map(snapshot.get, get_by_kind(snapshot, postgres.CLUSTER_KIND))
+    )
+
+
+def _describe_lost_volume(
+    snapshot: Snapshot, pvc: Ref, former: BoundVolume, *, is_recreated: bool
+) -> Finding:
+    pvc_object, volume_ref = snapshot.get(pvc), Ref("PersistentVolume", "", former.name)
+    volume = snapshot.get(volume_ref)
     is_terminating = "deletionTimestamp" in mapping_or_empty(pvc_object, "metadata")
-    event = "is being deleted" if is_terminating else "was recreated" if pvc_object else "was deleted"
+    event = "was recreated" if pvc_object else "was deleted"
+    if is_terminating:
+        event = "is being deleted"
     still_exists = bool(volume) and not is_recreated
     policy = text_at(volume, "spec.persistentVolumeReclaimPolicy") if still_exists else former.reclaim_policy
     if policy == "Retain":
@@ -118,9 +128,8 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
 
 
 def _is_bound_to(pvc_object: JsonObject, volume_name: str) -> bool:
-    return text_at(
-        pvc_object, "spec.volumeName"
-    ) == volume_name and "deletionTimestamp" not in mapping_or_empty(pvc_object, "metadata")
+    is_terminating = "deletionTimestamp" in mapping_or_empty(pvc_object, "metadata")
+    return text_at(pvc_object, "spec.volumeName") == volume_name and not is_terminating
 
 
 def find_risks(
@@ -134,17 +143,14 @@ def find_risks(
         (_find_backup_user_mismatches(snapshot, writers), _IDENTITY_FIELD),
     ):
         for finding in findings:
-            causes = [
-                difference
-                for difference in differences
-                if difference.object in finding.related
-                and (
-                    difference.action != "changed"
-                    or any(fields.search(field.path) for field in difference.fields)
-                )
-            ]
+            related = [difference for difference in differences if difference.object in finding.related]
+            causes = [difference for difference in related if _touches(difference, fields)]
             if causes or finding.rule is DATA_LOCATION_CHANGED:
                 yield finding, causes
+
+
+def _touches(difference: Difference, fields: re.Pattern[str]) -> bool:
+    return difference.action != "changed" or any(fields.search(field.path) for field in difference.fields)
 
 
 def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]:
@@ -156,19 +162,16 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
         if new is None:
             yield from _check_replacement(ref, old, before, now)
             continue
-        # Only the digest of an unresolved path (see `data_locations`) is not alphanumeric. `before` may lack those.
-        old_settings, new_settings = (
-            {
-                name: digest
-                for name, digest in state.data_settings.items()
-                if before.records_all_paths or digest.isalnum()
-            }
-            for state in (old, new)
-        )
-        settings = _list_changed_settings(old_settings, new_settings) if has_digests else []
+        resolved_settings = _select_resolved(old.data_settings)
+        if not has_digests:
+            settings: list[str] = []
+        elif before.records_all_paths:
+            settings = _list_changed_settings(old.data_settings, new.data_settings)
+        else:
+            settings = _list_changed_settings(resolved_settings, _select_resolved(new.data_settings))
         # A new mount path is harmless if the settings followed it, and so still resolve to the same locations.
-        is_relocated = has_digests and any(map(str.isalnum, old_settings.values())) and not settings
-        if moves := _describe_moved_mounts(old, new, ignore_paths=bool(is_relocated)):
+        is_relocated = has_digests and bool(resolved_settings) and not settings
+        if moves := _describe_moved_mounts(old, new, ignore_paths=is_relocated):
             yield Finding.of(DATA_LOCATION_CHANGED, ref, join_with_and(moves, _NAMES_SHOWN), related=(ref,))
         elif settings:
             sources = {name.partition(" in ")[2] or ref for name in settings}
@@ -180,28 +183,25 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
             )
 
 
+def _select_resolved(settings: Mapping[str, str]) -> dict[str, str]:
+    """Drop the unresolved paths (see `data_locations`), whose digests alone are not alphanumeric."""
+    return {name: digest for name, digest in settings.items() if digest.isalnum()}
+
+
 def _check_replacement(
     ref: Ref, old: DesiredState, before: Fingerprint, now: Fingerprint
 ) -> Iterator[Finding]:
     """Report a new workload that took over the Service of the removed workload `ref`, but not its PVCs."""
-    services = (
-        state
-        for service, state in now.objects.items()
-        if service.kind == "Service" and ref in before.objects.get(service, DesiredState()).uses
-    )
-    successors = {
-        used
-        for state in services
-        for used in state.uses
-        if used.kind in CONTROLLER_KINDS and before.lacks(used)
-    }
+    successors: set[Ref] = set()
+    for service, state in now.objects.items():
+        if service.kind == "Service" and ref in before.objects.get(service, DesiredState()).uses:
+            successors.update(
+                used for used in state.uses if used.kind in CONTROLLER_KINDS and before.lacks(used)
+            )
     for successor in sorted(successors & now.objects.keys()):
         # The PVCs of a volumeClaimTemplate are named after their StatefulSet.
-        kept = {
-            location
-            for location in now.objects[successor].mounts.values()
-            if not location.startswith("volumeClaimTemplate")
-        }
+        locations = now.objects[successor].mounts.values()
+        kept = {location for location in locations if not location.startswith("volumeClaimTemplate")}
         if abandoned := sorted({*old.mounts.values()} - kept):
             message = (
                 f"this workload replaces {ref}, but does not mount the data of "
@@ -212,14 +212,10 @@ def _check_replacement(
 
 def _list_changed_settings(old: Mapping[str, str], new: Mapping[str, str]) -> list[str]:
     """Return the settings whose location changed. A renamed setting with the same location does not count."""
-    return sorted(
-        {
-            name
-            for side, other in ((old, new), (new, old))
-            for name, digest in side.items()
-            if (other[name] != digest if name in other else digest not in other.values())
-        }
-    )
+    changed = [name for name in old if name in new and old[name] != new[name]]
+    removed = [name for name in old if name not in new and old[name] not in new.values()]
+    added = [name for name in new if name not in old and new[name] not in old.values()]
+    return sorted(changed + removed + added)
 
 
 def _describe_moved_mounts(old: DesiredState, new: DesiredState, *, ignore_paths: bool) -> list[str]:
@@ -254,14 +250,16 @@ def _count_writers(fingerprint: Fingerprint) -> dict[tuple[Ref, str], Counter[Re
         for location in state.mounts.values():
             if location.startswith("PVC "):
                 name, _, sub_path = location.removeprefix("PVC ").partition("/")
-                limits = (
-                    fingerprint.objects.get(used, DesiredState()).fields.get("spec.maxReplicas")
-                    for used in state.uses
-                )
-                replicas = state.fields.get("spec.replicas") or next(filter(None, limits), "")
                 pods = writers.setdefault((Ref(PVC_KIND, ref.namespace, name), sub_path), Counter())
-                pods[ref] = int(replicas) if replicas.isdecimal() else 1
+                pods[ref] = _count_max_replicas(fingerprint, state)
     return writers
+
+
+def _count_max_replicas(fingerprint: Fingerprint, workload: DesiredState) -> int:
+    replicas = workload.fields.get("spec.replicas")
+    for used in workload.uses:  # an autoscaled workload has no replicas of its own
+        replicas = replicas or fingerprint.objects.get(used, DesiredState()).fields.get("spec.maxReplicas")
+    return int(replicas) if replicas and replicas.isdecimal() else 1
 
 
 def _find_second_writers(
@@ -271,14 +269,10 @@ def _find_second_writers(
     new_writers: Mapping[tuple[Ref, str], Counter[Ref]],
 ) -> Iterator[Finding]:
     for (pvc, sub_path), pods in new_writers.items():
-        old_pods = old_writers.get((pvc, sub_path))
+        old_pods = old_writers.get((pvc, sub_path), Counter[Ref]())
         modes: list[str] = mapping_or_empty(snapshot.get(pvc), "spec").get("accessModes") or []
-        if (
-            old_pods
-            and old_pods.total() <= 1 < pods.total()
-            and "ReadWriteOnce" in modes
-            and "ReadWriteMany" not in modes
-        ):
+        gained_writer = old_pods.total() <= 1 < pods.total()
+        if old_pods and gained_writer and "ReadWriteOnce" in modes and "ReadWriteMany" not in modes:
             for workload in pods - old_pods:
                 autoscalers = (
                     used for used in now.objects[workload].uses if used.kind == "HorizontalPodAutoscaler"
@@ -295,8 +289,10 @@ def _find_backup_user_mismatches(
         for pvc, writer in pairs:
             owners = [*_list_identities(snapshot.get(writer), pvc)]
             owner_ids = {user for user, _ in owners}
-            # The user of an image is not visible, and root reads all files.
-            for user, groups in () if None in owner_ids else _list_identities(snapshot.get(backup.plan), pvc):
+            if None in owner_ids:  # the user of an image is not visible
+                continue
+            for user, groups in _list_identities(snapshot.get(backup.plan), pvc):
+                # Root, whose ID is 0, reads all files.
                 if user and user not in owner_ids and all(groups.isdisjoint(shared) for _, shared in owners):
                     message = (
                         f"the backup reads {pvc} as user {user}, but {writer} writes as user {owners[0][0]}, "
@@ -321,7 +317,5 @@ def _list_identities(workload: JsonObject, pvc: Ref) -> Iterator[tuple[int | Non
                 **mapping_or_empty(container, "securityContext"),
             }
             groups: list[int] = context.get("supplementalGroups") or []
-            yield (
-                context.get("runAsUser"),
-                {*groups, *(context[key] for key in ("runAsGroup", "fsGroup") if key in context)},
-            )
+            primary_groups = [context[key] for key in ("runAsGroup", "fsGroup") if key in context]
+            yield context.get("runAsUser"), {*groups, *primary_groups}

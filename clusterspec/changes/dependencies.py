@@ -58,9 +58,8 @@ class Dependencies:
             for binding, item in snapshot.of(kind).items():
                 for subject in filter_mappings(item.get("subjects")):
                     namespace = str(subject.get("namespace") or binding.namespace)
-                    self._bindings[Ref(str(subject.get("kind")), namespace, str(subject.get("name")))].append(
-                        binding
-                    )
+                    subject_ref = Ref(str(subject.get("kind")), namespace, str(subject.get("name")))
+                    self._bindings[subject_ref].append(binding)
         for ref, item in snapshot.objects.items():
             if group := get_custom_api_group(item):
                 self._custom_resources[group].append(ref)
@@ -118,19 +117,21 @@ class Dependencies:
 
     def _find_selected_objects(self, ref: Ref, item: JsonObject) -> Iterator[Ref]:
         """Yield the objects that a custom resource selects, such as the rules of a Prometheus."""
-        group = get_custom_api_group(item)
-        for field, selector in mapping_or_empty(item, "spec").items() if group else ():
-            if (match := _KIND_SELECTOR_FIELD.fullmatch(field)) and isinstance(selector, dict):
-                spans_namespaces = f"{match[1]}NamespaceSelector" in item["spec"]
-                yield from (
-                    other
-                    for other in self._custom_resources[group]
-                    if other.kind.lower().endswith(match[1].lower())
-                    and (spans_namespaces or other.namespace == ref.namespace)
-                    and selector_matches(
-                        mapping_or_empty(item, "spec", field), labels_of(self._snapshot.get(other))
-                    )
-                )
+        group, spec = get_custom_api_group(item), mapping_or_empty(item, "spec")
+        for field in spec if group else ():
+            match = _KIND_SELECTOR_FIELD.fullmatch(field)
+            if not (match and isinstance(spec[field], dict)):
+                continue
+            selector, spans_namespaces = mapping_or_empty(spec, field), f"{match[1]}NamespaceSelector" in spec
+            for other in self._custom_resources[group]:
+                has_kind = other.kind.lower().endswith(match[1].lower())
+                is_in_scope = spans_namespaces or other.namespace == ref.namespace
+                if (
+                    has_kind
+                    and is_in_scope
+                    and selector_matches(selector, labels_of(self._snapshot.get(other)))
+                ):
+                    yield other
 
     def _find_controllers(self) -> Mapping[str, tuple[Ref, ...]]:
         writers = defaultdict[str, dict[Ref, None]](dict)

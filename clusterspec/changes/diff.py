@@ -46,26 +46,27 @@ def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference
     changed_fields: tuple[FieldChange, ...] = ()
     action: ChangeAction = "changed"
     if old and new:
-        has_digests = bool(before.key) and before.key == after.key
-        if ref.kind == "Secret" and not (
-            fields.DATA_WRITE_TIME_FIELD in old.fields and fields.DATA_WRITE_TIME_FIELD in new.fields
+        if ref.kind == "Secret" and not all(
+            fields.DATA_WRITE_TIME_FIELD in state.fields for state in (old, new)
         ):
             return None
+        has_digests = bool(before.key) and before.key == after.key
         if old.fields != new.fields:
             same_scrubbing = before.scrubbed == after.scrubbed
             changed_fields = tuple(
                 _diff_fields(old, new, has_digests=has_digests, same_scrubbing=same_scrubbing)
             )
-        if not changed_fields and (has_digests or not _has_new_version(old, new)):
+        may_have_hidden_change = not has_digests and _has_new_version(old, new)
+        if not (changed_fields or may_have_hidden_change):
             return None
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
         action = "added" if new else "removed"
     else:
         return None
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
-    written_at, field_manager = (
-        (new.written, new.by) if new and (not old or new.written > old.written) else ("", "")
-    )
+    written_at, field_manager = "", ""
+    if new and (not old or new.written > old.written):
+        written_at, field_manager = new.written, new.by
     declared_by, applier = _trace_origin(after if new else before, ref)
     change = Difference(
         ref,
@@ -123,28 +124,23 @@ def _diff_fields(
     `has_digests` means that both states have digests made with the same key. `same_scrubbing` means that both or
     neither were scrubbed; only then is a missing field a real difference.
     """
+    was_written = (old.version, old.written) != (new.version, new.written)
     for path in sorted({*old.fields, *new.fields}, key=lambda path: (path.startswith("metadata."), path)):
         old_value, new_value = old.fields.get(path), new.fields.get(path)
+        if old_value == new_value:
+            continue
+        action: ChangeAction = "changed"
         if old_value is None or new_value is None:
-            if same_scrubbing:
-                yield FieldChange(
-                    path,
-                    "added" if old_value is None else "removed",
-                    _format_value(old_value),
-                    _format_value(new_value),
-                )
-        elif old_value != new_value:
-            hidden_count = old_value.startswith(HIDDEN_PREFIX) + new_value.startswith(HIDDEN_PREFIX)
-            # If only one side hides the value, the redaction rules may have changed instead, so require a write.
-            # If both sides hide it, the difference counts only for digests made with the same key.
-            was_written = (old.version, old.written) != (new.version, new.written)
-            if (same_scrubbing and was_written) if hidden_count == 1 else (has_digests or not hidden_count):
-                is_secret_write_time = path == fields.DATA_WRITE_TIME_FIELD
-                yield (
-                    FieldChange("data", "changed")
-                    if is_secret_write_time
-                    else FieldChange(path, "changed", _format_value(old_value), _format_value(new_value))
-                )
+            action = "added" if old_value is None else "removed"
+            is_real = same_scrubbing
+        elif old_value.startswith(HIDDEN_PREFIX) != new_value.startswith(HIDDEN_PREFIX):
+            is_real = same_scrubbing and was_written  # without a write, only the redaction rules have changed
+        else:
+            is_real = has_digests or not old_value.startswith(HIDDEN_PREFIX)
+        if is_real and action == "changed" and path == fields.DATA_WRITE_TIME_FIELD:
+            yield FieldChange("data", "changed")
+        elif is_real:
+            yield FieldChange(path, action, _format_value(old_value), _format_value(new_value))
 
 
 def _format_value(value: str | None) -> str:
@@ -175,25 +171,15 @@ def find_revision_change(
     before: Fingerprint, after: Fingerprint, applier: Ref
 ) -> tuple[Revision, Revision] | None:
     """Return an applier's old and new revision, if exactly one of its sources advanced."""
-    old, new = (
-        [revision for revision in fingerprint.revisions if revision.applier == applier]
-        for fingerprint in (before, after)
-    )
-    for new_revision in new[len(old) :]:
+    old = [revision for revision in before.revisions if revision.applier == applier]
+    new = [revision for revision in after.revisions if revision.applier == applier]
+    for added in new[len(old) :]:
         # A new applier has no old revision, so use the revision of other appliers of the same source.
-        sibling_revisions = {
-            revision.applied
-            for revision in before.revisions
-            if revision.url and revision.url == new_revision.url
+        siblings = {
+            revision.applied for revision in before.revisions if added.url and revision.url == added.url
         }
-        old.append(
-            Revision(
-                applier,
-                sibling_revisions.pop() if len(sibling_revisions) == 1 else "",
-                url=new_revision.url,
-                path=new_revision.path,
-            )
-        )
+        applied = siblings.pop() if len(siblings) == 1 else ""
+        old.append(Revision(applier, applied, url=added.url, path=added.path))
     advanced_revisions = [
         (old_revision, new_revision)
         for old_revision, new_revision in zip(old, new, strict=False)

@@ -195,9 +195,8 @@ class _Flattener:
     @staticmethod
     def _may_have_secret_keys(names: tuple[str, ...]) -> bool:
         is_free_form = not _FREE_FORM.isdisjoint(names[:-1]) and not names[-1].endswith(("]", "Ref"))
-        return names[-1] in {"encryptedData", "stringData", "sops"} or (
-            is_free_form and _is_sensitive_name(names[-1])
-        )
+        holds_secrets = names[-1] in {"encryptedData", "stringData", "sops"}
+        return holds_secrets or (is_free_form and _is_sensitive_name(names[-1]))
 
     def _flatten_list(self, names: tuple[str, ...], entries: list[Any]) -> Iterator[tuple[str, str]]:
         """Flatten a list. Entries are keyed by name if possible, so an insertion does not shift the rest."""
@@ -232,11 +231,10 @@ class _Flattener:
         for name in option_counts:
             values = [value for other, value in options if other == name and value is not None]
             option_path = (*names, f"[{name}]")
-            yield (
-                self._flatten_scalar(option_path, ", ".join(values))
-                if values
-                else (_join_path(option_path), PRESENCE_MARKER)
-            )
+            if values:
+                yield self._flatten_scalar(option_path, ", ".join(values))
+            else:
+                yield _join_path(option_path), PRESENCE_MARKER
         if others:
             yield self._hash_value(names, others)
 
@@ -244,11 +242,9 @@ class _Flattener:
         value_text = json.dumps(value) if isinstance(value, bool) else str(value)
         if not value_text:
             return _join_path(names), '""'
-        return (
-            (_join_path(names), value_text)
-            if _is_public(names, value, value_text)
-            else self._hash_value(names, value)
-        )
+        if _is_public(names, value, value_text):
+            return _join_path(names), value_text
+        return self._hash_value(names, value)
 
     def _hash_value(self, names: tuple[str, ...], value: object) -> tuple[str, str]:
         path = _join_path(names)

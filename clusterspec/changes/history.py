@@ -89,15 +89,10 @@ class PastRuns:
                 last, until = first_failing, onset.bad.id
             elif not _is_before_run_end(changed.at, onset.bad):
                 return None
-        intermediate_run_ids = [
-            folder.name
-            for folder in store.list_saved_runs(self._runs_dir)
-            if onset.good.id < folder.name < until
-        ]
+        saved_ids = [folder.name for folder in store.list_saved_runs(self._runs_dir)]  # the newest first
+        ids_between = [run_id for run_id in saved_ids if onset.good.id < run_id < until][:_MAX_RUNS_BETWEEN]
         first = onset.before
-        for intermediate in filter(
-            None, map(self._load_fingerprint, intermediate_run_ids[:_MAX_RUNS_BETWEEN])
-        ):  # the newest first
+        for intermediate in filter(None, map(self._load_fingerprint, ids_between)):
             if ref not in intermediate.objects and not intermediate.lacks(ref):  # the run did not read it
                 continue
             if not diff_object(onset.before, intermediate, ref):

@@ -62,30 +62,29 @@ class KustomizeInputs:
             return
         self._seen.add((commit, path, namespace))
         prefix = "" if path == "." else f"{path}/"
-        kustomization_file = next(
-            (prefix + name for name in KUSTOMIZATION_FILE_NAMES if prefix + name in tree), None
-        )
-        if kustomization_file is None and f"{prefix}Chart.yaml" in tree:
+        kustomization_files = [prefix + name for name in KUSTOMIZATION_FILE_NAMES if prefix + name in tree]
+        if kustomization_files:
+            self._add_kustomization(commit, kustomization_files[0], namespace)
+        elif f"{prefix}Chart.yaml" in tree:
             self._add_chart(commit, prefix, namespace)
-            return
-        if kustomization_file is None:
-            contained_files = [path] if path in tree else [file for file in tree if file.startswith(prefix)]
-            # Without a kustomization, Flux includes all files and nested kustomizations.
-            nested_folders = {
-                posixpath.dirname(file)
-                for file in contained_files
-                if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES
-            }
-            for file in contained_files:
-                if not any(file.startswith(f"{folder}/") for folder in nested_folders):
-                    self.files.add(file)
-                    if file == path or file.endswith(_MANIFEST_SUFFIXES):
-                        self.read.add(file)
-                    self.namespaces.setdefault(file, set()).add(namespace)
-            for folder in nested_folders:
-                self._add(commit, folder, namespace)
-            return
-        self._add_kustomization(commit, kustomization_file, namespace)
+        elif path in tree:
+            self._add_files(commit, path, [path], namespace)
+        else:
+            self._add_files(commit, path, [file for file in tree if file.startswith(prefix)], namespace)
+
+    def _add_files(self, commit: str, path: str, files: list[str], namespace: str) -> None:
+        """Without a kustomization, Flux includes all files at a path, and the nested kustomizations."""
+        nested_folders = {
+            posixpath.dirname(file) for file in files if posixpath.basename(file) in KUSTOMIZATION_FILE_NAMES
+        }
+        for file in files:
+            if not any(file.startswith(f"{folder}/") for folder in nested_folders):
+                self.files.add(file)
+                if file == path or file.endswith(_MANIFEST_SUFFIXES):
+                    self.read.add(file)
+                self.namespaces.setdefault(file, set()).add(namespace)
+        for folder in nested_folders:
+            self._add(commit, folder, namespace)
 
     def _add_chart(self, commit: str, prefix: str, namespace: str) -> None:
         chart_files = {file for file in self._checkout.tree(commit) if file.startswith(prefix)}
@@ -94,47 +93,37 @@ class KustomizeInputs:
         for file in chart_files:
             self.namespaces.setdefault(file, set()).add(namespace)
         for chart in self._checkout.manifests(commit, f"{prefix}Chart.yaml") or ():
-            for address in (
-                str(dependency.get("repository")) for dependency in filter_mappings(chart.get("dependencies"))
-            ):
+            for dependency in filter_mappings(chart.get("dependencies")):
+                address = str(dependency.get("repository"))
                 if address.startswith("file://"):
                     self._add(commit, _resolve_path(prefix, address.removeprefix("file://")), namespace)
 
     def _add_kustomization(self, commit: str, kustomization_file: str, namespace: str) -> None:
-        tree, path, referenced_files = (
-            self._checkout.tree(commit),
-            posixpath.dirname(kustomization_file),
-            {kustomization_file},
-        )
+        tree, folder = self._checkout.tree(commit), posixpath.dirname(kustomization_file)
+        referenced_files = {kustomization_file}
         for kustomization in self._checkout.manifests(commit, kustomization_file) or ():
-            for _, path_entry in walk_strings([kustomization.get(field) for field in _PATH_LIST_FIELDS]):
-                self._add(
-                    commit,
-                    _resolve_path(path, path_entry),
-                    namespace or str(kustomization.get("namespace", "")),
-                )
-            referenced_files.update(
-                tree.keys()
-                & {_resolve_path(path, path_entry) for _, path_entry in walk_strings(kustomization)}
-            )
-            if kustomization.get("helmCharts"):
-                chart_home = _resolve_path(
-                    path, str(mapping_or_empty(kustomization, "helmGlobals").get("chartHome") or "charts")
-                )
-                charts = tuple(
-                    f"{chart_home}/{chart.get('name')}/"
-                    for chart in filter_mappings(kustomization["helmCharts"])
-                )
-                referenced_files.update(file for file in tree if file.startswith(charts))
-            for generator in (
-                entry for field in _GENERATORS for entry in filter_mappings(kustomization.get(field))
-            ):
-                for _, path_entry in walk_strings([generator.get("files"), generator.get("envs")]):
-                    self.generated.setdefault(_resolve_path(path, path_entry), set()).add(
-                        str(generator.get("name"))
-                    )
+            for path in _resolve_paths(folder, [kustomization.get(field) for field in _PATH_LIST_FIELDS]):
+                self._add(commit, path, namespace or str(kustomization.get("namespace", "")))
+            # Any string that names an existing file counts, such as the path of a patch.
+            referenced_files.update(path for path in _resolve_paths(folder, kustomization) if path in tree)
+            if chart_folders := _list_chart_folders(folder, kustomization):
+                referenced_files.update(file for file in tree if file.startswith(chart_folders))
+            for field in _GENERATORS:
+                for generator in filter_mappings(kustomization.get(field)):
+                    for path in _resolve_paths(folder, [generator.get("files"), generator.get("envs")]):
+                        self.generated.setdefault(path, set()).add(str(generator.get("name")))
         self.files |= referenced_files
         self.read |= referenced_files
+
+
+def _list_chart_folders(folder: str, kustomization: JsonObject) -> tuple[str, ...]:
+    chart_home = mapping_or_empty(kustomization, "helmGlobals").get("chartHome") or "charts"
+    charts = filter_mappings(kustomization.get("helmCharts"))
+    return tuple(f"{_resolve_path(folder, str(chart_home))}/{chart.get('name')}/" for chart in charts)
+
+
+def _resolve_paths(folder: str, value: object) -> list[str]:
+    return [_resolve_path(folder, path_entry) for _, path_entry in walk_strings(value)]
 
 
 def _resolve_path(folder: str, path_entry: str) -> str:
@@ -188,11 +177,9 @@ def _changes_inclusion(
 
     if changed.action == "changed":
         return False
-    parent_and_commit = (commit.parents[0], commit.id)
-    commit_with_object, commit_without_object = (
-        parent_and_commit if changed.action == "removed" else parent_and_commit[::-1]
-    )
-    return includes_object(commit_with_object) and not includes_object(commit_without_object)
+    if changed.action == "removed":
+        return includes_object(commit.parents[0]) and not includes_object(commit.id)
+    return includes_object(commit.id) and not includes_object(commit.parents[0])
 
 
 def _classify_manifest(manifest: JsonObject, namespaces: set[str], changed: Difference) -> Affected:
@@ -234,7 +221,9 @@ def _classify_kustomization(before: JsonObject, after: JsonObject, changed: Diff
 
 
 def _as_list(value: object) -> list[object]:
-    return cast("list[object]", value) if isinstance(value, list) else [] if value is None else [value]
+    if isinstance(value, list):
+        return cast("list[object]", value)
+    return [] if value is None else [value]
 
 
 def _classify_entry(field: str, entry: object, changed: Difference) -> Affected:
@@ -243,12 +232,7 @@ def _classify_entry(field: str, entry: object, changed: Difference) -> Affected:
         return Affected.NO if changed.action == "changed" else Affected.PERHAPS
     name = mapping_or_empty(entry).get("name") or mapping_or_empty(entry, "target").get("name")
     if field == "images":
-        images = [
-            value
-            for changed_field in changed.fields
-            for value in (changed_field.before, changed_field.after)
-            if value
-        ]
+        images = [value for change in changed.fields for value in (change.before, change.after) if value]
         names = {str(name), str(mapping_or_empty(entry).get("newName"))}
         is_named = any(re.split(r"@|:(?!.*/)", image)[0] in names for image in images)
         return Affected.YES if is_named else Affected.NO
@@ -261,9 +245,5 @@ def _classify_entry(field: str, entry: object, changed: Difference) -> Affected:
 
 def _list_base_names(changed: Difference) -> set[str]:
     """Return the names, without hash suffix, of the changed object and its regenerated ConfigMaps."""
-    generated = (
-        changed_field.after
-        for changed_field in changed.fields
-        if strip_kustomize_hash(changed_field.after) != changed_field.after
-    )
+    generated = [field.after for field in changed.fields if strip_kustomize_hash(field.after) != field.after]
     return {strip_kustomize_hash(name) for name in (*(ref.name for ref in changed.declared_by), *generated)}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec.changes import _reverts, admission, commits, diff, fields, paths
@@ -68,7 +68,7 @@ def trace_finding(
 
 def blame_changes(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:
     """Return the combined blame of the changes. It names a commit only if that commit made them all."""
-    return _merge_blames([_blame(changed, checkout) for changed in changes])
+    return _merge_blames([_blame_by_field(changed, checkout) for changed in changes])
 
 
 def trace_failed_apply(
@@ -81,65 +81,62 @@ def trace_failed_apply(
     """
     applier = parse_finding_object(cause.object)
     revisions = diff.find_revision_change(before, after, applier) if applier.kind in _APPLIERS else None
-    if revisions is None or any(now.applied == now.attempted for now in revisions[1:]):
+    if revisions is None or revisions[1].applied == revisions[1].attempted:
         return None  # there is no new revision, or it was applied successfully
-    applied_refs = (ref for ref, state in after.objects.items() if state.applier == applier)
-    mentioned_refs = [
-        ref for ref in applied_refs if f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message
-    ]
     rejected_changes = [
-        Difference(ref, "changed", declared_by=(ref,), revisions=revisions) for ref in mentioned_refs
+        Difference(ref, "changed", declared_by=(ref,), revisions=revisions)
+        for ref, state in after.objects.items()
+        if state.applier == applier and f"{ref.kind}/{ref.namespace}/{ref.name} " in cause.message
     ]
     if rejected_changes:
-        return FindingOrigin(
-            blame=_merge_blames([commits.blame_change(changed, checkout) for changed in rejected_changes])
-        )
-    return FindingOrigin(
-        blame=commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout)
-    )
+        blame = _merge_blames([commits.blame_change(changed, checkout) for changed in rejected_changes])
+    else:
+        blame = commits.blame_folder(Difference(applier, "changed", revisions=revisions), checkout)
+    return FindingOrigin(blame=blame)
 
 
-def _blame(changed: Difference, checkout: Checkout | None) -> Blame:
+def _blame_by_field(changed: Difference, checkout: Checkout | None) -> Blame:
     """Blame a change. If several commits edited the manifest, choose the newest writer of each changed field."""
     blame = commits.blame_change(changed, checkout)
     if blame.commit or not (checkout and blame.range and blame.candidates and changed.fields):
         return blame
     try:
-        paths_by_commit = [
-            (commit, _list_written_fields(checkout, commit, changed.object)) for commit in blame.candidates
-        ]
-        cosmetic_commits = {
-            commit
-            for commit, written_paths in paths_by_commit
-            if _is_cosmetic_commit(checkout, commit, changed, written_paths)
+        written = {
+            commit: _list_written_fields(checkout, commit, changed.object) for commit in blame.candidates
         }
-        in_effect = {
-            commit for commit in blame.candidates if _reverts.is_in_effect(checkout, commit, blame.range[1])
+        cosmetic = {
+            commit for commit in written if _is_cosmetic_commit(checkout, commit, changed, written[commit])
         }
+        in_effect = {commit for commit in written if _reverts.is_in_effect(checkout, commit, blame.range[1])}
     except GitFailed:
         return blame
     effective_fields = [field for field in changed.fields if not is_inert(changed, field)]
-    # A candidate's fields are unknown, as for a template, so only the cosmetic commits can be ruled out.
-    if not all(written_paths for _, written_paths in paths_by_commit):
-        return (
-            commits.blame_change(changed, checkout, cleared=cosmetic_commits)
-            if effective_fields and cosmetic_commits
-            else blame
-        )
-    writers = set[Commit]()
-    for field in effective_fields or changed.fields:
-        # A field that no commit has written is a default of the API.
-        editors = [commit for commit, written_paths in paths_by_commit if field.path in written_paths]
-        # Several commits can each change their own line of a file in a ConfigMap.
-        is_file = field.path.startswith("data.")
-        writers.update(editors[:1], in_effect.intersection(editors) if is_file else ())
+    if not all(written.values()):
+        # A candidate's fields are unknown, as for a template, so only the cosmetic commits can be ruled out.
+        if effective_fields and cosmetic:
+            return commits.blame_change(changed, checkout, cleared=cosmetic)
+        return blame
+    writers = _find_writers(effective_fields or changed.fields, written, in_effect)
     if len(writers) != 1:
-        return replace(
-            blame, candidates=tuple(filter(writers.__contains__, blame.candidates)) or blame.candidates
-        )
+        candidates = tuple(commit for commit in blame.candidates if commit in writers)
+        return replace(blame, candidates=candidates or blame.candidates)
     (writer,) = writers
     is_safe = _reverts.is_safe_to_revert(checkout, writer, blame.range)
     return Blame(blame.range, (writer,), writer, commits.format_revert_command((writer,)) if is_safe else "")
+
+
+def _find_writers(
+    changed_fields: Sequence[FieldChange], written: dict[Commit, set[str]], in_effect: set[Commit]
+) -> set[Commit]:
+    """Return the newest writer of each field. A field that no commit has written is a default of the API."""
+    writers = set[Commit]()
+    for field in changed_fields:
+        editors = [commit for commit, written_paths in written.items() if field.path in written_paths]
+        writers.update(editors[:1])
+        # Several commits can each change their own line of a file in a ConfigMap.
+        if field.path.startswith("data."):
+            writers.update(in_effect.intersection(editors))
+    return writers
 
 
 def _is_cosmetic_commit(
@@ -160,29 +157,23 @@ def _list_written_fields(checkout: Checkout, commit: Commit, ref: Ref) -> set[st
 
     The result is empty if none of the commit's files contains a plain YAML manifest of the object.
     """
-    old, new = (
-        {
-            path: value
-            for manifest in _flatten_manifests(checkout, revision, commit, ref)
-            for path, value in manifest.items()
-        }
-        for revision in (commit.parents[0], commit.id)
-    )
+    old = _flatten_manifests(checkout, commit.parents[0], commit.files, ref)
+    new = _flatten_manifests(checkout, commit.id, commit.files, ref)
     return {path for path in {*old, *new} if old.get(path) != new.get(path)}
 
 
-def _flatten_manifests(
-    checkout: Checkout, revision: str, commit: Commit, ref: Ref
-) -> Iterator[dict[str, str]]:
-    for manifest in (
-        manifest for file in commit.files for manifest in checkout.manifests(revision, file) or ()
-    ):
-        if (manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")) == (ref.kind, ref.name):
-            yield (
-                _flatten_secret(manifest)
-                if ref.kind == "Secret"
-                else fields.flatten_object(ref, manifest, _COMPARISON_KEY)
-            )
+def _flatten_manifests(checkout: Checkout, revision: str, files: Sequence[str], ref: Ref) -> dict[str, str]:
+    values: dict[str, str] = {}
+    for file in files:
+        for manifest in checkout.manifests(revision, file) or ():
+            kind, name = manifest.get("kind"), mapping_or_empty(manifest, "metadata").get("name")
+            if (kind, name) != (ref.kind, ref.name):
+                continue
+            if ref.kind == "Secret":
+                values |= _flatten_secret(manifest)
+            else:
+                values |= fields.flatten_object(ref, manifest, _COMPARISON_KEY)
+    return values
 
 
 def _flatten_secret(manifest: JsonObject) -> dict[str, str]:

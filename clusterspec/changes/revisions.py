@@ -37,9 +37,8 @@ def list_revisions(items: Sequence[JsonObject]) -> tuple[Revision, ...]:
 
 def strip_credentials(url: object) -> str:
     """Return a repository URL without credentials."""
-    return (
-        _URL_CREDENTIALS.sub("", free_text.redact_field(str(url or ""))).partition("?")[0].partition("#")[0]
-    )
+    address = _URL_CREDENTIALS.sub("", free_text.redact_field(str(url or "")))
+    return address.partition("?")[0].partition("#")[0]
 
 
 def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObject]) -> Revision:
@@ -51,14 +50,14 @@ def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObj
     kustomization = flux.Kustomization(item)
     source = Derived(sources.get(kustomization.source, {}))
     # If the path is missing, Flux fails before it records the attempted revision.
-    failed_before_attempt = kustomization.ready.get(
-        "reason"
-    ) == "ArtifactFailed" and not kustomization.is_overtaken(source)
+    lacks_artifact = kustomization.ready.get("reason") == "ArtifactFailed"
+    failed_before_attempt = lacks_artifact and not kustomization.is_overtaken(source)
     last_attempt = (failed_before_attempt and source.revision) or kustomization.attempted
     applied, attempted = kustomization.applied, last_attempt
     # Flux reports the commit from which an OCI artifact was built only after applying the artifact.
     if origin := commit_of(kustomization.applied_origin):
-        applied, attempted = origin, origin if attempted == applied else attempted
+        attempted = origin if attempted == applied else attempted
+        applied = origin
     generator = Generator(sources.get(source.maker, {}) if source.maker.kind == GENERATOR_KIND else {})
     copies = [*generator.operations(source)]
     if len({copy.source for copy in copies}) != 1:
@@ -75,9 +74,10 @@ def _read_kustomization_revision(item: JsonObject, sources: Mapping[Ref, JsonObj
 
 def _find_source_folder(copies: Sequence[Operation], path: str) -> str:
     """Map an artifact path to its repository directory; "." if that is ambiguous."""
-    (copy, *others), folder = copies, copies[0].pattern.removesuffix("/**")
+    copy = copies[0]
+    folder = copy.pattern.removesuffix("/**")
     relative_path = posixpath.relpath(f"/{path}", f"/{copy.to}")
-    is_unambiguous = not others and folder != copy.pattern and not relative_path.startswith("..")
+    is_unambiguous = len(copies) == 1 and folder != copy.pattern and not relative_path.startswith("..")
     return posixpath.normpath(posixpath.join(folder, relative_path)) if is_unambiguous else "."
 
 
@@ -108,10 +108,7 @@ def map_gitops_owners(snapshot: Snapshot) -> dict[Ref, Ref]:
     }
     for ref, item in snapshot.objects.items():
         # Skip owned objects: controllers copy labels, including Flux's, to the objects that they create.
-        if (
-            (applier := flux.get_flux_owner(item))
-            and applier != ref
-            and not item["metadata"].get("ownerReferences")
-        ):
+        applier = flux.get_flux_owner(item)
+        if applier and applier != ref and not item["metadata"].get("ownerReferences"):
             applier_by_ref[ref] = applier
     return applier_by_ref

@@ -59,9 +59,8 @@ def is_inert(changed: Difference, field: FieldChange) -> bool:
     is_own_label = field.path.startswith("metadata.labels")
     # Load balancers and DNS are configured by the annotations of a Service.
     is_own_annotation = field.path.startswith("metadata.annotations") and changed.object.kind != "Service"
-    return (ignores_metadata and (is_own_label or is_own_annotation)) or _COSMETIC_FIELDS.search(
-        field.path
-    ) is not None
+    is_cosmetic = _COSMETIC_FIELDS.search(field.path) is not None
+    return is_cosmetic or (ignores_metadata and (is_own_label or is_own_annotation))
 
 
 def filter_relevant(
@@ -158,5 +157,6 @@ def _is_mentioned(field: FieldChange, message: str) -> bool:
     match = _OPTION_OR_VARIABLE.search(field.path)
     if not match and field.action == "added":
         match = _CONTAINER.search(field.path)
-    word = match[1] if match else field.after if _PROBE_TARGET_FIELD.search(field.path) else ""
+    probe_target = field.after if _PROBE_TARGET_FIELD.search(field.path) else ""
+    word = match[1] if match else probe_target
     return len(word) > 1 and re.search(rf"(?<![A-Za-z_-]){re.escape(word)}(?![\w/-])", message) is not None

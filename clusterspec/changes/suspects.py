@@ -42,7 +42,7 @@ _COSMETIC_PENALTY = 100
 
 
 @dataclass(frozen=True, slots=True)
-class _Lead:
+class _Edit:
     """One edit that may explain a failure.
 
     Attributes:
@@ -56,7 +56,7 @@ class _Lead:
     distance: int
 
     @property
-    def edited(self) -> Difference:
+    def change(self) -> Difference:
         return self.changes[0]
 
     @property
@@ -75,33 +75,31 @@ def annotate_failures(
     """Return the scenarios annotated with changes. `checkouts` may contain the applied commits."""
     finder = _ChangeFinder(earlier, [Checkout(folder) for folder in checkouts])
     annotated: dict[str, Scenario] = {}
-    unexplained: dict[str, list[_Lead]] = {}
+    unexplained: dict[str, list[_Edit]] = {}
     for scenario in filter(_has_failed, scenarios):
         starts = starts_of(scenario)
-        causes = [finder.with_change(scenario.id, cause, starts) for cause in scenario.diagnosis]
+        causes = [finder.annotate_cause(scenario.id, cause, starts) for cause in scenario.diagnosis]
         annotated[scenario.id] = replace(scenario, diagnosis=tuple(causes))
         # Look for a suspect only if no cause is confirmed or already linked to a change.
         is_consequence = scenario.root and not causes
-        if not is_consequence and all(
-            (cause.suspect or cause.blamed) and not cause.change for cause in causes
-        ):
-            unexplained[scenario.id] = finder.suspects(scenario.id, starts)
+        is_explained = any(cause.change or not (cause.suspect or cause.blamed) for cause in causes)
+        if not (is_consequence or is_explained):
+            unexplained[scenario.id] = finder.find_suspect_edits(scenario.id, starts)
     # At equal distance, prefer the change that the most failed scenarios depend on.
-    failures_per_object = Counter(lead.edited.object for leads in unexplained.values() for lead in leads)
-    for name, leads in unexplained.items():
-        if leads:
-            leads.sort(
-                key=lambda lead: (lead.distance, -failures_per_object[lead.edited.object], lead.edited.object)
+    failures_per_object = Counter(edit.change.object for edits in unexplained.values() for edit in edits)
+    for name, edits in unexplained.items():
+        if edits:
+            edits.sort(
+                key=lambda edit: (edit.distance, -failures_per_object[edit.change.object], edit.change.object)
             )
-            annotated[name] = _with_suspect(annotated[name], finder.suspect(annotated[name], leads))
+            annotated[name] = _with_suspect(annotated[name], finder.build_suspect(annotated[name], edits))
     return tuple(annotated.get(scenario.id, scenario) for scenario in scenarios)
 
 
 def _has_failed(scenario: Scenario) -> bool:
     """Whether a scenario failed against the cluster. Repository checks have no dependency path."""
-    is_observed = scenario.verdict in {Verdict.FAIL, Verdict.UNKNOWN} and not (
-        scenario.broken or scenario.has_local_error
-    )
+    is_red = scenario.verdict in {Verdict.FAIL, Verdict.UNKNOWN}
+    is_observed = is_red and not (scenario.broken or scenario.has_local_error)
     return is_observed and not scenario.findings and not is_planned(scenario.tags)
 
 
@@ -116,7 +114,7 @@ class _ChangeFinder:
     def __init__(self, earlier: PastRuns, checkouts: Sequence[Checkout]) -> None:
         self._earlier, self._checkouts = earlier, checkouts
 
-    def with_change(self, scenario: str, cause: Cause, starts: Sequence[PathStart]) -> Cause:
+    def annotate_cause(self, scenario: str, cause: Cause, starts: Sequence[PathStart]) -> Cause:
         """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
         keys = findings.get_finding_keys(cause)
 
@@ -142,39 +140,36 @@ class _ChangeFinder:
         ]
         # A `blamed` cause is only the failed step's observation, so search all dependencies and all fields.
         scenario_starts = (start for start in starts if start.is_subject or cause.blamed)
-        leads = self._find_leads(onset, [*cause_starts, *scenario_starts], None if cause.blamed else cause)
-        if not leads:
+        edits = self._find_edits(onset, [*cause_starts, *scenario_starts], None if cause.blamed else cause)
+        if not edits:
             return replace(cause, change="")
-        first, blame = leads[0], self._blame([lead.edited for lead in leads])
-        change = f"{first.edited}.{first.effects}{_describe_other_leads(leads)}"
+        first, blame = edits[0], self._blame([edit.change for edit in edits])
+        change = f"{first.change}.{first.effects}{_describe_other_edits(edits)}"
         return _attach_blame(replace(cause, change=f"{change} {_describe_blame(blame)}".strip()), blame)
 
     def _blame_failed_apply(self, cause: Cause, onset: FailureOnset) -> Blame | None:
         """Return the commits of a revision that a Kustomization or an Application cannot apply."""
         after = self._earlier.first_with(onset)
         revisions = diff.find_revision_change(onset.before, after, Ref.read(cause.object))
-        checkout = self._checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
+        checkout = self._find_checkout([revisions[0].applied, revisions[1].attempted]) if revisions else None
         apply_origin = origin.trace_failed_apply(onset.before, after, cause, checkout)
         return apply_origin.blame if apply_origin else None
 
-    def suspects(self, scenario: str, starts: Sequence[PathStart]) -> list[_Lead]:
+    def find_suspect_edits(self, scenario: str, starts: Sequence[PathStart]) -> list[_Edit]:
         """Return the edits to a scenario's dependencies since the scenario last passed."""
         onset = self._earlier.onset(
             scenario,
             lambda past: past.verdicts[scenario] is Verdict.PASS,
             lambda past: not _is_explained(past, scenario),
         )
-        return self._find_leads(onset, starts) if onset else []
+        return self._find_edits(onset, starts) if onset else []
 
-    def suspect(self, scenario: Scenario, leads: Sequence[_Lead]) -> Cause:
-        """Return the first lead as a suspected cause."""
-        first, blame = leads[0], self._blame([leads[0].edited])
-        edited = first.edited
-        message = (
-            " ".join(filter(None, (f"{edited.what}; {edited.when}.", _describe_blame(blame))))
-            + first.effects
-            + _describe_other_leads(leads)
-        )
+    def build_suspect(self, scenario: Scenario, edits: Sequence[_Edit]) -> Cause:
+        """Return the first edit as a suspected cause."""
+        first, blame = edits[0], self._blame([edits[0].change])
+        edited = first.change
+        summary = " ".join(filter(None, (f"{edited.what}; {edited.when}.", _describe_blame(blame))))
+        message = summary + first.effects + _describe_other_edits(edits)
         advice = (
             "" if edited.action == "removed" else f"Inspect the object: `{edited.object.kubectl('describe')}`"
         )
@@ -187,8 +182,8 @@ class _ChangeFinder:
                 f"“{scenario.name}” passed before this change and now fails: {text.first_line(scenario.reason)}",
                 *(
                     f"changed dependency: {changed}"
-                    for lead in leads[: 1 + _OTHERS_SHOWN]
-                    for changed in lead.changes
+                    for edit in edits[: 1 + _OTHERS_SHOWN]
+                    for changed in edit.changes
                 ),
             ),
             suspect=True,
@@ -196,9 +191,9 @@ class _ChangeFinder:
         )
         return _attach_blame(suspect, blame)
 
-    def _find_leads(
+    def _find_edits(
         self, onset: FailureOnset, starts: Sequence[PathStart], cause: Cause | None = None
-    ) -> list[_Lead]:
+    ) -> list[_Edit]:
         """Return the edits on the dependency path, nearest first; with `cause`, only the relevant ones."""
         on_path = paths.list_changes_with_distances(onset.before, self._earlier.now, starts)
         distances = {changed.object: distance for changed, distance in on_path}
@@ -210,19 +205,13 @@ class _ChangeFinder:
             # Attribute rendered objects to their HelmRelease.
             sources = {source for changed in relevant_changes for source in changed.declared_by[1:]}
             changes = [*(changed for changed in changes if changed.object in sources), *relevant_changes]
-        ranked_changes = {
-            changed.object: (
-                changed,
-                distances[changed.object] + (_COSMETIC_PENALTY if is_slight(changed) else 0),
-            )
-            for changed in changes
-        }
-        return sorted(_group_by_edit(ranked_changes), key=lambda lead: lead.distance)
+        edits = _group_by_edit({changed.object: changed for changed in changes}, distances)
+        return sorted(edits, key=lambda edit: edit.distance)
 
     def _blame(self, changes: Sequence[Difference]) -> Blame:
-        return origin.blame_changes(changes, self._checkout(changes[0].range))
+        return origin.blame_changes(changes, self._find_checkout(changes[0].range))
 
-    def _checkout(self, revisions: Sequence[str] | None) -> Checkout | None:
+    def _find_checkout(self, revisions: Sequence[str] | None) -> Checkout | None:
         return next((checkout for checkout in self._checkouts if checkout.has(revisions)), None)
 
 
@@ -241,16 +230,18 @@ def _is_explained(past: PastRun, scenario: str) -> bool:
     return any(scenario in finding.scenarios for finding in past.findings)
 
 
-def _group_by_edit(ranked_changes: Mapping[Ref, tuple[Difference, int]]) -> Iterator[_Lead]:
-    """Group (change, distance) pairs under their outermost changed source, as a Deployment under its HelmRelease."""
+def _group_by_edit(changes: Mapping[Ref, Difference], distances: Mapping[Ref, int]) -> Iterator[_Edit]:
+    """Group changes under their outermost changed source, as a Deployment under its HelmRelease."""
     derived_refs: dict[Ref, list[Ref]] = {}
-    for ref, (changed, _) in ranked_changes.items():
-        sources = (source for source in reversed(changed.declared_by) if source in ranked_changes)
-        edited = next((source for source in sources if not is_slight(ranked_changes[source][0])), ref)
-        derived_refs.setdefault(ref if changed.is_by_hand else edited, []).append(ref)
+    for ref, changed in changes.items():
+        sources = [
+            source for source in changed.declared_by if source in changes and not is_slight(changes[source])
+        ]
+        edited = sources[-1] if sources and not changed.is_by_hand else ref
+        derived_refs.setdefault(edited, []).append(ref)
     for edited, refs in derived_refs.items():
-        changes = (ranked_changes[ref][0] for ref in dict.fromkeys((edited, *refs)))
-        yield _Lead(tuple(changes), min(ranked_changes[ref][1] for ref in refs))
+        distance = min(distances[ref] + (_COSMETIC_PENALTY if is_slight(changes[ref]) else 0) for ref in refs)
+        yield _Edit(tuple(changes[ref] for ref in dict.fromkeys((edited, *refs))), distance)
 
 
 def is_slight(changed: Difference) -> bool:
@@ -261,11 +252,10 @@ def is_slight(changed: Difference) -> bool:
 
 
 def _is_renamed(field: FieldChange) -> bool:
-    return field.before != field.after and strip_kustomize_hash(field.before) == strip_kustomize_hash(
-        field.after
-    )
+    has_same_base = strip_kustomize_hash(field.before) == strip_kustomize_hash(field.after)
+    return has_same_base and field.before != field.after
 
 
-def _describe_other_leads(leads: Sequence[_Lead]) -> str:
-    others = [str(lead.edited.object) for lead in leads[1:] if lead.distance < _COSMETIC_PENALTY]
+def _describe_other_edits(edits: Sequence[_Edit]) -> str:
+    others = [str(edit.change.object) for edit in edits[1:] if edit.distance < _COSMETIC_PENALTY]
     return f" Other dependencies that changed: {text.join_with_and(others, _OTHERS_SHOWN)}." if others else ""
