@@ -28,7 +28,7 @@ from clusterspec.state import atomic
 from clusterspec.text import pluralize
 
 _DEFAULT_TITLE = "Recorded journey"
-_KEYWORD = re.compile(r"(?:Given|When|Then|And|But|\*) +")
+_KEYWORD = re.compile(r"^(?:Given|When|Then|And|But|\*) +")
 _SIGN_IN = re.compile(r'"[^"]+" (?:is signed|signs) in to "')
 _VISITOR_INVENTORY = '[cluster]\nname = "app"\nprovider = "none"\n'
 
@@ -97,23 +97,11 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
         inventory = inventories.load(args.inventory)
     except inventories.InventoryErrors as error:
         raise Failure(str(error)) from None
-    values = {
-        key: value.rstrip("/")
-        for key, value in flatten_inventory(inventory).items()
-        if key.startswith("extra.")
-    }
-    url = re.sub(r"^\{([\w.-]+)\}", lambda match: values.get(match[1], match[0]), args.url)
-    # The shortest matching value is the application's front page, to which paths are appended.
-    bases = [
-        (len(base), key)
-        for key, base in values.items()
-        if "://" in base and re.match(rf"{re.escape(base)}(/|$)", url)
-    ]
-    start, path = (f"{{{min(bases)[1]}}}", url[min(bases)[0] :]) if bases else (args.url, "")
-    steps = [
-        _KEYWORD.sub("", step.strip(), count=1) if _KEYWORD.match(step.strip()) else step.strip()
-        for step in args.step
-    ]
+    flattened = flatten_inventory(inventory)
+    extras = {key: value.rstrip("/") for key, value in flattened.items() if key.startswith("extra.")}
+    url = re.sub(r"^\{([\w.-]+)\}", lambda match: extras.get(match[1], match[0]), args.url)
+    start, path = _split_at_front_page(url, extras) or (args.url, "")
+    steps = [_KEYWORD.sub("", step.strip()) for step in args.step]
     if steps and _SIGN_IN.match(steps[0]):
         opening = [steps.pop(0), *([f'she opens "{start}{path}"'] if path.strip("/") else [])]
     elif user := _choose_user(args, inventory, url):
@@ -124,6 +112,14 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
     else:
         opening = [f'a visitor opens "{start}{path}"']
     return [f"{'And' if index else 'Given'} {step}" for index, step in enumerate((*opening, *steps))]
+
+
+def _split_at_front_page(url: str, extras: dict[str, str]) -> tuple[str, str] | None:
+    """Return the placeholder of the shortest inventory URL with which a URL begins, and the remaining path."""
+    for key in sorted(extras, key=lambda key: (len(extras[key]), key)):
+        if "://" in extras[key] and re.match(rf"{re.escape(extras[key])}(/|$)", url):
+            return f"{{{key}}}", url.removeprefix(extras[key])
+    return None
 
 
 def _choose_user(args: argparse.Namespace, inventory: inventories.Inventory, url: str) -> str:
@@ -186,12 +182,12 @@ def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_S
     for title in [args.name.strip()] if args.name else itertools.chain([_DEFAULT_TITLE], numbered):
         scenario_id = make_identifier(title) or make_identifier(_DEFAULT_TITLE)
         file = suite.features / f"{scenario_id.replace('-', '_')}.feature"
-        if not os.path.lexists(file) and not any(
-            suites.find_feature_files(scenario_id, other_suite) for other_suite in all_suites
+        if os.path.lexists(file) or any(
+            suites.find_feature_files(scenario_id, other) for other in all_suites
         ):
-            return _Scenario(
-                title, scenario_id, urlsplit(str(args.url)).netloc or "The application", opening
-            ), file
+            continue
+        subject = urlsplit(str(args.url)).netloc or "The application"
+        return _Scenario(title, scenario_id, subject, opening), file
     raise Failure(f"a scenario or a file for {args.name!r} exists already\n  to do: choose another --name")
 
 

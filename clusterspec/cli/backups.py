@@ -75,9 +75,8 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
         raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
     settings = user_settings.load_settings(args)
     with check_result.without_garbage_collection():
-        name, snapshot, notes = (_load_snapshot if args.snapshot else _take_snapshot)(
-            args, settings.expectations
-        )
+        read_snapshot = _load_snapshot if args.snapshot else _take_snapshot
+        name, snapshot, notes = read_snapshot(args, settings.expectations)
         try:
             findings = health.evaluate_scenario(
                 snapshot, "backups", settings.accepted, datetime.now(UTC).date()
@@ -91,10 +90,8 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
             ) from error
     notes, gaps = [*notes, *unmatched.describe_unmatched_settings(snapshot)], _describe_gaps(snapshot, rows)
     status = Status.RED if findings.open else Status.UNKNOWN if gaps else Status.OK
-    style, summary = (
-        console.Style.for_stream(sys.stdout),
-        f"{table.format_headline(rows)}; {pluralize(len(findings.open), 'problem')}",
-    )
+    style = console.Style.for_stream(sys.stdout)
+    summary = f"{table.format_headline(rows)}; {pluralize(len(findings.open), 'problem')}"
     blocks = (
         style.headline(name, summary, status.colour),
         backups_table.format_table(rows, snapshot.taken, style),
@@ -172,11 +169,8 @@ def _take_snapshot(
         raise Failure(f"there is no namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
     runs_dir = args.run_dir or paths.default_runs_dir(Path.cwd())
-    return (
-        access.cluster_name,
-        memory.sync_backup_history(snapshot.with_expectations(expectations), runs_dir, args.forget),
-        notes,
-    )
+    snapshot = memory.sync_backup_history(snapshot.with_expectations(expectations), runs_dir, args.forget)
+    return access.cluster_name, snapshot, notes
 
 
 def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:

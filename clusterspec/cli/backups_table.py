@@ -58,26 +58,26 @@ def _describe_limits(backup: Copy) -> Iterator[str]:
 def _format_cells(row: Row, now: datetime) -> Iterator[tuple[str, ...]]:
     """Yield the table cells of a PVC or database, one line per backup."""
     name = f"{row.namespace}/{row.name}" if row.namespace else row.name
+    applications = [application.partition(" ")[2] for application in row.applications]
     data_cells = (
         name if row.kind in {PVC_KIND, INLINE_VOLUME} else f"{name} (database)",
-        join_with_and([application.partition(" ")[2] for application in row.applications], 2)
-        if row.applications
-        else "-",
+        join_with_and(applications, 2) if applications else "-",
         row.size or "-",
         str(row.replicas or "?"),
         row.state,
     )
-    first, *other_backups = [
-        (*_format_backup(backup, now), backup.where or "?") for backup in row.backups
-    ] or [("-",) * 4]
+    backup_cells = [(*_format_backup(backup, now), backup.where or "?") for backup in row.backups]
+    first_backup = backup_cells[0] if backup_cells else ("-",) * 4
+    yield (*data_cells, *first_backup, _format_last_restore(row, now))
+    for cells in backup_cells[1:]:
+        yield (*[""] * len(data_cells), *cells, "")
+
+
+def _format_last_restore(row: Row, now: datetime) -> str:
     restore = row.last_proven_restore
-    restored_at = parse_utc_time(restore.at) if restore else None
-    yield (
-        *data_cells,
-        *first,
-        f"{format_age(restored_at, now)} ago, in {restore.seconds:.0f} s" if restore and restored_at else "-",
-    )
-    yield from ((*[""] * len(data_cells), *cells, "") for cells in other_backups)
+    if restore and (restored_at := parse_utc_time(restore.at)):
+        return f"{format_age(restored_at, now)} ago, in {restore.seconds:.0f} s"
+    return "-"
 
 
 def _format_backup(backup: Copy, now: datetime) -> tuple[str, str, str]:

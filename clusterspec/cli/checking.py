@@ -118,9 +118,8 @@ class ClusterCheck:
                 snapshot_namespace, self.api, self.access.path, args.namespace or ""
             )
             self._scope = snapshot.namespace, remarks
-        return memory.sync_backup_history(
-            snapshot.with_expectations(self.owner.expectations), self.out
-        ), fingerprint
+        snapshot = snapshot.with_expectations(self.owner.expectations)
+        return memory.sync_backup_history(snapshot, self.out), fingerprint
 
     def version(self) -> str:
         """Return the API server's version, or "" if it does not report one."""

@@ -68,42 +68,29 @@ def build_result(
     """
     all_findings = listing.list_findings(checked, together=not each)
     open_findings = [finding for finding in all_findings if not finding.waived]
-    relative_findings = [
-        replace(finding, file=os.path.normpath(folder / finding.file)) for finding in open_findings
-    ]
+    relative_findings = _prefix_paths(open_findings, folder)
     out_of_scope = listing.list_out_of_scope(checked)
     remarks = _list_notes(checked)
     verdicts = {slug: _get_verdict(rule_result) for slug, rule_result in checked.judgements.items()}
-    violations = sum(finding.level == "violation" for finding in open_findings)
     errors = [finding for finding in open_findings if finding.level != listing.WARNING]
-    has_unresolved = errors or "unknown" in verdicts.values()
-    status = Status.RED if violations else Status.UNKNOWN if has_unresolved else Status.OK
+    if any(finding.level == "violation" for finding in errors):
+        status = Status.RED
+    else:
+        status = Status.UNKNOWN if errors or "unknown" in verdicts.values() else Status.OK
     lines = [
         *map(_format_finding, relative_findings),
         *(sarif.format_github_annotations(relative_findings) if annotations else ()),
     ]
     if verbose:
-        relative_out_of_scope = (
-            replace(finding, file=os.path.normpath(folder / finding.file)) for finding in out_of_scope
-        )
-        lines += (_format_finding(finding, "not checked") for finding in relative_out_of_scope)
-        lines += (
-            _format_finding(replace(remark, file=os.path.normpath(folder / remark.file)))
-            for remark in remarks
-        )
-    lines += [""] * bool(lines)
-    lines += [f"Compared with {compared}."] * bool(compared)
-    notes = _summarize_unchecked(out_of_scope, verbose=verbose)
-    if remarks:
-        cycles = sum(remark.aspect == "cycle" for remark in remarks)
-        counts = {"possible deadlock": cycles, "unordered reference": len(remarks) - cycles}
-        summary = ", ".join(pluralize(count, label) for label, count in counts.items() if count)
-        notes.append(f"Notes about the bootstrap: {summary}.{'' if verbose else ' -v lists them.'}")
-    if (
-        ungrouped_count := sum(
-            not finding.waived for finding in listing.list_findings(checked, together=False)
-        )
-    ) > len(open_findings):
+        lines += (_format_finding(finding, "not checked") for finding in _prefix_paths(out_of_scope, folder))
+        lines += map(_format_finding, _prefix_paths(remarks, folder))
+    if lines:
+        lines.append("")
+    if compared:
+        lines.append(f"Compared with {compared}.")
+    notes = list(_summarize_details(out_of_scope, remarks, verbose=verbose))
+    ungrouped_count = sum(not finding.waived for finding in listing.list_findings(checked, together=False))
+    if ungrouped_count > len(open_findings):
         notes.append(
             f"Related findings are grouped into one line; --each lists all {ungrouped_count:,} findings."
         )
@@ -138,6 +125,10 @@ def build_result(
     return CommandResult(
         sanitize_text("\n".join(lines)).encode(encoding, "backslashreplace").decode(encoding), data, status
     )
+
+
+def _prefix_paths(findings: list[model.Violation], folder: Path) -> list[model.Violation]:
+    return [replace(finding, file=os.path.normpath(folder / finding.file)) for finding in findings]
 
 
 def _list_notes(audit_result: Audit) -> list[model.Violation]:
@@ -194,15 +185,19 @@ def _format_finding(finding: model.Violation, label: str = "unknown") -> str:
     return ("./" * line.lstrip().startswith("::") + line).replace("##[", "## [")
 
 
-def _summarize_unchecked(out_of_scope: list[model.Violation], *, verbose: bool) -> list[str]:
-    if not out_of_scope:
-        return []
-    by_rule = ", ".join(
-        f"{count:,} of {rule}"
-        for rule, count in Counter(finding.rule for finding in out_of_scope).most_common()
-    )
+def _summarize_details(
+    out_of_scope: list[model.Violation], remarks: list[model.Violation], *, verbose: bool
+) -> Iterator[str]:
     hint = "" if verbose else " -v lists them."
-    return [f"Not checked, because the files alone are not enough: {by_rule}.{hint}"]
+    if out_of_scope:
+        counts_by_rule = Counter(finding.rule for finding in out_of_scope).most_common()
+        summary = ", ".join(f"{count:,} of {rule}" for rule, count in counts_by_rule)
+        yield f"Not checked, because the files alone are not enough: {summary}.{hint}"
+    if remarks:
+        cycles = sum(remark.aspect == "cycle" for remark in remarks)
+        counts = {"possible deadlock": cycles, "unordered reference": len(remarks) - cycles}
+        summary = ", ".join(pluralize(count, label) for label, count in counts.items() if count)
+        yield f"Notes about the bootstrap: {summary}.{hint}"
 
 
 def _format_summary(
@@ -278,16 +273,10 @@ def list_rules(decisions: Iterable[Decision]) -> CommandResult:
         }
         for decision in decisions
     ]
-    cells = [
-        columns.Row(
-            (
-                "off" if not row["on"] else "warn" if row["warns"] else "on",
-                str(row["rule"]),
-                str(row["decision"]),
-            )
-        )
-        for row in rows
-    ]
+    cells: list[columns.Row] = []
+    for row in rows:
+        level = "warn" if row["warns"] else "on"
+        cells.append(columns.Row((level if row["on"] else "off", str(row["rule"]), str(row["decision"]))))
     lines = columns.format_table([columns.Column()] * 3, cells, Style.for_stream(sys.stdout))
     return CommandResult("\n".join(lines), {"rules": rows})
 
@@ -303,16 +292,13 @@ def explain_rule(slug: str) -> CommandResult:
         from clusterspec.diagnosis import causes
 
         known_issue = causes.discover()[rule.incident]
-        default, key = (
-            ("off, because many repositories deliberately do not follow this rule", "enable")
-            if rule.optional
-            else ("on", "disable")
-        )
         if rule.warns:
-            default, key = (
-                "a warning; the check fails only if --against shows that the finding is new",
-                "enable",
-            )
+            default = "a warning; the check fails only if --against shows that the finding is new"
+        elif rule.optional:
+            default = "off, because many repositories deliberately do not follow this rule"
+        else:
+            default = "on"
+        key = "enable" if rule.warns or rule.optional else "disable"
         fields |= {
             "Symptom": known_issue.symptom,
             "Cure": known_issue.remediation,

@@ -63,14 +63,11 @@ def _run_drift(args: argparse.Namespace) -> CommandResult:
     file = baseline.locate_baseline(Path(getattr(provider, "attached_inventory", args.inventory)))
     with trust_ca(inventory.cluster.ca_file):
         accepted, current = baseline.read(file), baseline.read_current_settings(provider.attach())
-    findings = [
-        finding
-        for source, settings in current.settings.items()
-        if source in accepted
-        for finding in (find_losses if source == TRACKED_OBJECTS_KEY else find_drift)(
-            accepted[source], settings
-        )
-    ]
+    findings: list[Finding] = []
+    for source, settings in current.settings.items():
+        if source in accepted:
+            compare = find_losses if source == TRACKED_OBJECTS_KEY else find_drift
+            findings += compare(accepted[source], settings)
     new_sources = [source for source in current.settings if source not in accepted]
     if args.accept is not None:
         findings = [finding for finding in findings if fnmatchcase(finding.object, args.accept)]
@@ -82,19 +79,15 @@ def _run_drift(args: argparse.Namespace) -> CommandResult:
         summary = f"no settings have been accepted yet for {', '.join(new_sources)}"
     else:
         summary = "" if findings else f"no change in {', '.join(current.settings)}"
-    # Files written by earlier releases have no object list, but still count as complete.
-    has_unaccepted_source = args.accept is None and any(
-        source != TRACKED_OBJECTS_KEY for source in new_sources
-    )
-    status = Status.UNKNOWN if current.unread or has_unaccepted_source else Status.OK
+    status = Status.UNKNOWN if current.unread else Status.OK
+    if args.accept is None and findings:
+        status = Status.RED
+    elif args.accept is None and any(source != TRACKED_OBJECTS_KEY for source in new_sources):
+        status = Status.UNKNOWN  # files of earlier releases have no object list, but still count as complete
     data = {"file": file, "changes": [finding.as_json() for finding in findings], "unread": current.unread}
-    lines = _format_changes(
-        findings,
-        current.unread,
-        summary,
-        has_unaccepted=args.accept is None and bool(findings or new_sources),
-    )
-    return CommandResult("\n".join(lines), data, Status.RED if findings and args.accept is None else status)
+    has_unaccepted = args.accept is None and bool(findings or new_sources)
+    lines = _format_changes(findings, current.unread, summary, has_unaccepted=has_unaccepted)
+    return CommandResult("\n".join(lines), data, status)
 
 
 def _merge_accepted(

@@ -134,23 +134,18 @@ def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path 
 
 def list_draft_notes(draft: Draft) -> list[str]:
     """List the parts of a draft that the user must review or complete."""
-    return [
-        f"{draft.found} keys found, of which {draft.guessed} are guesses or ties: look for “check this”",
-        *(
-            [
-                f"unreachable from this machine, so their scenarios are unsupported: {', '.join(draft.out_of_reach)}"
-            ]
-            if draft.out_of_reach
-            else []
-        ),
-        *(
-            f"commented out in the inventory because some of its keys could not be discovered: [{section}]"
-            for section in draft.incomplete
-        ),
-        *(f"detected in the cluster, but not supported: {product}" for product in draft.unsupported),
-        *(f"did not respond: {note}" for note in draft.notes),
-        *(f"missing: {key}" for key in draft.missing),
-    ]
+    notes = [f"{draft.found} keys found, of which {draft.guessed} are guesses or ties: look for “check this”"]
+    if draft.out_of_reach:
+        unreachable = ", ".join(draft.out_of_reach)
+        notes.append(f"unreachable from this machine, so their scenarios are unsupported: {unreachable}")
+    notes += (
+        f"commented out in the inventory because some of its keys could not be discovered: [{section}]"
+        for section in draft.incomplete
+    )
+    notes += (f"detected in the cluster, but not supported: {product}" for product in draft.unsupported)
+    notes += (f"did not respond: {note}" for note in draft.notes)
+    notes += (f"missing: {key}" for key in draft.missing)
+    return notes
 
 
 def _suggest_addition(draft: Draft, file: Path) -> list[str]:
@@ -161,15 +156,12 @@ def _suggest_addition(draft: Draft, file: Path) -> list[str]:
     from clusterspec.inventory.load import validate_document
     from clusterspec.preflight import additions
 
-    if (
-        draft.missing
-        or (
-            addition := additions.find_best_addition(
-                validate_document(tomllib.loads(draft.text), file, destroyed=True)
-            )
-        )
-        is None
-    ):
+    if draft.missing:
+        return []
+    addition = additions.find_best_addition(
+        validate_document(tomllib.loads(draft.text), file, destroyed=True)
+    )
+    if addition is None:
         return []
     reason, number = addition
     return [f"the most useful addition would enable up to {text.pluralize(number, 'scenario')}: {reason}"]
@@ -232,18 +224,28 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
         return _init_application(args, file)
     if suites._lacks_cluster(file) and not args.print:  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
         raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
-    if args.print:
-        draft, text, notes = _draft_new_inventory(args, file)
-        notes += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
-        print("\n".join(notes), file=sys.stderr)
-        return CommandResult(
-            text, {"inventory": text, "missing": draft.missing if draft else ()}, _get_exit_status(draft)
-        )
+    return _print_inventory(args, file) if args.print else _write_suite(args, folder, file)
+
+
+def _print_inventory(args: argparse.Namespace, file: Path) -> CommandResult:
+    draft, text, notes = _draft_new_inventory(args, file)
+    if draft:
+        notes += [*list_draft_notes(draft), *_suggest_addition(draft, file)]
+    print("\n".join(notes), file=sys.stderr)
+    data = {"inventory": text, "missing": draft.missing if draft else ()}
+    return CommandResult(text, data, _get_exit_status(draft))
+
+
+def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandResult:
+    """Complete or create the inventory, and create the suite's missing files."""
     contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
-    draft, notes = _complete_if_reachable(args, existing, file) if existing else (None, [])
-    added_notes = _throwaway_draft.add_to_file(args.repository, existing, file) if existing else []
-    updated, notes, text = [file] if draft or added_notes else [], [*notes, *added_notes], ""
+    draft, text, notes, updated = None, "", list[str](), list[Path]()
+    if existing:
+        draft, notes = _complete_if_reachable(args, existing, file)
+        throwaway_notes = _throwaway_draft.add_to_file(args.repository, existing, file)
+        notes += throwaway_notes
+        updated = [file] if draft or throwaway_notes else []
     if not _exists(file):
         draft, text, notes = _draft_new_inventory(args, file)
     has_no_cluster = bool(text) and draft is None
@@ -374,12 +376,11 @@ def _complete_inventory(
         return None, []
     cluster = existing.cluster
     source = load_kube_context(apply_kubeconfig_overrides(existing, args.kubeconfig, args.context))
-    other_file = args.kubeconfig and cluster.kubeconfig
-    if cluster.context not in {None, source.context} or (
-        other_file
-        and load_kube_context(apply_kubeconfig_overrides(existing, context=source.context)).destination
-        != source.destination
-    ):
+    is_other_cluster = cluster.context not in {None, source.context}
+    if not is_other_cluster and args.kubeconfig and cluster.kubeconfig:
+        configured = load_kube_context(apply_kubeconfig_overrides(existing, context=source.context))
+        is_other_cluster = configured.destination != source.destination
+    if is_other_cluster:
         raise Failure(
             f"{file} describes a different cluster than the one selected by --kubeconfig or --context",
             Status.REFUSED,

@@ -1,4 +1,8 @@
-"""``clusterspec check`` for a running cluster: one snapshot, plus read-only scenarios with ``--network``."""
+"""``clusterspec check`` for a running cluster, in its two modes.
+
+`check_cluster` evaluates one snapshot without pytest; ``--network=websites`` adds the websites and alerts.
+`check_with_network` handles a plain ``--network``, which also runs the read-only scenarios in pytest.
+"""
 
 from __future__ import annotations
 
@@ -20,34 +24,54 @@ from clusterspec.provisioning import kubeconfig
 
 
 def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
-    """Check the cluster's objects, and with `--network=websites` its websites and alerts; write the report."""
+    """Check the cluster's objects, and write the report. `owner` holds the user's settings."""
     with checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle):
         access = kubeconfig.find(args.kubeconfig, args.context)
         with _show_progress(f"checking {access.cluster_name}"):
             check = checking.ClusterCheck(args, owner, access, redactor, ca_bundle)
             version = check.version()
-            # Alert sources are discovered from pod arguments, which a snapshot does not keep.
-            snapshot, fingerprint = check.take_snapshot(
-                partial(ListCache, only=("pods",)) if args.network else None
-            )
-            network_scenarios = (
-                (*check.check_websites(snapshot), check.check_alerts(snapshot)) if args.network else ()
-            )
-    recorded = check.record(snapshot, fingerprint, network_scenarios, version=version)
-    extra_keys = {
+            if args.network:
+                # Alert sources are discovered from pod arguments, which a snapshot does not keep.
+                snapshot, fingerprint = check.take_snapshot(cache=partial(ListCache, only=("pods",)))
+                network_results = (*check.check_websites(snapshot), check.check_alerts(snapshot))
+            else:
+                snapshot, fingerprint = check.take_snapshot()
+                network_results = ()
+    recorded = check.record(snapshot, fingerprint, network_results, version=version)
+    is_full_json = args.output == "json" and not args.short
+    json_keys = {
         "namespace": check.namespace or None,
         "remarks": check.remarks,
         "settings": check_settings.discover_settings(args, check, snapshot, version),
-        "unavailable": _list_unavailable_workloads(args, snapshot),
+        "unavailable": _list_unavailable_workloads(snapshot) if is_full_json else [],
     }
-    return check_result.build_result(args, recorded.run, recorded.judged, extra_keys, recorded.page)
+    return check_result.build_result(args, recorded.run, recorded.judged, json_keys, recorded.page)
 
 
-def _list_unavailable_workloads(
-    args: argparse.Namespace, snapshot: health.Snapshot
-) -> list[dict[str, object]]:
-    if args.output != "json" or args.short:
-        return []
+def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
+    """Check the objects, websites and alerts, and then run all applicable read-only scenarios."""
+    from clusterspec.cli import findings, temporary_inventory
+
+    access = kubeconfig.find(args.kubeconfig, args.context)
+    with (
+        checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle),
+        tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
+        _show_progress(f"checking {access.cluster_name}"),
+    ):
+        check = checking.ClusterCheck(args, owner, access, redactor, ca_bundle)
+        # All later steps share this cache, so each resource kind is listed only once.
+        snapshot, fingerprint = check.take_snapshot(cache=ListCache)
+        network_results = (*check.check_websites(snapshot), check.check_alerts(snapshot))
+        # pytest gets the results so far from a plugin, and needs an inventory, which is discovered.
+        results_plugin = temporary_inventory.build_handover(check, snapshot, fingerprint, network_results)
+        inventory = temporary_inventory.TemporaryInventory.discover(check, Path(folder))
+        survey = inventory.found
+        selection = ["-m", "health"] if survey.namespace else ["-m", "readonly", "--without-refresh"]
+        session = temporary_inventory.run_quietly([*selection, *inventory.options(args)], [results_plugin])
+    return findings.build_result(session, session.folder or check.out, survey, args)
+
+
+def _list_unavailable_workloads(snapshot: health.Snapshot) -> list[dict[str, object]]:
     from clusterspec.health.scenarios.facts import summarize_availability
 
     return [asdict(workload) for workload in summarize_availability(snapshot).unavailable]
@@ -68,35 +92,3 @@ def _show_progress(description: str) -> Generator[None]:
     with Progress(*columns, console=console, transient=True, redirect_stdout=False) as progress:
         progress.add_task(description, total=None)
         yield
-
-
-def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
-    """Handle `--network=all`: check websites and alerts, and then run all applicable read-only scenarios.
-
-    The scenarios need an inventory, so a temporary one is discovered. A plugin passes the snapshot and the finished
-    checks to pytest. All steps share a cache, so each resource kind is listed only once.
-    """
-    from clusterspec.cli import findings, temporary_inventory
-
-    access = kubeconfig.find(args.kubeconfig, args.context)
-    with (
-        checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle),
-        tempfile.TemporaryDirectory(prefix="clusterspec-check-") as folder,
-        _show_progress(f"checking {access.cluster_name}"),
-    ):
-        check = checking.ClusterCheck(args, owner, access, redactor, ca_bundle)
-        snapshot, fingerprint = check.take_snapshot(ListCache)
-        network_scenarios = (*check.check_websites(snapshot), check.check_alerts(snapshot))
-        results_plugin = temporary_inventory.build_handover(check, snapshot, fingerprint, network_scenarios)
-        discovered_inventory = temporary_inventory.TemporaryInventory.discover(check, Path(folder))
-        selection = (
-            ("-m", "health")
-            if discovered_inventory.found.namespace
-            else ("-m", "readonly", "--without-refresh")
-        )
-        session_result = temporary_inventory.run_quietly(
-            [*selection, *discovered_inventory.options(args)], [results_plugin]
-        )
-    return findings.build_result(
-        session_result, session_result.folder or check.out, discovered_inventory.found, args
-    )

@@ -58,14 +58,12 @@ def run_preflight(args: argparse.Namespace) -> CommandResult:
         f"the inventory supports {scenario_count - len(specification.unsupported)} of {scenario_count} "
         "scenarios"
     )
-    style, skipped_summary = (
-        Style.for_stream(sys.stdout),
-        [] if verbose else table.summarize_unsupported(specification),
-    )
+    style = Style.for_stream(sys.stdout)
+    skipped_summary = [] if verbose else table.summarize_unsupported(specification)
     unknown_count = sum(result.is_unknown for result in results)
-    counts = f"{len(missing) - unknown_count} missing" + (
-        f", {unknown_count} unknown" if unknown_count else ""
-    )
+    counts = f"{len(missing) - unknown_count} missing"
+    if unknown_count:
+        counts += f", {unknown_count} unknown"
     lines = [
         f"{counts}; {supported}; {time.monotonic() - started:.1f} s",
         *table.format_table(rows, passed_checks, style),

@@ -2,7 +2,7 @@
 
 The change to verify is a Git commit (`target`) or the command after `--` (`args.passed`). The baseline is a run from
 before the change; only problems that the baseline did not have make the result red. The state file keeps such a problem
-"open" for later verifications. A `draft` is the temporary inventory that `--network` discovers if the user has none.
+"open" for later verifications. If the user has no inventory, `--network` discovers a temporary one.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
 from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import Scenario, Verdict
+from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Newer
@@ -62,13 +62,12 @@ class _VerifyRequest:
     """The validated command-line options.
 
     Attributes:
-        given: The parsed arguments.
         target: The commit to wait for, if `--revision` is set.
         forge: The Git hosting service on which the commit status is set, if `--commit-status` is set.
 
     """
 
-    given: argparse.Namespace
+    args: argparse.Namespace
     inventory: Inventory | None
     history: GitHistory
     target: TargetCommit | None
@@ -109,18 +108,14 @@ class _VerifyRequest:
 def run_verification(args: argparse.Namespace) -> CommandResult:
     """Verify the change, set the commit status, send notifications and return the result."""
     request = _VerifyRequest.from_args(args)
-    settings, inventory = (
-        user_settings.load_settings(args, args.inventory or Path(INVENTORY)),
-        request.inventory,
-    )
+    settings = user_settings.load_settings(args, args.inventory or Path(INVENTORY))
+    inventory = request.inventory
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
     with checking.prepare_check(args, ca_file) as (redactor, ca_bundle), garbage.reduce_collection():
-        access = (
-            credentials.load_kube_context(inventory)
-            if inventory
-            else kubeconfig.find(args.kubeconfig, args.context)
-        )
-        if not inventory:
+        if inventory:
+            access = credentials.load_kube_context(inventory)
+        else:
+            access = kubeconfig.find(args.kubeconfig, args.context)
             labs.Guard(access).admit(LocalVantage("workstation"))  # before a commit status is set
         if args.passed:
             _require_one_cluster(args, access)
@@ -149,12 +144,8 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         read_credential = partial(
             credentials.load_secret_value, inventory, read_secret=partial(credentials.read_secret, check.api)
         )
-        notes += send_result(
-            inventory,
-            verification,
-            "\n".join(_format_verification(verification, console.Style())),
-            read_credential,
-        )
+        plain_text = "\n".join(_format_verification(verification, console.Style()))
+        notes += send_result(inventory, verification, plain_text, read_credential)
     verification = replace(verification, notes=(*verification.notes, *notes))
     lines = _format_verification(verification, console.Style.for_stream(sys.stdout, verbose=args.verbose))
     lines += [check_result.format_report_line(page)] if page else []
@@ -176,9 +167,8 @@ def _format_verification(verification: Verification, style: console.Style) -> li
     summary = text.first_line(summary, _MAX_VERDICT_LENGTH - len(f"{verification.colour}: "))
     verdict_line = [*style.paragraph(f"{verification.colour}: {summary}", verification.colour, "")]
     gaps = tuple(gap for gap in verification.gaps if style.verbose or gap not in verification.constant_gaps)
-    report_lines = console.format_digest(replace(verification, passes=summary, gaps=gaps), style)[
-        : -len(verdict_line)
-    ]
+    digest_lines = console.format_digest(replace(verification, passes=summary, gaps=gaps), style)
+    report_lines = digest_lines[: -len(verdict_line)]  # the remarks go before the verdict
     details = [verification.observed] if style.verbose else []
     details += [verification.passes] if style.verbose or not verification.compared_with else []
     remarks = [
@@ -191,7 +181,7 @@ def _verify_change(
     request: _VerifyRequest, check: ClusterCheck
 ) -> tuple[Verification, Path | None, list[str]]:
     """Return the verdict, the HTML report of the last run on which it is based, and the ids of the new runs."""
-    args = request.given
+    args = request.args
     try:
         state_file.require_readable(check.out)
     except Newer as error:
@@ -199,11 +189,9 @@ def _verify_change(
     poller = Poller(check.api, check.namespace)
     _require_gitops(request, poller)
     baseline_run, command_error = _run_with_baseline(request, check) if args.passed else (None, "")
-    target = request.target or (
-        None
-        if baseline_run
-        else TargetCommit.find_unfetched(delivery.list_sources(poller()), request.history)
-    )
+    target = request.target
+    if not (target or baseline_run):
+        target = TargetCommit.find_unfetched(delivery.list_sources(poller()), request.history)
     baseline = Baseline(check.out, check.access.cluster_name, target, baseline_run)
     watch = SettleWatcher(
         ClusterReader(poller, check.take_snapshot),
@@ -222,13 +210,9 @@ def _verify_change(
     if any(result.verdict is Verdict.PASS for result in job_results):
         # A completed Job supersedes the CronJob's earlier failure, and may have changed the cluster.
         observation = watch.settle(args.timeout, _make_progress_printer())
+    evidence = verdict.Evidence(observation, (), job_results, request.history, target, command_error)
     with tempfile.TemporaryDirectory(prefix="clusterspec-verify-") as folder:
-        verification, page, check_run_id = _evaluate_change(
-            request,
-            check,
-            verdict.Evidence(observation, (), job_results, request.history, target, command_error),
-            Path(folder),
-        )
+        verification, page, check_run_id = _evaluate_change(request, check, evidence, Path(folder))
     carry_over = CarryOver(
         observation,
         check.out,
@@ -260,44 +244,20 @@ def _evaluate_change(
 
     Return the verdict, its HTML report, and the id of the health check run, which precedes the scenario run.
     """
-    args, observation = request.given, evidence.look
+    args, observation = request.args, evidence.look
     comparison = observation.comparison
-    network_scenarios, draft = (
-        _check_network(request, check, observation, folder)
-        if args.network and observation.is_final
-        else ((), None)
-    )
-    facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
-    facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
-    recorded = check.record(
-        observation.snapshot,
-        comparison.now,
-        (*network_scenarios, *evidence.scenarios),
-        version=check.version(),
-        facts=facts,
-    )
-    evidence = replace(
-        evidence,
-        digests=[build_digest(recorded.run, recorded.judged, by_fault=False)],
-        scenarios=recorded.run.scenarios,
-        scenario_advice=_advise_on_scenarios(request),
-    )
+    network_scenarios, discovered = (), None
+    if args.network and observation.is_final:
+        network_scenarios, discovered = _check_network(request, check, observation, folder)
+    evidence, recorded = _record_health_check(request, check, evidence, network_scenarios)
     verification = verdict.decide(evidence)
-    # Skip the scenarios after a new problem: they would only time out. An already open problem does not stop them.
-    is_blocked = verification.failed_command or verification.unobserved or verification.pending
-    has_only_open_problems = verification.problems and not any(
-        _relevance.stops_scenarios(comparison, entry) for entry in verification.problems
-    )
-    may_run_scenarios = verification.colour == "green" or (
-        observation.is_final and (args.all_scenarios or (has_only_open_problems and not is_blocked))
-    )
+    may_run_scenarios = _may_run_scenarios(verification, observation, despite_problems=args.all_scenarios)
     # Even if no object seems changed, a commit or command may have changed unread data, such as a Secret's value.
     may_differ = _may_differ(comparison) or evidence.target or args.passed
     inventory = request.inventory if may_differ and args.profile != "none" else None
-    if not (may_run_scenarios and (inventory or draft)):
+    if not (may_run_scenarios and (inventory or discovered)):
         return verification, recorded.page, recorded.run.id
     from clusterspec.cli import temporary_inventory, verifying_scenarios
-    from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 
     scenario_run = verifying_scenarios.ScenarioRun()
     profile = (args.profile or "conformance") if inventory else "readonly"
@@ -305,31 +265,73 @@ def _evaluate_change(
     selection = _relevance.build_selection_options(comparison, profile, blamed)
     if inventory:
         scenario_run = verifying_scenarios.run_with_inventory(args, inventory, comparison, folder, selection)
-    elif draft:
+    elif discovered:
         results_plugin = temporary_inventory.build_handover(
             check, observation.snapshot, comparison.now, network_scenarios
         )
         scenario_run = verifying_scenarios.run_with_draft(
-            args, draft, results_plugin, comparison, folder, selection
+            args, discovered, results_plugin, comparison, folder, selection
         )
     evidence, page = replace(evidence, left_out=scenario_run.left_out), recorded.page
     if run := scenario_run.run:
         page = store.run_folder(check.out, run.id) / PAGE
-        evidence = replace(
-            evidence,
-            digests=[*evidence.digests, build_digest(run, evaluate_run(run), by_fault=False)],
-            scenarios=(*evidence.scenarios, *run.scenarios),
-            starts=ScenarioDependencies(comparison.now, run.settings, comparison.series.rewind()).starts,
-        )
+        evidence = _add_scenario_results(evidence, run)
     verification = verdict.decide(evidence)
     is_complete = not (scenario_run.has_stopped or verification.unobserved or verification.flaws)
     return replace(verification, completed_profile=profile if is_complete else ""), page, recorded.run.id
 
 
+def _record_health_check(
+    request: _VerifyRequest,
+    check: ClusterCheck,
+    evidence: verdict.Evidence,
+    network_scenarios: tuple[Scenario, ...],
+) -> tuple[verdict.Evidence, checking.RecordedCheck]:
+    """Evaluate the settled cluster's snapshot, save that run, and add its results to the evidence."""
+    snapshot, comparison = evidence.look.snapshot, evidence.look.comparison
+    facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
+    facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
+    results = (*network_scenarios, *evidence.scenarios)
+    recorded = check.record(snapshot, comparison.now, results, version=check.version(), facts=facts)
+    evidence = replace(
+        evidence,
+        digests=[build_digest(recorded.run, recorded.judged, by_fault=False)],
+        scenarios=recorded.run.scenarios,
+        scenario_advice=_advise_on_scenarios(request),
+    )
+    return evidence, recorded
+
+
+def _add_scenario_results(evidence: verdict.Evidence, run: Run) -> verdict.Evidence:
+    from clusterspec.runner.scenario_dependencies import ScenarioDependencies
+
+    comparison = evidence.look.comparison
+    return replace(
+        evidence,
+        digests=[*evidence.digests, build_digest(run, evaluate_run(run), by_fault=False)],
+        scenarios=(*evidence.scenarios, *run.scenarios),
+        starts=ScenarioDependencies(comparison.now, run.settings, comparison.series.rewind()).starts,
+    )
+
+
+def _may_run_scenarios(
+    verification: Verification, observation: ClusterObservation, *, despite_problems: bool
+) -> bool:
+    """Scenarios would only time out after a new problem. An already open problem does not stop them."""
+    if verification.colour == "green" or (observation.is_final and despite_problems):
+        return True
+    is_blocked = verification.failed_command or verification.unobserved or verification.pending
+    if is_blocked or not observation.is_final or not verification.problems:
+        return False
+    return not any(
+        _relevance.stops_scenarios(observation.comparison, entry) for entry in verification.problems
+    )
+
+
 def _advise_on_scenarios(request: _VerifyRequest) -> str:
     if request.inventory is None:
         return "To run these scenarios, use `clusterspec verify --inventory FILE`."
-    is_limited = request.given.profile not in {None, "conformance"}
+    is_limited = request.args.profile not in {None, "conformance"}
     return "Omit --profile to run all affected scenarios." if is_limited else ""
 
 
@@ -357,11 +359,11 @@ def _check_network(
     """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
     from clusterspec.verify import websites
 
-    args, earlier = request.given, observation.comparison.earlier
-    earlier_url_results = earlier.last_result(promises.STILL_SERVED) if earlier else None
+    args, snapshot, comparison = request.args, observation.snapshot, observation.comparison
+    served = comparison.earlier.last_result(promises.STILL_SERVED) if comparison.earlier else None
     check.keep_lists()
 
-    def draft() -> TemporaryInventory:
+    def discover_inventory() -> TemporaryInventory:
         from clusterspec.cli.temporary_inventory import TemporaryInventory
 
         return TemporaryInventory.discover(check, folder)
@@ -370,26 +372,15 @@ def _check_network(
         args.network == ALL and args.profile != "none" and not (request.inventory or check.namespace)
     )
     with ThreadPoolExecutor() as executor:
-        alerts = executor.submit(check.check_alerts, observation.snapshot)
-        draft_future = (
-            executor.submit(draft) if has_scenarios and _may_differ(observation.comparison) else None
-        )
-        network_scenarios = websites.check_until_stable(
-            observation,
-            partial(
-                check.websites_since,
-                observation.snapshot,
-                earlier_url_results,
-                observation.comparison.before,
-                observation.comparison.now,
-            ),
-            _make_progress_printer(),
-        )
-        return (*network_scenarios, alerts.result()), draft_future.result() if draft_future else None
+        alerts = executor.submit(check.check_alerts, snapshot)
+        discovery = executor.submit(discover_inventory) if has_scenarios and _may_differ(comparison) else None
+        check_websites = partial(check.websites_since, snapshot, served, comparison.before, comparison.now)
+        website_results = websites.check_until_stable(observation, check_websites, _make_progress_printer())
+        return (*website_results, alerts.result()), discovery.result() if discovery else None
 
 
 def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
-    if request.target is None or request.given.passed or delivery.list_sources(poll()):
+    if request.target is None or request.args.passed or delivery.list_sources(poll()):
         return
     reason = (
         f"; the kubeconfig user may not list {text.join_with_and(sorted(poll.forbidden))}"
@@ -404,17 +395,16 @@ def _require_gitops(request: _VerifyRequest, poll: Poller) -> None:
 
 def _run_with_baseline(request: _VerifyRequest, check: ClusterCheck) -> tuple[BaselineRun, str]:
     """Record a baseline, then run the command. Return the baseline and the command's error, if any."""
-    identity = (request.inventory.cluster.identity if request.inventory else None) or command.query_identity(
-        check.access
-    )
+    configured_identity = request.inventory.cluster.identity if request.inventory else None
+    identity = configured_identity or command.query_identity(check.access)
     snapshot, fingerprint = check.take_snapshot()
     network_scenarios = (
-        (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.given.network else ()
+        (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.args.network else ()
     )
     recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
     earlier = BaselineRun(recorded.run, fingerprint, tuple(store.list_run_folders(check.out)))
     sys.stdout.flush()
-    return earlier, command.run(request.given.passed, check.access, identity)
+    return earlier, command.run(request.args.passed, check.access, identity)
 
 
 def _make_progress_printer() -> Progress:

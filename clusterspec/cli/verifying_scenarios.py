@@ -131,16 +131,9 @@ def _run_scenarios(
         return ScenarioRun(full_run, left_out)
     partial_run = progress_plugin.so_far(full_run)
     skipped_ids = [scenario.id for scenario in full_run.scenarios if scenario not in partial_run.scenarios]
-    return ScenarioRun(
-        partial_run,
-        (
-            *_describe_skipped(
-                skipped_ids, "scenario", f"the run stopped at a new problem; {_ALL_SCENARIOS_HINT}"
-            ),
-            *left_out,
-        ),
-        has_stopped=True,
-    )
+    reason = f"the run stopped at a new problem; {_ALL_SCENARIOS_HINT}"
+    not_started = _describe_skipped(skipped_ids, "scenario", reason)
+    return ScenarioRun(partial_run, (*not_started, *left_out), has_stopped=True)
 
 
 def _describe_skipped(names: Sequence[str], noun: str, reason: str) -> tuple[NotJudged, ...]:
@@ -197,11 +190,11 @@ class _ProgressPlugin:
         recorders = (plugin.recording.recorder for plugin in plugins if isinstance(plugin, RunController))
         return next((recorder.run for recorder in recorders if recorder), None)
 
-    def _find_confirmed_problem(self, so_far: Run) -> str:
+    def _find_confirmed_problem(self, partial_run: Run) -> str:
         comparison = self._comparison
-        starts = ScenarioDependencies(comparison.now, so_far.settings, comparison.series.rewind()).starts
-        attribution = Attribution(comparison, self._checkout, so_far.scenarios, starts)
-        digest = build_digest(so_far, evaluate_run(so_far), by_fault=False)
+        starts = ScenarioDependencies(comparison.now, partial_run.settings, comparison.series.rewind()).starts
+        attribution = Attribution(comparison, self._checkout, partial_run.scenarios, starts)
+        digest = build_digest(partial_run, evaluate_run(partial_run), by_fault=False)
         verification = verdict.compare(
             comparison, [digest], (), is_unrelated=partial(_relevance.is_unrelated, attribution)
         )
@@ -214,10 +207,8 @@ class _ProgressPlugin:
     def _stop(self) -> None:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""
         if self._session:
-            xdist_session: Any = self._session.config.pluginmanager.getplugin("dsession")
-            (
-                xdist_session or self._session
-            ).shouldstop = "verification stopped because a new problem was found"
+            scheduler: Any = self._session.config.pluginmanager.getplugin("dsession") or self._session
+            scheduler.shouldstop = "verification stopped because a new problem was found"
             self.has_stopped = True
 
     def _print_progress(self, line: str) -> None:

@@ -76,18 +76,16 @@ def _run_without(args: argparse.Namespace) -> CommandResult:
     lines = console.join_blocks(
         [*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITATIONS_NOTE])]
     )
-    is_red = any(
-        loss.control_plane
-        or loss.stopped
-        or not all(lost_data.backup or lost_data.has_peers or lost_data.doubt for lost_data in loss.data)
-        for loss in losses
-    )
     document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITATIONS_NOTE]}
-    is_unknown = any(
-        lost_data.doubt and not lost_data.has_peers for loss in losses for lost_data in loss.data
-    )
-    status = Status.RED if is_red else Status.UNKNOWN if is_unknown else Status.OK
-    return CommandResult("\n".join(lines), document, status)
+    return CommandResult("\n".join(lines), document, _get_exit_status(losses))
+
+
+def _get_exit_status(losses: list[Loss]) -> Status:
+    unreplicated = [data for loss in losses for data in loss.data if not data.has_peers]
+    stops_something = any(loss.control_plane or loss.stopped for loss in losses)
+    if stops_something or any(not (data.backup or data.doubt) for data in unreplicated):
+        return Status.RED
+    return Status.UNKNOWN if any(data.doubt for data in unreplicated) else Status.OK
 
 
 def _load_snapshot(args: argparse.Namespace) -> Snapshot:
@@ -143,17 +141,14 @@ def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
         yield "stops", f"the control plane, so no pod can be rescheduled: {loss.control_plane}"
     yield from (("stops", f"{workload}: {reason}") for workload, reason in loss.stopped.items())
     for lost_data in loss.data:
-        backup_status = (
-            f"its last backup is from {lost_data.backup}"
-            if lost_data.backup
-            else "it has no backup elsewhere"
-        )
-        if lost_data.doubt:
-            backup_status = (
-                f"{backup_status}, but {lost_data.doubt}"
-                if lost_data.backup
-                else f"no backup is known: {lost_data.doubt}"
-            )
+        if lost_data.backup and lost_data.doubt:
+            backup_status = f"its last backup is from {lost_data.backup}, but {lost_data.doubt}"
+        elif lost_data.backup:
+            backup_status = f"its last backup is from {lost_data.backup}"
+        elif lost_data.doubt:
+            backup_status = f"no backup is known: {lost_data.doubt}"
+        else:
+            backup_status = "it has no backup elsewhere"
         peers = "; other pods of its StatefulSet keep their volumes" if lost_data.has_peers else ""
         yield "gone", f"{lost_data.ref}: {backup_status}{peers}"
     if loss.moved:

@@ -9,6 +9,7 @@ import os
 import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 from pytest_bdd.feature import features
 
@@ -20,8 +21,12 @@ FEATURE_SUFFIX = ".feature"
 _SETTLE_SECONDS = 0.01
 _REWRITE_POLLS = 30
 """For this many polls, a missing or empty file is taken for one that an editor is still writing."""
-_Stamp = tuple[int, int, int]
-"""The size, modification time and inode of a file."""
+
+
+class _Stamp(NamedTuple):
+    size: int
+    modified_ns: int
+    inode: int
 
 
 class WatchedFiles:
@@ -53,9 +58,8 @@ class WatchedFiles:
         for _ in range(_REWRITE_POLLS):
             pause(_SETTLE_SECONDS)
             previous, stamps = stamps, self._read_stamps(self._list_files())
-            if stamps == previous and all(
-                stamps.get(file, (0,))[0] for file in self._find_changed_files(stamps)
-            ):
+            changed = self._find_changed_files(stamps)
+            if stamps == previous and all(file in stamps and stamps[file].size for file in changed):
                 break
         changed, self._stamps = self._find_changed_files(stamps), stamps
         return changed
@@ -100,5 +104,5 @@ class WatchedFiles:
         for file in files:
             with contextlib.suppress(OSError):
                 status = file.stat()
-                stamps[file] = (status.st_size, status.st_mtime_ns, status.st_ino)
+                stamps[file] = _Stamp(status.st_size, status.st_mtime_ns, status.st_ino)
         return stamps

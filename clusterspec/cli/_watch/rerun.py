@@ -142,9 +142,10 @@ class Rerun:
         for item in items:
             state.texts.pop(_get_id(item), None)  # so that it stays due if this rerun ends early
         state.latest = {*map(_get_id, items)} or state.latest
-        for self._item in items:
-            config.hook.pytest_runtest_protocol(item=self._item, nextitem=None)
-            state.texts[_get_id(self._item)] = _read_text(self._item)
+        for item in items:
+            self._item = item
+            config.hook.pytest_runtest_protocol(item=item, nextitem=None)
+            state.texts[_get_id(item)] = _read_text(item)
             if self._triggers.poll() and (self._triggers.saved or self._triggers.is_stopping):
                 break
         is_green = bool(self._results) and not any(result.red for result in self._results)
@@ -187,12 +188,11 @@ class Rerun:
             elif scenario.verdict is Verdict.PASS:  # a pass that its record contradicts
                 self._print(item.config, [f"UNKNOWN {scenario.name}: {result.reason}"], "red")
         elif report.failed:
-            lines = [
-                *output.describe_failure(scenario, outcome.verdict, outcome.reason, self._state.evidence)
-            ]
-            lines += (
-                output.indent_lines(output.shorten_traceback(report.longreprtext)) if outcome.broken else []
+            lines = list(
+                output.describe_failure(scenario, outcome.verdict, outcome.reason, self._state.evidence)
             )
+            if outcome.broken:
+                lines += output.indent_lines(output.shorten_traceback(report.longreprtext))
             self._print(item.config, [*lines, *output.indent_lines(report.capstdout)], "red")
             self._pause(item.config)
 
