@@ -18,8 +18,7 @@ from clusterspec.reports import causes
 from clusterspec.reports.model import Cause
 from clusterspec.tracing import arbitration, requests, walk
 
-# The positional parameters of `Candidate`, in order.
-_OF_A_CANDIDATE = (
+_CANDIDATE_PARAMETERS = (
     *("subject", "reason", "message", "remediation", "evidence", "suspect", "slug", "change", "affects"),
     *("path", "rule", "hosts", "recorded"),
 )
@@ -34,11 +33,10 @@ OF_HOPS = (
     request_rules.TUNNEL_BROKEN,
     request_rules.NOT_FORWARDED,
 )
-# Everything that the two rule modules define. `BY_REASON` indexes the rules by current and old name.
-_OF_REQUESTS = (*vars(request_rules).values(), *vars(website_rules).values())
+_RULE_MODULE_MEMBERS = (*vars(request_rules).values(), *vars(website_rules).values())
 BY_REASON = {
     reason: rule
-    for rule in _OF_REQUESTS
+    for rule in _RULE_MODULE_MEMBERS
     if isinstance(rule, Rule)
     for reason in (rule.reason, *rule.former_reasons)
 }
@@ -48,7 +46,7 @@ REMEDIES = {reason: rule.remediation for reason, rule in BY_REASON.items() if ru
 SHALLOW = frozenset(reason for reason, rule in BY_REASON.items() if rule.shallow)
 
 
-class _CountingFindings(type):
+class _MatchesAnyFinding(type):
     """Makes every `Finding` an instance of `Candidate`, since functions now return findings."""
 
     def __instancecheck__(cls, instance: object) -> bool:
@@ -56,7 +54,7 @@ class _CountingFindings(type):
 
 
 @dataclass(frozen=True, init=False, eq=False)
-class Candidate(Finding, metaclass=_CountingFindings):
+class Candidate(Finding, metaclass=_MatchesAnyFinding):
     """A `Finding` whose constructor takes its positional arguments in the old order.
 
     Attributes:
@@ -66,7 +64,7 @@ class Candidate(Finding, metaclass=_CountingFindings):
     recorded: Cause | None = field(default=None, kw_only=True, repr=False)
 
     def __init__(self, *given: Any, **named: Any) -> None:
-        named.update(zip(_OF_A_CANDIDATE, given, strict=False))
+        named.update(zip(_CANDIDATE_PARAMETERS, given, strict=False))
         vars(self)["recorded"] = named.pop("recorded", None)
         if "subject" in named:
             named["object"] = named.pop("subject")
@@ -90,22 +88,22 @@ class Candidate(Finding, metaclass=_CountingFindings):
 def written(self: Finding) -> Cause:
     """Convert a finding to its stored form. Formerly `Candidate.written`."""
     cause, stored_cause = causes.finding_to_cause(self), getattr(self, "recorded", None)
-    return (
-        replace(cause, accepted=stored_cause.accepted, commit=stored_cause.commit, revert=stored_cause.revert)
-        if stored_cause
-        else cause
+    if not stored_cause:
+        return cause
+    return replace(
+        cause, accepted=stored_cause.accepted, commit=stored_cause.commit, revert=stored_cause.revert
     )
 
 
-def _stored(key: str) -> property:
+def _make_stored_property(key: str) -> property:
     """Return a property that reads the attribute `key` from a finding's stored form."""
     return property(lambda finding: getattr(causes.finding_to_cause(finding), key))
 
 
 # Removed attributes of `Finding`.
 subject = property(lambda finding: finding.object)
-name, statement, headline = _stored("name"), _stored("statement"), _stored("headline")
-accepted, commit, revert = _stored("accepted"), _stored("commit"), _stored("revert")
+name, statement, headline = map(_make_stored_property, ("name", "statement", "headline"))
+accepted, commit, revert = map(_make_stored_property, ("accepted", "commit", "revert"))
 recorded = property(
     lambda finding: getattr(finding, "__dict__", {}).get("recorded") or causes.finding_to_cause(finding)
 )
@@ -130,30 +128,34 @@ def is_among(ref: Ref, patterns: Iterable[str]) -> bool:
     return ref.is_among(patterns)
 
 
-def _read(value: Any) -> Any:
+def _to_findings(value: Any) -> Any:
     """Convert a stored cause, or a sequence of them, to findings. Return other values unchanged."""
     if isinstance(value, list | tuple) and any(isinstance(element, Cause) for element in value):  # pyright: ignore[reportUnknownVariableType]
-        return tuple(map(_read, value))  # pyright: ignore[reportUnknownArgumentType]
+        return tuple(map(_to_findings, value))  # pyright: ignore[reportUnknownArgumentType]
     return causes.cause_to_finding(value) if isinstance(value, Cause) else value  # pyright: ignore[reportUnknownVariableType]
 
 
-def _in_stored_form(function: Callable[..., Iterable[Finding]], result: type = tuple) -> Callable[..., Any]:
+def _adapt_to_stored_causes(
+    function: Callable[..., Iterable[Finding]], result: type = tuple
+) -> Callable[..., Any]:
     """Wrap a function that takes and returns findings so that it takes and returns stored causes."""
 
     def call(*given: Any, **named: Any) -> Any:
-        findings = function(*map(_read, given), **{key: _read(value) for key, value in named.items()})
+        findings = function(
+            *map(_to_findings, given), **{key: _to_findings(value) for key, value in named.items()}
+        )
         return result(map(causes.finding_to_cause, findings))
 
     return call
 
 
 # Old names of root cause analysis functions. Each calls its replacement and returns stored causes.
-handed = _in_stored_form(arbitration.get_failing_findings)
-traced = _in_stored_form(walk.find_root_causes)
-apart = _in_stored_form(walk.list_unrelated_problems)
-in_the_objects = _in_stored_form(requests.find_object_causes, list)
-at_the_entrance = _in_stored_form(requests.find_gateway_causes, list)
-suspects = _in_stored_form(requests.find_possible_causes, list)
+handed = _adapt_to_stored_causes(arbitration.get_failing_findings)
+traced = _adapt_to_stored_causes(walk.find_root_causes)
+apart = _adapt_to_stored_causes(walk.list_unrelated_problems)
+in_the_objects = _adapt_to_stored_causes(requests.find_object_causes, list)
+at_the_entrance = _adapt_to_stored_causes(requests.find_gateway_causes, list)
+suspects = _adapt_to_stored_causes(requests.find_possible_causes, list)
 
 
 def diagnosis(self: Any, scenario: Any, slugs: Any, settings: Any) -> list[Cause]:
@@ -168,7 +170,7 @@ def of_known_issue(self: Any, evidence: Any, settings: Any) -> tuple[Cause, ...]
 
 def with_paths(handed: Iterable[Cause], snapshot: Any) -> tuple[Cause, ...]:
     """Add dependency paths to the stored causes in `handed`. Formerly `walk.located`."""
-    return _in_stored_form(walk.add_dependency_paths)(tuple(handed), snapshot)
+    return _adapt_to_stored_causes(walk.add_dependency_paths)(tuple(handed), snapshot)
 
 
 def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any) -> tuple[Cause, ...]:
@@ -177,20 +179,20 @@ def with_ways(found: Any, asked: Any, failure: Any, snapshot: Any, network: Any)
     Each cause in `found` takes its `path` and `change` from the cause in `asked` that has the same object and
     reason. The other arguments are passed to `walk.deepen_host_findings`.
     """
-    traced_by_key = {(cause.object, cause.reason): cause for cause in map(_read, asked)}
+    traced_by_key = {(cause.object, cause.reason): cause for cause in map(_to_findings, asked)}
     traced = [
         replace(finding, path=traced_finding.path, change=traced_finding.change)
         if (traced_finding := traced_by_key.get((finding.object, finding.reason)))
         else finding
-        for finding in map(_read, found)
+        for finding in map(_to_findings, found)
     ]
-    return _in_stored_form(walk.deepen_host_findings)(traced, failure, snapshot, network)
+    return _adapt_to_stored_causes(walk.deepen_host_findings)(traced, failure, snapshot, network)
 
 
 def located(cause: Cause, failure: Any, *behind: Ref, connected: bool = True) -> Cause:
     """Add the request path to a stored cause. Formerly `websites.causes.located`."""
     return causes.finding_to_cause(
-        requests.attach_request_path(_read(cause), failure, *behind, connected=connected)
+        requests.attach_request_path(_to_findings(cause), failure, *behind, connected=connected)
     )
 
 

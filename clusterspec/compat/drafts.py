@@ -29,13 +29,9 @@ if TYPE_CHECKING:
 
 def _plural(kind: str) -> str:
     name = kind.lower()
-    return (
-        f"{name}es"
-        if name.endswith("s")
-        else f"{name[:-1]}ies"
-        if name.endswith(("cy", "ry"))
-        else f"{name}s"
-    )
+    if name.endswith("s"):
+        return f"{name}es"
+    return f"{name[:-1]}ies" if name.endswith(("cy", "ry")) else f"{name}s"
 
 
 # `_NAMES` maps each plural resource name to its kind, and `KINDS` maps it to its API group.

@@ -24,15 +24,14 @@ _AFTER_REASON = (
     "affects",
     "effects",
 )
-# The positional parameters of `Defect`, in order.
-_OF_A_DEFECT = (
+_DEFECT_PARAMETERS = (
     *("object", "reason", "message", "evidence", "remediation", "check", "related", "because", "needed_by"),
     *("latent", "young", "suspect", "since", "aside", "rule", "level", "permanent", "outdated"),
 )
 
 
 @functools.cache
-def _module(name: str) -> Any:
+def _import_lazily(name: str) -> Any:
     """Import a `findings` module lazily, because this module is loaded while `Finding` is being defined."""
     return importlib.import_module(f"clusterspec.findings.{name}")
 
@@ -78,14 +77,14 @@ def _restore_tuples(fields: dict[str, Any]) -> dict[str, Any]:
 
 
 def _restore_ref(value: Any) -> Any:
-    ref = _module("ref").Ref
+    ref = _import_lazily("ref").Ref
     if isinstance(value, ref):
         return value
     return ref(**value) if _is_dict(value) else ref.read(value)
 
 
 def _restore_evidence(value: Any) -> Any:
-    evidence = _module("finding").Evidence
+    evidence = _import_lazily("finding").Evidence
     if isinstance(value, evidence):
         return value
     return evidence(**value) if _is_dict(value) else evidence("", value)
@@ -94,13 +93,13 @@ def _restore_evidence(value: Any) -> Any:
 def _restore_link(value: Any) -> Any:
     if not _is_dict(value):
         return value
-    return _module("path").Link(**value | {"subject": _restore_ref(value["subject"])})
+    return _import_lazily("path").Link(**value | {"subject": _restore_ref(value["subject"])})
 
 
 def _restore_rule(fields: dict[str, Any]) -> Any:
     """Rules are compared by identity, so return the declared rule if it has these fields."""
-    declared = _module("catalogue").rule_of(fields["reason"])
-    return declared if declared and asdict(declared) == fields else _module("rule").Rule(**fields)
+    declared = _import_lazily("catalogue").rule_of(fields["reason"])
+    return declared if declared and asdict(declared) == fields else _import_lazily("rule").Rule(**fields)
 
 
 def about_text(of: Any) -> Any:
@@ -109,7 +108,7 @@ def about_text(of: Any) -> Any:
 
     @functools.wraps(make)
     def accept(cls: Any, rule: Any, subject: str, *given: Any, **named: Any) -> Any:
-        ref = _module("ref").Ref
+        ref = _import_lazily("ref").Ref
         return make(cls, rule, subject if isinstance(subject, ref) else ref.read(subject), *given, **named)
 
     return classmethod(accept)
@@ -134,17 +133,17 @@ class _LikeFinding(type):
     """A metaclass that delegates construction, `isinstance` and class attributes to `Finding`."""
 
     def __call__(cls, *given: Any, **named: Any) -> Any:
-        named.update(zip(_OF_A_DEFECT, given, strict=False))
-        named["rule"] = named.get("rule") or _module("catalogue").rule_of(named["reason"])
-        return _module("finding").Finding(**named)
+        named.update(zip(_DEFECT_PARAMETERS, given, strict=False))
+        named["rule"] = named.get("rule") or _import_lazily("catalogue").rule_of(named["reason"])
+        return _import_lazily("finding").Finding(**named)
 
     def __instancecheck__(cls, instance: object) -> bool:
-        return isinstance(instance, _module("finding").Finding)
+        return isinstance(instance, _import_lazily("finding").Finding)
 
     def __getattr__(cls, name: str) -> Any:
         if name.startswith("__") and name != "__dataclass_fields__":
             raise AttributeError(name)
-        return getattr(_module("finding").Finding, name)
+        return getattr(_import_lazily("finding").Finding, name)
 
 
 class Defect(metaclass=_LikeFinding):

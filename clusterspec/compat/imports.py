@@ -73,7 +73,7 @@ class _Finder:
         unprefixed_name = fullname.removeprefix(PREFIX)
         if unprefixed_name == fullname:
             is_served = "." in unprefixed_name and unprefixed_name.partition(".")[0] in self.packages
-            return _alias(fullname, current(unprefixed_name)) if is_served else None
+            return _build_alias_spec(fullname, current(unprefixed_name)) if is_served else None
         if unprefixed_name not in MOVED and unprefixed_name not in _AMENDED:
             return None
         other_finders = (finder for finder in sys.meta_path if finder is not self)
@@ -82,14 +82,16 @@ class _Finder:
         )
         # Ignore a spec without a loader: it is a removed package's directory, which only holds __pycache__.
         if spec and spec.loader:
-            spec.loader = cast("Any", _Amending(spec.loader))
+            spec.loader = cast("Any", _AmendingLoader(spec.loader))
             return spec
         if unprefixed_name in MOVED:
-            return _alias(fullname, current(unprefixed_name))
-        return ModuleSpec(fullname, cast("Any", _Gone()), is_package=unprefixed_name in _FORMER_PARENTS)
+            return _build_alias_spec(fullname, current(unprefixed_name))
+        return ModuleSpec(
+            fullname, cast("Any", _PlaceholderLoader()), is_package=unprefixed_name in _FORMER_PARENTS
+        )
 
 
-def _alias(former: str, present: str) -> ModuleSpec | None:
+def _build_alias_spec(former: str, present: str) -> ModuleSpec | None:
     """Return a spec that imports module `present` under the name `former`, or None if it does not exist."""
     try:
         real = find_spec(present)
@@ -97,12 +99,12 @@ def _alias(former: str, present: str) -> ModuleSpec | None:
         return None
     if real is None:
         return None
-    alias = ModuleSpec(former, cast("Any", _Moved(real)), origin=real.origin)
+    alias = ModuleSpec(former, cast("Any", _AliasLoader(real)), origin=real.origin)
     alias.submodule_search_locations = real.submodule_search_locations
     return alias
 
 
-class _Moved:
+class _AliasLoader:
     """A loader that registers the current module in `sys.modules` under its old name."""
 
     def __init__(self, real: ModuleSpec) -> None:
@@ -119,7 +121,7 @@ class _Moved:
         return cast("Any", self._real.loader).get_code(self._real.name)
 
 
-class _Gone:
+class _PlaceholderLoader:
     """Creates a placeholder for a removed module whose names have all moved to other modules."""
 
     def create_module(self, _spec: ModuleSpec) -> None:
@@ -129,7 +131,7 @@ class _Gone:
         amend(module, module.__name__)
 
 
-class _Amending:
+class _AmendingLoader:
     """Loads a current module with its own loader, then adds its former names."""
 
     def __init__(self, loader: Any) -> None:
@@ -149,45 +151,44 @@ def amend(module: ModuleType, name: str) -> None:
     unprefixed_name = name.removeprefix(PREFIX)
     if unprefixed_name not in _AMENDED:
         return
-    vars(module)["__getattr__"] = partial(_former, module, unprefixed_name, vars(module).get("__getattr__"))
+    own_getattr = vars(module).get("__getattr__")
+    vars(module)["__getattr__"] = partial(_get_former_attribute, module, unprefixed_name, own_getattr)
     if exported_names := vars(module).get("__all__"):
-        vars(module)["__all__"] = list(
-            dict.fromkeys((*exported_names, *_public(NAMES.get(unprefixed_name, ()))))
-        )
+        former_names = _list_public(NAMES.get(unprefixed_name, ()))
+        vars(module)["__all__"] = list(dict.fromkeys((*exported_names, *former_names)))
     Amendments(module, unprefixed_name).apply()
     if unprefixed_name in NAMES or unprefixed_name in SPLIT:
         module.__class__ = ForwardingModule
 
 
-def _public(names: Iterable[str]) -> list[str]:
+def _list_public(names: Iterable[str]) -> list[str]:
     return sorted({name for name in names if not name.startswith("_") and "." not in name})
 
 
-def _former(module: ModuleType, short: str, own: Any, name: str) -> Any:
-    """Resolve an old attribute name. This function becomes the module's ``__getattr__``.
-
-    `short` is the module's name without "clusterspec.", and `own` is its original ``__getattr__``, or None.
-    """
-    if name in NAMES.get(short, ()):
-        return Amendments(module, short).load_target(NAMES[short][name])
+def _get_former_attribute(module: ModuleType, unprefixed_name: str, own_getattr: Any, name: str) -> Any:
+    """Resolve an old attribute name. This function replaces the module's own ``__getattr__``, if it has one."""
+    if name in NAMES.get(unprefixed_name, ()):
+        return Amendments(module, unprefixed_name).load_target(NAMES[unprefixed_name][name])
     if name == "__all__":  # "from module import *"
-        successors = (importlib.import_module(current(successor)) for successor in SPLIT.get(short, ()))
-        return _public(
+        successors = (
+            importlib.import_module(current(successor)) for successor in SPLIT.get(unprefixed_name, ())
+        )
+        return _list_public(
             key
             for holder in (module, *successors)
             for key in (*vars(holder), *NAMES.get(holder.__name__.removeprefix(PREFIX), ()))
         )
     # "from package import module" tries this function first. For a real submodule it must fail, so Python imports it.
     if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
-        for former in (f"{short}.{name}", f"{stored(module.__name__)}.{name}"):
+        for former in (f"{unprefixed_name}.{name}", f"{stored(module.__name__)}.{name}"):
             if former in _FORMER_MODULES:
                 return importlib.import_module(current(former))
-        for successor in SPLIT.get(short, ()):
+        for successor in SPLIT.get(unprefixed_name, ()):
             attribute = getattr(importlib.import_module(current(successor)), name, _ABSENT)
             if attribute is not _ABSENT:
                 return attribute
-    if own:
-        return own(name)
+    if own_getattr:
+        return own_getattr(name)
     raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
 
 

@@ -29,15 +29,15 @@ def formerly(**names: str) -> Callable[[T], T]:
 
     def decorate(subject: T) -> T:
         if not isinstance(subject, type):
-            return cast("T", _accepting(subject, names))
+            return cast("T", _translate_keywords(subject, names))
         decorated_class = cast("Any", subject)
         for old, new in names.items():
             if old not in vars(decorated_class):
-                setattr(decorated_class, old, _alias(new))
+                setattr(decorated_class, old, _make_alias_property(new))
         if "__init__" in vars(decorated_class):
-            decorated_class.__init__ = _accepting(decorated_class.__init__, names)
+            decorated_class.__init__ = _translate_keywords(decorated_class.__init__, names)
         elif "__new__" in vars(decorated_class):
-            decorated_class.__new__ = _accepting(vars(decorated_class)["__new__"], names)
+            decorated_class.__new__ = _translate_keywords(vars(decorated_class)["__new__"], names)
         return cast("T", decorated_class)
 
     return decorate
@@ -46,7 +46,7 @@ def formerly(**names: str) -> Callable[[T], T]:
 def adapt_method(cls: type, name: str, names: Mapping[str, str]) -> None:
     """Let a method accept former keywords, and let overrides that still declare them accept the present ones."""
     original = members.find_attribute(cls, name) or getattr(cls, name)
-    setattr(cls, name, _accepting(original, names))
+    setattr(cls, name, _translate_keywords(original, names))
 
     def adapt_override(subclass: type) -> None:
         override_name = members.resolve_name(subclass, name)
@@ -54,7 +54,7 @@ def adapt_method(cls: type, name: str, names: Mapping[str, str]) -> None:
         outdated = names.keys() & _list_parameters(override)
         if outdated:
             reverse = {resolve_keyword(original, names, former): former for former in outdated}
-            setattr(subclass, override_name, _accepting(override, reverse))
+            setattr(subclass, override_name, _translate_keywords(override, reverse))
 
     if name != "__init__":
         members.apply_to_subclasses(cls, adapt_override)
@@ -84,7 +84,7 @@ def returning_a_wait(make: Callable[..., Any]) -> Callable[..., Any]:
 
     The polling functions that `make` returns then accept ``patience``, the old name of ``timeouts``.
     """
-    return lambda *given: _accepting(make(*given), {"patience": "timeouts"})
+    return lambda *given: _translate_keywords(make(*given), {"patience": "timeouts"})
 
 
 def method(implementation: object, name: str, former: str) -> Callable[..., Any]:
@@ -92,15 +92,15 @@ def method(implementation: object, name: str, former: str) -> Callable[..., Any]
     return getattr(implementation, former, None) or getattr(implementation, name)
 
 
-def _alias(name: str) -> property:
+def _make_alias_property(name: str) -> property:
     return property(lambda self: getattr(self, name), lambda self, value: setattr(self, name, value))
 
 
-def _accepting(function: Any, names: Mapping[str, str]) -> Any:
+def _translate_keywords(function: Any, names: Mapping[str, str]) -> Any:
     """Wrap a function so that old keyword names are translated before each call."""
     descriptor: Any = function.__class__
     if descriptor in {staticmethod, classmethod}:
-        return function.__class__(_accepting(function.__func__, names))
+        return function.__class__(_translate_keywords(function.__func__, names))
     # Nobody passes keywords to a property or a fixture, and a wrapper would turn it into a plain function.
     if not callable(cast("object", function)) or descriptor.__module__.startswith("_pytest."):
         return function
@@ -134,7 +134,11 @@ def copy_interface(function: Any, call: Callable[..., Any]) -> Any:
         return await call(*args, **kwargs)
 
     flags = function.__code__.co_flags if isinstance(function, FunctionType) else 0
-    wrapper = generate if flags & _CO_GENERATOR else await_call if flags & _CO_COROUTINE else call
+    wrapper = call
+    if flags & _CO_GENERATOR:
+        wrapper = generate
+    elif flags & _CO_COROUTINE:
+        wrapper = await_call
     if hasattr(function, "cache_clear"):
         vars(wrapper).update({name: getattr(function, name) for name in ("cache_clear", "cache_info")})
     return functools.update_wrapper(wrapper, function)
