@@ -51,34 +51,20 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
             ready = next(phase.started + phase.seconds for phase in phases if phase.unit == nodes.UNIT.name)
             hold = provider.inventory.patience["node_ready"].hold
             five_node_seconds = ready - min(phase.started for phase in phases) - hold
-            layers = {
-                layer: [phase for phase in phases if phase.layer == layer]
-                for layer in sorted({phase.layer for phase in phases})
-            }
-            yield {
-                "five nodes Ready from nothing, s": five_node_seconds,
-                **(
-                    {"one etcd, API server and kubelet Ready alone, s": single_node_seconds}
-                    if single_node_seconds
-                    else {}
-                ),
-                **(
-                    {
-                        "the first as a multiple of the second (aim: at most 2.5)": five_node_seconds
-                        / single_node_seconds
-                    }
-                    if single_node_seconds
-                    else {}
-                ),
-                "full bootstrap, s": build["seconds"],
-                **{
-                    f"{layer}, s": max(phase.started + phase.seconds for phase in layer_phases)
-                    - min(phase.started for phase in layer_phases)
-                    for layer, layer_phases in layers.items()
-                },
-                "peak memory, MiB (aim: under 4096)": build["peak_memory_bytes"] / 2**20,
-                **({} if "outage" in skipped else {_OUTAGE: outage.measure(target)}),
-            }
+            figures = {"five nodes Ready from nothing, s": five_node_seconds}
+            if single_node_seconds:
+                ratio = five_node_seconds / single_node_seconds
+                figures["one etcd, API server and kubelet Ready alone, s"] = single_node_seconds
+                figures["the first as a multiple of the second (aim: at most 2.5)"] = ratio
+            figures["full bootstrap, s"] = build["seconds"]
+            for layer in sorted({phase.layer for phase in phases}):
+                layer_phases = [phase for phase in phases if phase.layer == layer]
+                end = max(phase.started + phase.seconds for phase in layer_phases)
+                figures[f"{layer}, s"] = end - min(phase.started for phase in layer_phases)
+            figures["peak memory, MiB (aim: under 4096)"] = build["peak_memory_bytes"] / 2**20
+            if "outage" not in skipped:
+                figures[_OUTAGE] = outage.measure(target)
+            yield figures
 
 
 @contextmanager

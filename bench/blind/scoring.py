@@ -47,14 +47,17 @@ def score(incident: Incident, injected: Sequence[Incident], results: Sequence[Do
         # The failure was blamed on something else, unless the causes belong to other applications that it lists.
         if not related_causes and not any(other.app in failure for other in others):
             graded_causes += [("unrelated", _format_cause(cause)) for cause in causes if _is_confirmed(cause)]
-    grades = {grade for grade, _ in graded_causes}
-    is_wrong = "unrelated" in grades or ("other object" in grades and not grades & {"right", "object only"})
+    lines = [f"{grade}: {line}" for grade, line in dict.fromkeys(graded_causes)]
     return Score(
-        incident,
-        [*dict.fromkeys(red)],
-        "wrong" if is_wrong else "right" if "right" in grades else "none",
-        [f"{grade}: {line}" for grade, line in dict.fromkeys(graded_causes)],
+        incident, [*dict.fromkeys(red)], _combine_grades({grade for grade, _ in graded_causes}), lines
     )
+
+
+def _combine_grades(grades: set[str]) -> Literal["right", "wrong", "none"]:
+    names_only_other_objects = "other object" in grades and not grades & {"right", "object only"}
+    if "unrelated" in grades or names_only_other_objects:
+        return "wrong"
+    return "right" if "right" in grades else "none"
 
 
 def find_unrelated_causes(injected: Sequence[Incident], results: Sequence[Document]) -> list[str]:

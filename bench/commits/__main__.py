@@ -79,10 +79,7 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
         ]
         for repository in reversed(all_repositories):
             repository.close()
-        args.results.parent.mkdir(parents=True, exist_ok=True)
-        if args.results.exists() and not args.resume:
-            timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(args.results.stat().st_mtime))
-            args.results.rename(args.results.with_stem(f"{args.results.stem}-{timestamp}"))
+        _prepare_results_file(args.results, resume=args.resume)
         if args.series:
             series.measure(next(shop for shop in all_repositories if shop.name == cases.SHOP), args.results)
             return True
@@ -104,6 +101,13 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
                 )
                 is_complete = False
     return is_complete
+
+
+def _prepare_results_file(file: Path, *, resume: bool) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    if file.exists() and not resume:
+        timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(file.stat().st_mtime))
+        file.rename(file.with_stem(f"{file.stem}-{timestamp}"))
 
 
 def _build_parser() -> argparse.ArgumentParser:
@@ -161,8 +165,9 @@ def _parse_arguments(arguments: Sequence[str] | None) -> argparse.Namespace:
         parser.error(f"{args.against} is not a checkout of clusterspec")
     if args.series and (args.only or args.list or args.resume or args.shared or args.unseen):
         parser.error("--series can only be combined with --results and --table")
-    name = "unseen-witnesses" if args.witness_only else "unseen" if args.unseen else "commits"
-    name = "series" if args.series else name
+    name = "unseen" if args.unseen else "commits"
+    if args.series or args.witness_only:
+        name = "series" if args.series else "unseen-witnesses"
     args.results = args.results or paths.ROOT / f"reports/out/{name}.jsonl"
     return args
 
@@ -198,9 +203,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
         print("\n".join(unseen_table.format_table(available_cases, saved_results)))
     else:
         print("\n".join(results.table(saved_results)))
-    if missing := {name for case in selected for name in case.pushes} - {
-        result.name for result in saved_results
-    }:
+    selected_pushes = {name for case in selected for name in case.pushes}
+    if missing := selected_pushes - {result.name for result in saved_results}:
         print(f"{len(missing)} pushes have no result yet: go on with --resume")
         is_complete &= args.table
     return 0 if is_complete else 1

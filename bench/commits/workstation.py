@@ -57,34 +57,27 @@ def find_unsettled(
     source: the GitRepository whose Kustomizations count; "" for all. pods: whether workloads count.
     """
     for resource in items:
-        kind, metadata, spec, status = (
-            resource["kind"],
-            resource["metadata"],
-            resource["spec"],
-            resource.get("status", {}),
-        )
-        if spec.get("suspend") or metadata["name"] == BROKEN:
-            continue
-        is_settled = status.get("observedGeneration") == metadata["generation"]
-        if kind == "Kustomization":
-            is_settled = source not in {"", spec["sourceRef"]["name"]} or status.get(
-                "lastAppliedRevision", ""
-            ).endswith(commit)
-        elif kind == "HelmRelease":
-            is_settled &= any(
-                (condition["type"], condition["status"]) == ("Ready", "True")
-                for condition in status.get("conditions", ())
-            )
-        elif not pods:
-            continue
-        elif kind == "DaemonSet":
-            is_settled &= status.get("numberReady") == status.get("desiredNumberScheduled")
-        else:
-            is_settled &= {
-                status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")
-            } == {spec["replicas"]}
-        if not is_settled:
-            yield f"{kind} {metadata['namespace']}/{metadata['name']}"
+        metadata = resource["metadata"]
+        is_ignored = resource["spec"].get("suspend") or metadata["name"] == BROKEN
+        if not is_ignored and not _is_settled(resource, commit, source, pods=pods):
+            yield f"{resource['kind']} {metadata['namespace']}/{metadata['name']}"
+
+
+def _is_settled(resource: Mapping[str, Any], commit: str, source: str, *, pods: bool) -> bool:
+    kind, spec, status = resource["kind"], resource["spec"], resource.get("status", {})
+    is_observed = status.get("observedGeneration") == resource["metadata"]["generation"]
+    if kind == "Kustomization":
+        has_other_source = source not in {"", spec["sourceRef"]["name"]}
+        return has_other_source or status.get("lastAppliedRevision", "").endswith(commit)
+    if kind == "HelmRelease":
+        conditions = [(condition["type"], condition["status"]) for condition in status.get("conditions", ())]
+        return is_observed and ("Ready", "True") in conditions
+    if not pods:
+        return True
+    if kind == "DaemonSet":
+        return is_observed and status.get("numberReady") == status.get("desiredNumberScheduled")
+    counts = {status.get(key, 0) for key in ("replicas", "updatedReplicas", "readyReplicas")}
+    return is_observed and counts == {spec["replicas"]}
 
 
 class Workstation:
@@ -133,20 +126,23 @@ class Workstation:
 
         `scope` is kubectl's namespace option. Returns the Unix time at which the cluster settled.
         """
-        busy, quiet = time.time(), 0.0
+        last_busy_at, first_quiet_at = time.time(), 0.0
 
         def list_pending() -> str:
-            nonlocal busy, quiet
+            nonlocal last_busy_at, first_quiet_at
             now = time.time()
             try:
                 items = json.loads(self.kubectl("get", _WATCHED, scope, "--output=json"))["items"]
                 pending = ", ".join(find_unsettled(items, commit, source, pods=pods))
             except Failed as failed:
                 pending = str(failed)
-            busy, quiet = (now, 0.0) if pending else (busy, quiet or now)
+            if pending:
+                last_busy_at, first_quiet_at = now, 0.0
+            elif not first_quiet_at:
+                first_quiet_at = now
             return pending
 
         # The hold is for the reloader, which restarts a workload only after Flux has changed its settings.
         if pending := poll_until_clear(list_pending, Timeouts(240, every=2, hold=2)):
             raise Failed(f"the cluster has not settled: {pending}")
-        return (busy + quiet) / 2
+        return (last_busy_at + first_quiet_at) / 2

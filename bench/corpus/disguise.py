@@ -118,27 +118,9 @@ def _build_redactor(values: Collection[str], salt: bytes) -> Callable[[str], str
 
 def leaks(recording: Recording) -> list[str]:
     """Return the locations, never the values, of real credentials and machine-specific names in a recording."""
-    texts_by_location = {
-        path: "\n".join(set(_walk_strings(items))) for path, items in recording.lists.items()
-    }
-    texts_by_location |= {f"the log {key}": log for key, log in recording.logs.items()}
-    texts_by_location["the notes and refusals"] = "\n".join(
-        _walk_strings([recording.notes, recording.refusals])
-    )
-    # The data of Secrets is decoded and searched below.
-    texts_by_location[SECRETS] = "\n".join(
-        _walk_strings([secret["metadata"] for secret in recording.lists.get(SECRETS, ())])
-    )
-    for secret in recording.lists.get(SECRETS, ()):
-        texts = (_decode_base64(value) or "" for value in get_mapping(secret, "data").values())
-        texts_by_location[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = (
-            "\n".join(texts)
-        )
-    real_credentials = [
-        value
-        for value in _find_credentials(recording, recording.notes.get("subjects", ()))
-        if _is_real(value)
-    ]
+    texts_by_location = _collect_texts(recording)
+    credentials = _find_credentials(recording, recording.notes.get("subjects", ()))
+    real_credentials = [value for value in credentials if _is_real(value)]
     # Match whole names: /srv/c must not match /srv/checkout.
     local_name_patterns = [
         re.compile(rf"{re.escape(name)}(?![\w-])")
@@ -153,6 +135,19 @@ def leaks(recording: Recording) -> list[str]:
         or _REGISTRIES.search(text)
         or any(_is_real(body) for pattern in _CREDENTIAL_FORMATS for body in pattern.findall(text))
     ]
+
+
+def _collect_texts(recording: Recording) -> dict[str, str]:
+    """Return all text by its location, with the data of Secrets decoded."""
+    texts = {path: "\n".join(set(_walk_strings(items))) for path, items in recording.lists.items()}
+    texts |= {f"the log {key}": log for key, log in recording.logs.items()}
+    texts["the notes and refusals"] = "\n".join(_walk_strings([recording.notes, recording.refusals]))
+    secret_objects = recording.lists.get(SECRETS, ())
+    texts[SECRETS] = "\n".join(_walk_strings([secret["metadata"] for secret in secret_objects]))
+    for secret in secret_objects:
+        values = (_decode_base64(value) or "" for value in get_mapping(secret, "data").values())
+        texts[f"Secret {secret['metadata']['namespace']}/{secret['metadata']['name']}"] = "\n".join(values)
+    return texts
 
 
 def _is_real(value: str) -> bool:
@@ -193,11 +188,11 @@ def _find_credentials(recording: Recording, subjects: Collection[str]) -> set[st
 def _extract_credentials(key: str, text: str) -> Iterator[str]:
     """Yield a Secret's value if it is a single token, or else the passwords in it. Known formats are skipped."""
     text = _PUBLIC_SSH_KEY.sub("", _PEM.sub("", text)).strip()
-    if _PUBLIC_NAME.search(key) or any(
-        pattern.search(text) for pattern in _CREDENTIAL_FORMATS if " " not in text
-    ):
+    has_known_format = " " not in text and any(pattern.search(text) for pattern in _CREDENTIAL_FORMATS)
+    if has_known_format or _PUBLIC_NAME.search(key):
         return
-    if re.fullmatch(r"[^\s{]+", text) and "://" not in text and (_SECRET_NAME.search(key) or "." not in text):
+    is_single_token = re.fullmatch(r"[^\s{]+", text) and "://" not in text
+    if is_single_token and (_SECRET_NAME.search(key) or "." not in text):
         yield text
         return
     yield from _IN_URL.findall(text)
