@@ -37,12 +37,10 @@ def list_fixture_names(source: str) -> list[str]:
 
 def _score_source(step_text: str, source: str) -> float:
     """Return the share of a step's word pairs that occur in a module. Words within quotes are arguments."""
-    phrases = [
-        " ".join(pair)
-        for part in _QUOTED.split(step_text)
-        for words in [re.findall(r"[A-Za-z']+", part)]
-        for pair in (itertools.pairwise(words) if words[1:] else zip(words))
-    ]
+    phrases: list[str] = []
+    for part in _QUOTED.split(step_text):
+        words = re.findall(r"[A-Za-z']+", part)
+        phrases += [" ".join(pair) for pair in itertools.pairwise(words)] or words
     return sum(phrase in source for phrase in phrases) / max(1, len(phrases))
 
 
@@ -120,15 +118,16 @@ class DeferredPlugins:
         self._register(name for name in imported if self._pending.pop(name))
         # pytest inserts a new definition first, where it wins. Ours may override only pytest's own fixtures.
         for fixture, count in old_counts.items():
-            if 0 < count < len(definitions := registry[fixture].get(session, [])):
-                from_user = [
-                    definition
-                    for definition in definitions[-count:]
-                    if not definition.func.__module__.startswith("_pytest.")
-                ]
+            definitions = registry[fixture].get(session, [])
+            if 0 < count < len(definitions):
+                from_user = [old for old in definitions[-count:] if not _is_from_pytest(old)]
                 definitions[:] = [*from_user, *(other for other in definitions if other not in from_user)]
         # Steps with the same text are separate fixtures, of which the last wins, so move the older names to the end.
         registry.update({fixture: registry.pop(fixture) for fixture in old_counts})
+
+
+def _is_from_pytest(definition: pytest.FixtureDef[Any]) -> bool:
+    return definition.func.__module__.startswith("_pytest.")
 
 
 def _is_for_any_application(name: str) -> bool:

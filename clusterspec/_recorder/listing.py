@@ -51,23 +51,16 @@ def _wait_until_stable(window: Window) -> None:
     previous = None
     while (now := time.monotonic()) < min(changed_at + _STABLE_SECONDS, started_at + _MAX_WAIT_SECONDS):
         screen = window.read_screen()
-        if (
-            screen is None
-            or screen != previous
-            or not (screen.lines or screen.controls)
-            or window.is_awaiting_content
-        ):
+        is_blank = screen is None or not (screen.lines or screen.controls)
+        if is_blank or screen != previous or window.is_awaiting_content:
             previous, changed_at = screen, now
 
 
 def _make_step(replica: Replica, writer: Writer, control: ListedControl) -> Step | None:
     kind = control.kind
     if kind == "text":
-        return (
-            Step("sees {}", (control.text,), "Then")
-            if control.text and writer.can_name(control.text)
-            else None
-        )
+        is_usable = control.text and writer.can_name(control.text)
+        return Step("sees {}", (control.text,), "Then") if is_usable else None
     if not (replica.choose(control.mark) and (reference := replica.find_reference(kind))):
         return None
     template, arguments = {

@@ -57,11 +57,8 @@ class Step:
 
 def make_identifier(text: str) -> str:
     """Return the ASCII words of a text, in lower case and joined by hyphens; "" if it has none."""
-    return "-".join(
-        re.findall(
-            "[a-z0-9]+", unicodedata.normalize("NFKD", text.lower()).encode("ascii", "ignore").decode()
-        )
-    )[:60].strip("-")
+    ascii_text = unicodedata.normalize("NFKD", text.lower()).encode("ascii", "ignore").decode()
+    return "-".join(re.findall("[a-z0-9]+", ascii_text))[:60].strip("-")
 
 
 def _contains_secret(text: str, secret: str) -> bool:
@@ -108,24 +105,25 @@ class Writer:
         """Return the step that opens a URL, without the parameters that may be secrets."""
         parts = urlsplit(url)
         query, fragment = (
-            "&".join(pair for pair in text.split("&") if not self._is_secret_parameter(pair))
-            for text in (parts.query, parts.fragment)
+            self._drop_secret_parameters(parts.query),
+            self._drop_secret_parameters(parts.fragment),
         )
-        safe_url = parts._replace(
-            netloc=parts.netloc.rpartition("@")[2], query=query, fragment=fragment
-        ).geturl()
+        host = parts.netloc.rpartition("@")[2]
+        safe_url = parts._replace(netloc=host, query=query, fragment=fragment).geturl()
         if self.has_secret(unquote(safe_url)):
             return Step("", note="a page was opened whose URL contains a secret")
         origin = f"{parts.scheme}://{urlsplit(safe_url).netloc}"
         if _RANDOM_WORD.search(self._replace_unique(safe_url.removeprefix(origin), " ")):
             return Step("", note="a page was opened whose URL may contain a token, as an invitation does")
         base_url = base_url.rstrip("/")
-        path = (
-            safe_url.removeprefix(base_url) if base_url and safe_url.startswith(f"{base_url}/") else safe_url
-        )
+        is_below_base = base_url and safe_url.startswith(f"{base_url}/")
+        path = safe_url.removeprefix(base_url) if is_below_base else safe_url
         is_complete = (query, fragment) == (parts.query, parts.fragment)
         note = "" if is_complete else "parameters that may be secrets were removed from this URL"
         return Step("opens {}", (path.replace("%7Bunique%7D", "{unique}"),), note=note)
+
+    def _drop_secret_parameters(self, query: str) -> str:
+        return "&".join(pair for pair in query.split("&") if not self._is_secret_parameter(pair))
 
     def _is_secret_parameter(self, pair: str) -> bool:
         return any(
@@ -138,9 +136,8 @@ class Writer:
         notes = [step.note] if step.note else []
         arguments = [self._format_argument(argument, notes) for argument in step.arguments]
         text = f"{'afterwards, ' if step.is_cleanup else ''}she {step.template.format(*arguments)}"
-        return [
-            f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes
-        ], step.template and text
+        comments = [f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes]
+        return comments, text if step.template else ""
 
     def _format_argument(self, argument: str | Value | Reference, notes: list[str]) -> str:
         if isinstance(argument, Reference):
@@ -179,7 +176,10 @@ class Writer:
         lines: list[str] = []
         for step in steps:
             comments, text = self.format_step(step)
-            keyword = "And" if step.is_cleanup or step.keyword == previous_keyword else step.keyword
-            lines += [*comments, *([f"{keyword} {text}"] if text else [])]
-            previous_keyword = previous_keyword if keyword == "And" or not text else keyword
+            lines += comments
+            if text and (step.is_cleanup or step.keyword == previous_keyword):
+                lines.append(f"And {text}")
+            elif text:
+                lines.append(f"{step.keyword} {text}")
+                previous_keyword = step.keyword
         return lines

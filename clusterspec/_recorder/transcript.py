@@ -111,11 +111,13 @@ class Transcript:
     def _last_kind(self) -> str:
         return self._entries[-1].event.kind if self._entries else ""
 
+    @property
+    def _ends_with_tab(self) -> bool:
+        return self._last_kind == "key" and self._entries[-1].event.text.endswith("Tab")
+
     def _append(self, event: Event, *steps: Step, reference: Reference | None = None) -> _Entry:
         # Tab only matters to a step that uses the focus, or in a field, where it may confirm a suggestion.
-        while event.kind not in {"type", "key"} and self._last_kind == "key":
-            if not self._entries[-1].event.text.endswith("Tab") or self._entries[-1].event.id:
-                break
+        while event.kind not in {"type", "key"} and self._ends_with_tab and not self._entries[-1].event.id:
             self._entries.pop()
         entry = _Entry([replace(step, is_cleanup=self.is_cleanup) for step in steps], event, reference)
         self._entries.append(entry)
@@ -136,9 +138,8 @@ class Transcript:
                 self._append(Event("select"), Step("selects {} in {}", (option.name, previous.as_list)))
                 return
         if event.kind == "click" and event.checked and (checkbox := replica.find_name("checkbox")):
-            self._append(
-                Event("check"), *hover, _make_check_step(checkbox, is_checked=event.checked != "true")
-            )
+            step = _make_check_step(checkbox, is_checked=event.checked != "true")
+            self._append(Event("check"), *hover, step)
             return
         reference = replica.find_reference("button or link" if event.kind == "click" else "element")
         template = {"click": _CLICK, "right-click": "right-clicks {}", "hover": "hovers over {}"}[event.kind]
@@ -166,7 +167,7 @@ class Transcript:
             reference = entry.reference if entry.event.kind == "fill" else reference
         if reference is None and self._replica.choose("target"):
             reference = self._replica.find_reference("field")
-        if self._last_kind == "key" and self._entries[-1].event.text.endswith("Tab"):
+        if self._ends_with_tab:
             self._entries.pop()
         label = reference.name if reference else ""
         first, *rest = [event.text] if event.is_secret else event.text.split("\n")
@@ -176,27 +177,28 @@ class Transcript:
     def _add_choice(self, event: Event) -> None:
         """Add a "select", "check" or "upload" event, in place of the preceding entry for the same control."""
         last = self._entries[-1] if self._entries else None
-        is_same = last is not None and last.event.id == event.id
+        is_same_control = last is not None and last.event.id == event.id
         has_target = self._replica.choose("target")
         if event.kind == "select" and has_target:
             step = _make_step("selects {} in {}", event.text, self._replica.find_reference("list"))
-        elif event.kind == "check" and has_target and (is_same or event.has_focus):
+        elif event.kind == "check" and has_target and (is_same_control or event.has_focus):
             reference = self._replica.find_name("checkbox")
-            if reference is None and is_same and self._last_kind == "click":
+            if reference is None and is_same_control and self._last_kind == "click":
                 return  # A styled checkbox may be reachable only by a click on its label.
-            step = _make_check_step(
-                reference or self._replica.find_selector("checkbox"), is_checked=event.checked == "true"
-            )
+            reference = reference or self._replica.find_selector("checkbox")
+            step = _make_check_step(reference, is_checked=event.checked == "true")
         elif event.kind == "upload" and event.text:
             button = last.reference if last and last.event.kind == "click" else None
-            reference = (self._replica.find_name("file field") if has_target else None) or button
-            reference = reference or (self._replica.find_selector("file field") if has_target else None)
+            reference = button
+            if has_target:
+                by_name = self._replica.find_name("file field")
+                reference = by_name or button or self._replica.find_selector("file field")
             step = _make_step("uploads {} to {}", f"files/{event.text}", reference)
             step = replace(step, note=step.note or "copy the uploaded file to the suite's folder files/")
-            is_same = is_same or button is not None
+            is_same_control = is_same_control or button is not None
         else:
             return
-        if is_same:
+        if is_same_control:
             self._entries.pop()
         self._append(event, step)
 
@@ -228,11 +230,12 @@ class Transcript:
 
 def _list_typing_steps(lines: Sequence[str], label: str = "") -> list[Step]:
     """Return the steps that type each line after pressing Enter."""
-    return [
-        step
-        for line in lines
-        for step in (Step(_PRESS, ("Enter",)), *([Step(_TYPE, (Value(line, label),))] if line else []))
-    ]
+    steps: list[Step] = []
+    for line in lines:
+        steps.append(Step(_PRESS, ("Enter",)))
+        if line:
+            steps.append(Step(_TYPE, (Value(line, label),)))
+    return steps
 
 
 def _has_single_step(entry: _Entry, template: str) -> bool:

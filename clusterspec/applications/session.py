@@ -133,20 +133,16 @@ class Session:
     def _build_request_error(self, act: str, method: str, path: str, reply: http.Response) -> Found:
         bare_path = path.partition("?")[0]
         # The applications' own errors are JSON.
-        is_from_application, encoded = (
-            parse_json_object(read_available(reply)) is not None,
-            [code for code in ("%23", "%2F") if code in bare_path],
-        )
+        is_from_application = parse_json_object(read_available(reply)) is not None
+        encoded = [code for code in ("%23", "%2F") if code in bare_path]
         if reply.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
             advice = f"Raise the request size limit of {'the application' if is_from_application else 'the proxy'}."
         elif reply.status == HTTPStatus.BAD_REQUEST and encoded and not is_from_application:
             advice = f"Configure the proxy to allow {' and '.join(encoded)} in URL paths."
+        elif is_from_application:
+            advice = "Read the application's log."
         else:
-            advice = (
-                "Read the application's log."
-                if is_from_application
-                else "Read the logs of the proxy and the application."
-            )
+            advice = "Read the logs of the proxy and the application."
         excerpt = " ".join(redact_and_truncate(read_excerpt(reply), 200).split())
         message = f"{method} {bare_path} returned HTTP {reply.status} {excerpt}"
         return self.build_error(REQUEST_REFUSED, f"a user cannot {act}: {message.strip()}", advice)
