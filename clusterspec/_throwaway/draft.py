@@ -178,7 +178,9 @@ def _format_variables(plan: Plan) -> Iterator[str]:
         for source in iter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
     }
     for obj in {str(obj): obj for obj in deployment.objects if str(obj) in generated}.values():
-        settings = {key: value for key, value in decode_data(obj).items() if _is_setting(value, plan)}
+        settings = {
+            key: value for key, value in decode_data(obj).items() if value and _is_setting(value, plan)
+        }
         if settings and (obj.namespace, obj.name) in sources:
             yield f"\n# Flux substitutes these generated values. Replace {DEFAULT_DOMAIN} by your domain."
             yield f"# [throwaway.secrets.{_quote(f'{obj.namespace}/{obj.name}')}]"
@@ -187,4 +189,4 @@ def _format_variables(plan: Plan) -> Iterator[str]:
 
 def _is_setting(value: str, plan: Plan) -> bool:
     is_secret = value == plan.placeholders.password or "\n" in value or "AGE-SECRET" in value
-    return bool(value) and not is_secret
+    return not is_secret
