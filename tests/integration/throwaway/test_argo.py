@@ -74,6 +74,10 @@ FILES = {
     "child/media.json": json.dumps(workload("media", volumes=[NFS])),
     "apps/tunnel/kustomization.yaml": {**install_chart("cloudflared:1"), "patches": [{"path": "patch.yaml"}]},
     "apps/tunnel/patch.yaml": manifest("Deployment", "of-the-chart", "apps/v1", spec={"replicas": 2}),
+    "apps/tunnel/charts/generic-1.tgz": "archive",
+    "apps/tunnel/charts/generic-ui-1.tgz": "archive",
+    "01-data/seed.tgz": "archive",
+    "v2/seed.tgz": "archive",
     "apps/wiki/kustomization.yaml": install_chart("wiki:1"),
     "apps/gpu/gpu.yaml": workload("gpu"),
 }
@@ -89,6 +93,11 @@ def plan(tmp_path_factory):
 def test_the_root_application_is_found(plan):
     assert (plan.deployment.controller, plan.deployment.root, plan.namespace) == ("Argo CD", "root", "argocd")
     assert [root["spec"]["source"]["repoURL"] for root in plan.roots] == [URL]
+
+
+def test_only_the_archive_of_an_omitted_chart_is_removed_from_the_copy(plan):
+    archives = sorted(name for name in plan.copy.names if name.endswith(".tgz"))
+    assert archives == ["01-data/seed.tgz", "apps/tunnel/charts/generic-ui-1.tgz", "v2/seed.tgz"]
 
 
 def test_the_real_git_remote_is_replaced_in_every_file(plan):
