@@ -65,10 +65,8 @@ def _build_listing(name: str, document: Any) -> Listing:
     entries: Any = root["items"] if has_items else document
     is_list = has_items or type(document) is list
     listing = Listing(name, is_list=is_list, whole=is_list and type(root) is not Partial)
-    path_kind, _, _ = parse_bundle_path(name)
-    version, kind = (
-        (path_kind.version, path_kind.name) if path_kind else ("", "")
-    )  # the default for the items
+    default_kind, _, _ = parse_bundle_path(name)
+    version, kind = (default_kind.version, default_kind.name) if default_kind else ("", "")
     if str(root.get("kind")).endswith("List") and root["kind"] != "List":
         version, kind = root.get("apiVersion", ""), root["kind"].removesuffix("List")
     listing.kind = qualify_kind(kind, version) if has_items else ""
