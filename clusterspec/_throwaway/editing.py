@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections import defaultdict
 from collections.abc import Callable, Mapping
 from copy import deepcopy
@@ -125,8 +126,7 @@ class Editor:
 
 
 def _is_archive_of(name: str, chart: str) -> bool:
-    version = name.removeprefix(f"{chart}-").lstrip("v")
-    return name.endswith(".tgz") and version[:1].isdigit()
+    return bool(re.fullmatch(rf"{re.escape(chart)}-v?\d[^/]*\.tgz", name))
 
 
 def _edit_output(release: HelmRelease, file: str, edits: Mapping[str, list[Edit]]) -> list[dict[str, Any]]:
