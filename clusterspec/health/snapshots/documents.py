@@ -223,7 +223,8 @@ def _is_truncated(document: Any, text: str) -> bool:
         items = root["items"]
         if [*root] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
             return True
-        last = mapping_or_empty(items[-1]) if items and [*root][-1] == "items" else {}
+        ends_in_item = isinstance(items, list) and items and [*root][-1] == "items"
+        last = mapping_or_empty(items[-1]) if ends_in_item else {}
     # The last object is truncated if it ends before its name, or comes from a cluster but lacks its status.
     metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
     if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):

@@ -141,3 +141,10 @@ def test_the_backups_command_is_unknown_on_an_incomplete_snapshot(tmp_path, caps
     (tmp_path / "dump").write_text(as_json(listed(cluster(READY))) + dumped(CRASH)[:-70])
     assert main(["backups", f"--snapshot={tmp_path}/dump"]) == 2
     assert "the snapshot is incomplete: it ends within a log" in "".join(capsys.readouterr())
+
+
+@pytest.mark.parametrize("items", ["5", "{first: 1}", "text"])
+def test_an_unrelated_file_whose_items_are_no_list_is_skipped(tmp_path, items):
+    (tmp_path / "cluster.yaml").write_text(as_yaml(listed(cluster(READY))))
+    (tmp_path / "values.yaml").write_text(f"kind: menu\nitems: {items}\n")
+    assert colour(health.load(tmp_path)) == "green"
