@@ -135,13 +135,12 @@ class Trimmer:
 
     def _trim_texts(self, parent: Any, parent_key: str) -> Iterator[str]:
         """Trim all nested strings. A setting is named PARENT_KEY, or by `name` in a name/value pair such as `env`."""
-        if not isinstance(parent, dict | list):
+        is_mapping = isinstance(parent, dict)
+        if not (is_mapping or isinstance(parent, list)):
             return
-        children: list[tuple[Any, Any]] = list(
-            parent.items() if isinstance(parent, dict) else enumerate(parent)
-        )
+        children: list[tuple[Any, Any]] = list(parent.items() if is_mapping else enumerate(parent))
         for key, value in children:
-            name = str(key) if isinstance(parent, dict) else parent_key
+            name = str(key) if is_mapping else parent_key
             if not isinstance(value, str):
                 yield from self._trim_texts(value, name)
                 continue

@@ -232,7 +232,7 @@ def _run_task(task: DiscoveryTask) -> tuple[list[Fact], list[str]]:
 
 def render_draft(facts: Iterable[Fact], path: Path, notes: Iterable[str] = ()) -> Draft:
     """Render the most certain fact for each key as TOML. Guessed and invalid values become comments."""
-    facts_by_key = {
+    facts_by_key: dict[str, Fact] = {
         key: fact
         for key, fact in _choose_facts(facts).items()
         if fact.others or not is_default(key, fact.value)

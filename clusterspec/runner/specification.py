@@ -194,7 +194,7 @@ def _describe_definition_error(
     if len(defined) > 1:
         locations = " and ".join(sorted(definition.place(root) for definition in defined))
         return f"{len(defined)} definitions match “{step.name}”: {locations}"
-    (definition,) = defined
+    definition = next(iter(defined))
     if step.type == "then" and not definition.has_assertion:
         location = definition.place(root)
         return f"“{step.name}” asserts nothing: {location} has no assert statement or eventually() call"
