@@ -135,12 +135,8 @@ class Trimmer:
 
     def _trim_texts(self, parent: Any, parent_key: str) -> Iterator[str]:
         """Trim all nested strings. A setting is named PARENT_KEY, or by `name` in a name/value pair such as `env`."""
-        is_mapping = isinstance(parent, dict)
-        if not (is_mapping or isinstance(parent, list)):
-            return
-        children: list[tuple[Any, Any]] = list(parent.items() if is_mapping else enumerate(parent))
-        for key, value in children:
-            name = str(key) if is_mapping else parent_key
+        for key, value in _list_children(parent):
+            name = str(key) if isinstance(parent, dict) else parent_key
             if not isinstance(value, str):
                 yield from self._trim_texts(value, name)
                 continue
@@ -188,6 +184,13 @@ class Trimmer:
         if not (labels and self._is_external(text)):
             return text, []
         return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", labels[:1]
+
+
+def _list_children(parent: Any) -> list[tuple[Any, Any]]:
+    """Return the keys and values of a mapping, or the indexes and items of a list."""
+    if isinstance(parent, dict):
+        return list(parent.items())
+    return list(enumerate(parent)) if isinstance(parent, list) else []
 
 
 def _is_set(value: Any) -> bool:

@@ -223,7 +223,7 @@ def _is_truncated(document: Any, text: str) -> bool:
         items = root["items"]
         if [*root] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
             return True
-        ends_in_item = isinstance(items, list) and items and [*root][-1] == "items"
+        ends_in_item = bool(items) and [*root][-1] == "items" and isinstance(root["items"], list)
         last = mapping_or_empty(items[-1]) if ends_in_item else {}
     # The last object is truncated if it ends before its name, or comes from a cluster but lacks its status.
     metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
