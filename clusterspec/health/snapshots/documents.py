@@ -18,7 +18,7 @@ import yaml
 from clusterspec.health.fields import WORKLOAD_KINDS
 from clusterspec.health.snapshots.archives import Unreadable
 from clusterspec.health.snapshots.deduplication import PodFieldDeduplicator
-from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
 
 ALWAYS_WITH_STATUS = frozenset({*WORKLOAD_KINDS, "Job", "Node", "PersistentVolumeClaim", "Pod"})
 ENDS_EARLY = "ends early"
@@ -223,8 +223,7 @@ def _is_truncated(document: Any, text: str) -> bool:
         items = root["items"]
         if [*root] == ["apiVersion", "items"] and items != []:  # the list has lost its kind
             return True
-        ends_in_item = bool(items) and [*root][-1] == "items" and isinstance(root["items"], list)
-        last = mapping_or_empty(items[-1]) if ends_in_item else {}
+        last = mapping_or_empty(items[-1]) if list_or_empty(items) and [*root][-1] == "items" else {}
     # The last object is truncated if it ends before its name, or comes from a cluster but lacks its status.
     metadata, ends_mid_line = mapping_or_empty(last, "metadata"), not text.endswith("\n")
     if ends_mid_line and "apiVersion" in last and "items" not in last and not metadata.get("name"):
