@@ -126,7 +126,7 @@ def test_an_unknown_or_ambiguous_argument_gives_a_helpful_error(
     assert message in said(*arguments, status=2)
 
 
-def test_compare_suggests_a_green_run_of_another_selection(
+def test_compare_suggests_an_earlier_green_run_if_none_selected_the_same_scenarios(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     save(tmp_path, night(1, PASS, selection="health"))

@@ -230,7 +230,7 @@ def test_a_passing_login_scenario_alone_meets_no_roadmap_line(named):
     assert holding(named, verdict_of, conventions=True) == set()
 
 
-def test_the_builtin_roadmap_lists_the_parts_that_substitutes_replace():
+def test_the_builtin_roadmap_names_each_product_for_which_a_lab_has_a_substitute():
     """A line that forgot one would not show its substitute."""
     # A smaller lab records no roadmap.
     labs = [[], *([name] for name in variants.list_names() if not variants.find_subset([name]))]
