@@ -267,7 +267,11 @@ class _Build:
             self._collect_result(lambda _name: None)
 
     def _collect_result(self, done: Callable[[str], None]) -> None:
-        """Wait until one unit has ended."""
+        """Wait until one unit has ended, and pass its name to `done` if the units that need it may be launched.
+
+        That includes a failed optional unit; `_start` then fails its dependents. Any other error, or a failed artifact,
+        stops the build. A unit that was only abandoned because the build is stopping does not count as a failure.
+        """
         unit, failure = self.results.get()
         self.running.discard(unit.name)
         if failure is None:

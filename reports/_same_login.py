@@ -22,7 +22,11 @@ _NOBODY_CAN_SIGN_IN, _SHOWS_ERROR, _ONLY_STEP_KNOWN = range(3)
 
 
 def rank_login_failure(cause: Cause | None) -> int | None:
-    """Rank a cause of a broken login, most informative first; None for a suspect or an unrelated cause."""
+    """Rank a cause of a broken login, most informative first; None for a suspect or an unrelated cause.
+
+    0: the login is confirmed to be broken for everyone. 1: a login was refused with an error message. 2 to 5: only the
+    stage at which a step failed is known (`Cause.blamed`), and an earlier stage comes first.
+    """
     if cause is None or cause.suspect:
         return None
     if cause.blamed:
@@ -47,7 +51,12 @@ class LoginMatcher:
     def explains(
         self, cause: Cause, scenarios: Sequence[Scenario], other: Cause, others: Sequence[Scenario]
     ) -> bool:
-        """Whether ``cause``, the cause of ``scenarios``, also explains ``other``, the cause of ``others``."""
+        """Whether ``cause``, the cause of ``scenarios``, also explains ``other``, the cause of ``others``.
+
+        ``cause`` must cover every application of ``other``. A login that is broken for everyone explains all less
+        informative failures. A refusal explains the failures that show the same message. Otherwise the better rank
+        wins: if Gitea's login never starts, that explains why it is never completed.
+        """
         applications = self._identify_applications(other, others)
         if not applications or not applications <= self._identify_applications(cause, scenarios):
             return False
@@ -61,9 +70,9 @@ class LoginMatcher:
         if other.reason == _REFUSED:
             return other.message == cause.message
         # A user's own account may itself be invalid, whereas built-in scenarios create valid accounts.
-        is_general = not all(scenario.is_custom for scenario in scenarios)
+        has_built_in_scenario = not all(scenario.is_custom for scenario in scenarios)
         # An error page does not explain why another login never got as far as the provider.
-        return is_general and rank < other_rank and (cause.blamed or other.reason != _STAGES[0])
+        return has_built_in_scenario and rank < other_rank and (cause.blamed or other.reason != _STAGES[0])
 
     def _identify_applications(self, cause: Cause, scenarios: Sequence[Scenario]) -> set[str]:
         """Return the applications whose login has failed, or an empty set if any is unknown."""

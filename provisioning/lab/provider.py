@@ -221,13 +221,17 @@ class LabProvider:
             )
 
     def generation(self) -> str:
-        """Return the identifier of this build of the lab; empty if the lab is incomplete."""
+        """Return the random ID that is written when a new lab is complete; "" if the lab is incomplete or absent."""
         with contextlib.suppress(FileNotFoundError):
             return (self.state / "generation").read_text()
         return ""
 
     def build(self) -> Target:
-        """Build the lab, or converge the running one. Remains of an interrupted build are removed first."""
+        """Build the lab, or converge the running one. Remains of an interrupted build are removed first.
+
+        A lab without OpenTofu runs its units directly; others run `bootstrap.sh`. Only a new default lab starts while
+        its programs and images are still being built.
+        """
         self.check()
         with self._lock_lab():
             if not self.generation():

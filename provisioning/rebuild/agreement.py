@@ -196,7 +196,11 @@ def _parse_content(file: Path, data: bytes) -> Mapping[str, Any]:
 
 
 def find(site: RebuildContext, digest: str) -> tuple[Journal, RebuildPlan]:
-    """Return the agreement with this digest. Raises UserError if there is none, or if it is not about this cluster."""
+    """Return the saved plan with this SHA-256, and its journal.
+
+    Raises Refusal if there is none, or if the inventory now has another cluster name, other layers or other commands.
+    `cluster.identity` may name the cluster that the plan destroys, or the replacement that its rebuild created.
+    """
     for journal in reversed(Journal.all(site.name)):
         file = journal.folder / _FILE
         data = file.read_bytes() if file.exists() else b""

@@ -1,6 +1,8 @@
 """Starts or resumes a two-command rebuild, which runs the user's destroy command and bootstrap command.
 
-Before anything runs, the user confirms a saved plan (see `terms`).
+A new rebuild saves a plan of the commands and of the data to be lost (see `terms`). The user confirms the plan's hash,
+and the plan is compared with the live cluster once more. This module only prepares the journal: `RebuildRun` then runs
+the phases that the journal does not show as done.
 """
 
 from __future__ import annotations
@@ -31,6 +33,7 @@ class _Reachable(Enum):
 
     OLD = auto()
     MANUAL_REPLACEMENT = auto()
+    """A new cluster at the old API server URL, which the user built by hand and declares with `--procedure=skip`."""
     NEITHER = auto()
     """No cluster responds, or the bootstrap command has already started."""
 
@@ -92,7 +95,12 @@ def _was_interrupted_before_destroy(rebuild_site: RebuildContext, consent: Conse
 def _resume_rebuild(
     rebuild_site: RebuildContext, consent: Consent, confirm: Callable[[RebuildPlan], bool]
 ) -> RebuildRun:
-    """Resume with the confirmed plan or a new one. The destroy runs again only for an unused plan that allows it."""
+    """Resume with the confirmed plan or a new one, and adjust the destroy phase and its leftover check ("residue").
+
+    * The user has replaced the cluster by hand: both phases are skipped.
+    * The plan allows a destroy and has not been used yet: both run again, provided that the old cluster responds.
+    * Otherwise the destroy command is not repeated. The leftover check runs again if the old cluster responds.
+    """
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None or not interrupted.last(teardown.DESTROY_STARTED_ENTRY):
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")

@@ -1,7 +1,12 @@
 """Decides which cluster a rebuild's commands may reach: first the old one, then none, then the new one.
 
-Before each command, the guard checks the kubeconfig contexts that the command would use. The journal shows which
-cluster to expect: the new one appears during the "procedure" phase.
+Before each command, every kubeconfig context that the command would use is checked. The first matching rule decides:
+
+1. Allowed: the context reaches the expected cluster, which is the old one until the new nodes are Ready ("converge").
+2. Refused: before the destroy, `ClusterGuard.record_contexts` recorded it as not belonging to that cluster.
+3. If no cluster can be identified, it is allowed only if its server URL or name suggests the cluster being rebuilt.
+4. Any other cluster is allowed only if it is newer than the destroy, and the user's bootstrap command ("procedure")
+   is creating the replacement or the user has built one by hand.
 """
 
 from __future__ import annotations
@@ -148,7 +153,8 @@ class ClusterGuard:
             if context is None:
                 continue
             self._require_allowed_context(setting, context, identities, built_by_hand=built_by_hand)
-            # Without a record, only the inventory tells which context of a file is the right one.
+            # A context that was not recorded before the destroy must reach the same cluster as the inventory's context,
+            # if both come from the same files: only the inventory tells which of them is the right one.
             is_unrecorded = self.journal and context.context not in self._get_recorded("names")
             if not (is_unrecorded and inventory_context and inventory_context.files == context.files):
                 continue

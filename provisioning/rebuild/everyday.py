@@ -153,6 +153,11 @@ def _get_declared_category(address: str, protected: Sequence[str], machines: Seq
 def _evaluate_deletion(
     resource: JsonObject, action: str, declared_category: str, *, runs_commands: bool
 ) -> Loss:
+    """Return the loss from deleting or replacing a resource.
+
+    The category detected from the resource wins over the inventory's, unless the inventory declares a machine. The
+    detected explanation is dropped if it is about another category. Only a loss without a category can be uncertain.
+    """
     before = mapping_or_empty(resource, "change", "before")
     effect = deletions.classify_deletion(str(resource["type"]), before)
     is_machine = declared_category == valuables.MACHINE

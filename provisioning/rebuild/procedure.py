@@ -1,6 +1,7 @@
-"""Runs `rebuild.procedure` and determines what it built, even if the rebuild was killed meanwhile.
+"""Runs the user's bootstrap command (`rebuild.procedure`) and determines what it built, even after a killed rebuild.
 
-The procedure must recreate every ephemeral layer.
+With Terraform layers, the command must recreate every ephemeral layer, and its `apply` logs and the states show whether
+it did. With the user's own destroy command (`RebuildContext.by_commands`), only the exit status is known.
 """
 
 from __future__ import annotations
@@ -119,6 +120,8 @@ def find_last_attempt(site: RebuildContext, journal: Journal) -> BootstrapAttemp
     log = max(journal.folder.glob("procedure-*.log"), default=None)
     if log is None:
         return None
+    # An "ended" entry means that the user saw the result of the attempt whose log it names. An entry without a log
+    # name counts for the newest attempt.
     exit_entry = journal.last("ended") or {"log": ""}
     reported = exit_entry.get("log", log.name) == log.name
     saved_code = commands.read_exit_status(log)

@@ -77,23 +77,31 @@ class RebuildProvider(ExistingProvider):
             rebuild_run.run_phases(rebuild_run.destruction)
 
     def build(self) -> Target:
-        """Run the procedure and return the target. If the cluster was not destroyed, this repeats its bootstrap."""
-        interrupted = journal.find_unconverged(self._described.cluster.name)
-        begin = start.rebuild if interrupted else start.repeat_procedure
-        with begin(
+        """Run the user's bootstrap command (`rebuild.procedure`), verify the new cluster, and return it.
+
+        After `destroy`, this continues the same rebuild. If the cluster is running, it is bootstrapped a second time.
+        """
+        pending_rebuild = journal.find_unconverged(self._described.cluster.name)
+        open_run = start.rebuild if pending_rebuild else start.repeat_procedure
+        # `destroy` has already started the journal, so continuing is always a resume. But a bootstrap command that
+        # was already attempted is only retried if the caller's original consent asks to resume.
+        with open_run(
             self._described, replace(self._consent, resume=True), self._options.listener
         ) as rebuild_run:
-            if interrupted and interrupted.begun("procedure") and not self._consent.resume:
+            if pending_rebuild and pending_rebuild.begun("procedure") and not self._consent.resume:
                 raise rebuild_run.explained(
                     UserError("the bootstrap procedure has already run and is only repeated on request", "")
                 )
+            # With `thorough`, the remaining phases run after a failure that leaves the cluster running.
             rebuild_run.build, rebuild_run.thorough = self._options.build, True
-            phases = [phase.name for phase in rebuild_run.construction]
-            self._built_units = [BuildItem(name, phases[:number]) for number, name in enumerate(phases)]
+            phase_names = [phase.name for phase in rebuild_run.construction]
+            self._built_units = [
+                BuildItem(name, phase_names[:number]) for number, name in enumerate(phase_names)
+            ]
             try:
                 # A destroy that failed is not completed here: the user has to see why.
                 rebuild_run.run_phases(
-                    rebuild_run.construction, after=rebuild_run.destruction if interrupted else ()
+                    rebuild_run.construction, after=rebuild_run.destruction if pending_rebuild else ()
                 )
             finally:
                 self._built_units += [BuildItem(address) for address in sorted(rebuild_run.planned)]

@@ -140,10 +140,12 @@ def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, confirm: Con
     interrupted = journal.find_unfinished(rebuild_site.name)
     if interrupted is None:
         raise UserError(f"no rebuild of {rebuild_site.name} was interrupted", "leave out --resume")
+    # Until a replacement can exist, any cluster that responds must be the old one.
     is_built_by_hand = consent.procedure == "skip" and interrupted.done("residue")
     if not (interrupted.begun("procedure") or is_built_by_hand):
         live.require_same_or_unreachable(rebuild_site.inventory)
     digest = consent.plan
+    # Without a plan hash, plan the remaining deletions, unless Terraform still runs or the destroy is already over.
     if digest is None and not interrupted.working and not interrupted.begun("residue"):
         rebuild_site.require_idle()
         proposed = agreement.renew_plan(rebuild_site, interrupted)

@@ -53,6 +53,7 @@ def _check_attributes(
     before: JsonObject, after: JsonObject, unknown: JsonObject, prefix: str
 ) -> Iterator[DestructiveEffect]:
     """Check a block and its nested blocks. `unknown` is True where a value is known only after the apply."""
+    # Only the resource's own size is compared here. `_check_disks` compares the sizes of its disks.
     if not prefix and (name := _find_reduced_size(before, after)):
         yield DestructiveEffect("shrinks", f"its {name} is smaller")
     for name, old in sorted(before.items()):
@@ -69,6 +70,10 @@ def _check_attributes(
 
 
 def _check_disks(before: object, after: object, unknown: object, path: str) -> Iterator[DestructiveEffect]:
+    """Compare the values of one disk attribute, such as `disk = [{interface = "scsi0", size = 32}]`.
+
+    Groups of buses and slots, as in `disks.scsi.scsi1.disk`, are followed down to the disks.
+    """
     old = [entry for entry in _list_entries(before) if not _is_removable_medium(entry)]
     new = [entry for entry in _list_entries(after) if not _is_removable_medium(entry)]
     if old and unknown is True:

@@ -45,7 +45,10 @@ class _BuildProgress:
         return max((number for moment, number in self.packages if moment <= seconds), default=0)
 
     def estimate_fraction_done(self, timing: Artifact, stretch: float) -> float:
-        """Estimate by time, but stay within the reference build's interval that had as many packages compiled."""
+        """Estimate the progress from the elapsed time, within the bounds that the number of compiled packages sets.
+
+        If the reference counts (`timing.packages`) are 0, 100, 400, 500, 600, then 250 packages mean 25% to 50% done.
+        """
         lowest, highest = 0.0, 1.0
         if timing.packages:
             compiled = self.packages[-1][1] if self.packages else 0
@@ -125,7 +128,10 @@ class Artifacts:
 
 
 class Watch:
-    """A thread-safe progress callback. It holds ticks back until the first uncached artifact starts its stage."""
+    """A thread-safe progress callback that shows artifact builds on the display.
+
+    Updates about cached artifacts are held back until one has to be built, so a fully cached lab shows no such stage.
+    """
 
     def __init__(self, display: ProgressDisplay, stage: Callable[[], Artifacts], root: Path) -> None:
         self._display, self._create_stage, self._root = display, stage, root

@@ -341,7 +341,8 @@ class Pins:
 def load(path: Path = PINS, modules: Path = MODULES, variants: Sequence[str] = ()) -> Pins:
     """Read ``path`` and check it against the go.mod folders in ``modules``; add the pins of these variants.
 
-    Raises one UserError that lists all errors, each with its key.
+    A smaller lab keeps only the pins in its `[subset]`. Each variant then adds its own pins.toml, and the pins that it
+    `takes` from other variants. Raises one UserError that lists all errors, each with its key.
     """
     pins = _load(path, modules, None)
     if subset := find_subset(variants):

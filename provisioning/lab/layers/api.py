@@ -3,7 +3,11 @@
 `POST /METHOD/ARGUMENT/…` calls a method of `LabOperations`. The serving thread handles one request at a time, so that
 an interrupt reaches the bootstrap units and no work outlives this process.
 
-To converge a layer is to run its remaining units and wait until they are ready.
+`bootstrap.sh` runs `tofu apply` for each layer in turn. The provider calls `create` for each resource, which runs the
+units behind that resource. The script then calls `converge`, which runs the layer's remaining units and waits for them.
+
+The `owner` variant simulates a script that exits while Flux is still reconciling. That script first calls `hurry`, so
+`converge` returns at once for the last layer. `Shell.serve` calls `catch_up` after the response, which does the work.
 """
 
 from __future__ import annotations
@@ -89,6 +93,7 @@ class LabOperations:
         if resource_type.create:
             resource_type.create(self.lab, name)
         else:
+            # After `hurry`, the last layer runs only the units that this resource needs; `catch_up` runs the others.
             runs_whole_layer = resource_type.whole_layer and not (self.hurried and unit.layer is max(Layer))
             self._run_units(unit.layer, None if runs_whole_layer else self._with_dependencies(unit))
         if not (resource_id := self.read(kind, name)):
@@ -122,7 +127,7 @@ class LabOperations:
                 f"the {kind} {name} has id {actual_id}, but the plan expects {planned}", "make a new plan"
             )
         self.ready.clear()
-        (self.lab.state / "generation").unlink(missing_ok=True)
+        (self.lab.state / "generation").unlink(missing_ok=True)  # the lab no longer counts as complete
         RESOURCE_TYPES[kind].delete(self.lab, name)
         if self.read(kind, name):
             raise UserError(f"the {kind} {name} still exists after its deletion", "delete it again")

@@ -1,6 +1,7 @@
 """Test `clusterspec rebuild` by running it against the lab.
 
-To test recovery, every rehearsal kills the command once while it destroys layer 01, and then resumes it.
+`Rehearsal.destroy` gets the plan's hash from a dry run and starts the destroy. To test recovery, it kills the command
+once in layer 01, waits for the orphaned OpenTofu process, and resumes. `Rehearsal.build` later recreates the lab.
 """
 
 from __future__ import annotations
@@ -60,11 +61,12 @@ class Rehearsal:
     def plan(self, say: MessageCallback = discard_message) -> str:
         """Run the dry run that plans the destroy, and return the option that approves that plan."""
         describe(self._lab)
-        outcome = self.command()
-        match = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", outcome[1])
-        self.shell.require(NAME, outcome, 1 if match else 0)
-        say(f"Output of the `clusterspec rebuild` dry run:\n{textwrap.indent(outcome[1].rstrip(), '  | ')}")
-        return match[0] if match else ""
+        dry_run = self.command()
+        approval = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", dry_run[1])
+        # A successful dry run prints the option and exits with status 1, because the plan is not approved yet.
+        self.shell.require(NAME, dry_run, 1 if approval else 0)
+        say(f"Output of the `clusterspec rebuild` dry run:\n{textwrap.indent(dry_run[1].rstrip(), '  | ')}")
+        return approval[0] if approval else ""
 
     def destroy(self, say: MessageCallback = discard_message) -> None:
         """Destroy the ephemeral layers."""

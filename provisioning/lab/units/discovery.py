@@ -1,7 +1,8 @@
 """Find the lab's bootstrap units by importing the modules that define `UNIT` or `UNITS`.
 
-The default units are in the `layer_*` packages; variants add, replace or remove units. The bootstrap continues if a
-unit of a backlog item fails.
+The default units are in the `layer_*` packages; variants add, replace or remove units. Each Flux Kustomization has a
+generated unit, to which the tables `MORE`, `TIMEOUTS` and `AFTER` add readiness checks, a timeout and dependencies. A
+backlog item is a nested variant, such as `backlog/website`. The bootstrap continues if one of its units fails.
 """
 
 from __future__ import annotations
@@ -49,13 +50,13 @@ def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:
 
 def _recreate_flux_units(default_units: Sequence[Unit[Lab]], variant_names: Sequence[str]) -> list[Unit[Lab]]:
     """Replace the units of the Flux Kustomizations, because the variants change the repository."""
-    flux_unit_names = {unit.name for unit in kustomization.create_units({}, {})}
+    default_flux_names = {unit.name for unit in kustomization.create_units({}, {})}
     extra_checks = _merge_tables("MORE", variant_names)
     timeouts = _merge_tables("TIMEOUTS", variant_names)
     extra_dependencies = _merge_tables("AFTER", variant_names)
     repository = composition.compose_repository(variant_names)
     flux_units = kustomization.create_units(extra_checks, timeouts, repository, extra_dependencies)
-    return [*(unit for unit in default_units if unit.name not in flux_unit_names), *flux_units]
+    return [*(unit for unit in default_units if unit.name not in default_flux_names), *flux_units]
 
 
 def _list_variant_units(variant: variants.Variant) -> Iterator[Unit[Lab]]:
