@@ -39,7 +39,7 @@ def run(
     read_fd, write_fd = os.pipe()
 
     def started(group: int) -> None:
-        journal.write("process", group=group, status=status_file.name, boot=watch.read_boot_id())
+        journal.write("process", group=group, status=status_file.name)
         begins()
         os.write(write_fd, b"\n")
 

@@ -102,6 +102,8 @@ class Journal:
         """Append an entry of type `what` with the additional fields `more`, and flush it to disk."""
         version = {} if self.entries else FORMAT.add_version({})
         entry = {**version, "what": what, "at": datetime.now(UTC).isoformat(), **more}
+        if what == "process":  # a process group ID is valid only until the next reboot
+            entry.setdefault("boot", watch.read_boot_id())
         path = self.folder / "journal.jsonl"
         is_truncated = path.exists() and not path.read_bytes().endswith(b"\n")
         with watch.open_private(path) as file:
