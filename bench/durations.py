@@ -37,10 +37,11 @@ def update_reference(
     phases = [phase for phase in run.phases if phase.build == _FIRST_BUILD]
     started_scenarios = [scenario for scenario in run.scenarios if scenario.started]
     # Offsets are seconds into the run. Count from 10 s before the first unit, to leave out any compilation.
-    origin = max(min(offset(phase.started) for phase in phases) - 10, 0)
+    build_start = max(min(offset(phase.started) for phase in phases) - 10, 0)
     # A unit may run more than once; its first end counts.
     units = {
-        phase.unit: round(offset(phase.started) + phase.seconds - origin, 1) for phase in reversed(phases)
+        phase.unit: round(offset(phase.started) + phase.seconds - build_start, 1)
+        for phase in reversed(phases)
     }
     # A failed scenario waits until its timeout, so its duration is typical only if the scenario is planned.
     measured = {
@@ -48,15 +49,16 @@ def update_reference(
         for scenario in started_scenarios
         if not scenario.verdict.red or "planned" in scenario.tags
     }
-    pinned_durations = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
+    earlier_durations = {name: seconds for name, seconds in before.scenarios.items() if name in run.pins}
+    # `make run` skips the disruptive scenarios; `make bootstrap` runs them.
     is_make_run = not any(
         "disruptive" in scenario.tags and scenario.verdict is Verdict.PASS for scenario in started_scenarios
     )
-    total_seconds = round(offset(run.finished) - origin + _STARTUP_SECONDS)
+    total_seconds = round(offset(run.finished) - build_start + _STARTUP_SECONDS)
     removal = offset(run.finished) - max(
         offset(scenario.started) + scenario.seconds for scenario in started_scenarios
     )
-    build = round(min(offset(scenario.started) for scenario in started_scenarios) - origin, 1)
+    build = round(min(offset(scenario.started) for scenario in started_scenarios) - build_start, 1)
     return replace(
         before,
         machine=machine,
@@ -69,7 +71,7 @@ def update_reference(
         },
         artifacts={**before.artifacts, **built},
         units=units,
-        scenarios={**pinned_durations, **measured},
+        scenarios={**earlier_durations, **measured},  # drops scenarios that the pins file no longer lists
     )
 
 

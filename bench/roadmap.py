@@ -1,9 +1,10 @@
-"""Counts the roadmap lines that hold if the lab and its variants give their expected results.
+"""Counts the roadmap items whose scenarios pass, assuming that the lab and its variants give their expected results.
 
 Usage: python -m bench.roadmap
 
-Only the repository checks are run. The other results come from the lab's pins file and from what each variant adds,
-and the images from their definitions. ``clusterspec report fleet --roadmap`` counts saved runs by the same rules.
+No lab is started; only the repository checks are run. For the lab and each variant, a run record is made up from the
+lab's pins file (expected results), the scenarios that the variant adds, and the image definitions.
+``clusterspec report fleet --roadmap`` counts saved runs by the same rules.
 """
 
 from __future__ import annotations
@@ -32,8 +33,8 @@ ADDED_SCENARIOS: dict[str, tuple[str, ...]] = {
     "tailnet": ("networking/tailnet*",),
     "backlog": ("span-found",),
 }
-"""The scenarios that pass only on each variant, besides those in its `built` key."""
-_PUBLISHED = (EvidenceKind.NAMED, EvidenceKind.OTHER, EvidenceKind.IMITATION)
+"""The scenarios that pass only on each variant, besides the planned ones that its `built` key enables."""
+_EVIDENCE_COLUMNS = (EvidenceKind.NAMED, EvidenceKind.OTHER, EvidenceKind.IMITATION)
 
 
 def predict_runs() -> Iterator[SourceRun]:
@@ -103,12 +104,12 @@ def merge_cumulatively() -> dict[str, CombinedRoadmap]:
 def format_table(stages: dict[str, CombinedRoadmap]) -> str:
     """Return the table for docs/figures.md."""
     rows = [
-        f"| results | lines that hold | {' | '.join(basis.value for basis in _PUBLISHED)} |",
+        f"| results | lines that hold | {' | '.join(basis.value for basis in _EVIDENCE_COLUMNS)} |",
         "|---|--:|--:|--:|--:|",
     ]
     for index, (place, whole) in enumerate(stages.items()):
         totals = whole_roadmap.count_holding(whole.rows)
-        cells = " | ".join(str(totals[basis.value]) for basis in _PUBLISHED)
+        cells = " | ".join(str(totals[basis.value]) for basis in _EVIDENCE_COLUMNS)
         rows.append(f"| {'+ ' if index else ''}{place} | {sum(totals.values())} | {cells} |")
     return "\n".join(rows)
 

@@ -1,7 +1,8 @@
 """Registers the modules of fixtures and shared steps when a run first needs them, because importing all takes seconds.
 
-The source text of a module tells which fixtures it defines, and hints at its steps. A wrong hint only costs time: if
-no likely module defines a step, all modules are loaded.
+A fixture's module is loaded when pytest looks the fixture up, and a step's module when a scenario with that step is
+collected (`runner._on_demand`). The source text of a module tells which fixtures it defines, and hints at its steps. A
+wrong hint only costs time: if no likely module defines a step, all modules are loaded.
 """
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001 - pytest has no hook for a missing fixture
@@ -22,7 +23,7 @@ _FIXTURE = re.compile(r'\n@pytest\.fixture(?:\([^)]*?name="(\w+)")?.*?\ndef (\w+
 _STEP = re.compile(r"\n@(?:given|when|then|step|library_step)\(")
 _QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
 _BROWSER_STEPS = re.compile(r"\.library\._?browser_")
-"""The modules whose hooks matter only to their own steps and fixtures."""
+"""The browser step modules. They can be deferred despite their hooks, which only their own steps and fixtures need."""
 
 
 def can_defer(name: str, source: str) -> bool:
@@ -107,16 +108,21 @@ class DeferredPlugins:
             self.load_all()
 
     def _load(self, names: Iterable[str]) -> None:
+        """Register modules without letting them override the user's fixtures and steps.
+
+        In pytest, a later registration wins. These modules are registered after the user's conftest.py, so pytest's
+        fixture registry is reordered afterwards, as if they had been registered first.
+        """
         if not (wanted := [name for name in names if self._pending.pop(name, None) is not None]):
             return
         registry: dict[str, dict[object, list[pytest.FixtureDef[Any]]]] = self._manager._arg2node2fixturedefs
         session = self._manager.session
         old_counts = {fixture: len(by_node.get(session, ())) for fixture, by_node in registry.items()}
         self._register(wanted)
-        # An imported module may have hooks on which its importer relies.
+        # Also register the browser modules that these have imported: their code relies on their hooks.
         imported = [name for name in self._pending if name in sys.modules and _BROWSER_STEPS.search(name)]
         self._register(name for name in imported if self._pending.pop(name))
-        # pytest inserts a new definition first, where it wins. Ours may override only pytest's own fixtures.
+        # The first definition of a fixture wins. Move the user's in front of ours, and leave pytest's own behind.
         for fixture, count in old_counts.items():
             definitions = registry[fixture].get(session, [])
             if 0 < count < len(definitions):

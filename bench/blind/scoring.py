@@ -1,4 +1,8 @@
-"""Score run results (``results.json``) against the ground truth of the injected incidents."""
+"""Score run results (``results.json``) against the ground truth of the injected incidents.
+
+Several incidents share a run. For each one, `_is_related` selects the reported causes that concern it, `_grade_cause`
+compares each cause with the expected object and reason, and `_combine_grades` reduces the grades to one `Score`.
+"""
 
 from __future__ import annotations
 
@@ -100,6 +104,7 @@ def _is_expected_object(cause: Document, incident: Incident) -> bool:
 
 
 def _is_related(cause: Document, incident: Incident, others: Sequence[Incident]) -> bool:
+    """Whether a cause has an expected object or mentions the incident, and does not belong to another incident."""
     text = " ".join((cause["object"], cause["message"], *cause.get("affects", ())))
     if _is_expected_object(cause, incident) and not any(other.app in text for other in others):
         return True

@@ -1,6 +1,7 @@
 """The three repositories of the benchmark, each with a checkout.
 
-The platform is the lab's own branch. The shop and the depot are further branches, each with a namespace.
+The platform is the lab's own branch. The shop (a small web application) and the depot (for commits that Flux does not
+apply, as in a suspended Kustomization) are further branches, each with a namespace.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from clusterspec.resources import baseline
 
 NAMESPACES = {PLATFORM: "flux-system", SHOP: "commits", DEPOT: "commits-depot"}
 SHOP_HOSTS = ("shop", "outlet")
-JOURNEYS = {
+JOURNEYS = {  # the commands of journeys.sh that must work while a repository is healthy
     PLATFORM: (
         *("website", "members_only", "vault", "registry", "name_server"),
         *("gitea_sign_in", "matrix_sign_in", "git_push"),
@@ -181,7 +182,7 @@ class Platform(Repository):
         self._initialise()
         self.settle(self.pull())
         self.git("branch", "--quiet", f"--set-upstream-to=origin/{self.branch}")
-        self._warn(self.workstation.run_journey("leave && join"))
+        self._warn(self.workstation.run_journey("leave && join"))  # recreate the test user
         self._write_inventory(self.workstation.lab.inventory.read_text(encoding="utf-8"))
 
     def close(self) -> None:

@@ -1,4 +1,8 @@
-"""Run and score cases/series.yaml: consecutive pushes with overlapping faults, whose saved state is never reset."""
+"""Run and score cases/series.yaml: consecutive pushes with overlapping faults, whose saved state is never reset.
+
+Each push lists the faults that it adds (`new`) and those that remain (`open`). `verify` must count both in its
+headline, blame the commit named after each fault, and print only revert commands that apply and remove a fault.
+"""
 
 from __future__ import annotations
 

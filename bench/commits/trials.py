@@ -1,4 +1,8 @@
-"""Run the cases of one repository: push, run `verify`, confirm the effect with witnesses, and revert."""
+"""Run the cases of one repository: push a commit, run `verify`, confirm the commit's effect, and undo the commit.
+
+The effect is confirmed by journeys: commands of journeys.sh that use an application as a user would. A case's witness
+is the journey that its commit must break or, if the commit is not harmful, must leave working.
+"""
 
 from __future__ import annotations
 
@@ -49,8 +53,8 @@ class Trials:
     def __init__(self, repository: Repository, options: Options) -> None:
         self._repository, self._options = repository, options
         self._runs, self._baseline_runs = (
-            options.runs / repository.name,
-            repository.folder.with_suffix(".runs"),
+            options.runs / repository.name,  # where `verify` saves its runs
+            repository.folder.with_suffix(".runs"),  # a copy of the initial runs, for resets
         )
         self._first_commit, self._journeys = "", JOURNEYS[repository.name]
 
@@ -100,6 +104,7 @@ class Trials:
         )
 
     def _push_harmful(self, case: Case) -> Result:
+        """Push the harmful commit between two harmless ones, so that `verify` must pick the right one of three."""
         repository = self._repository
         prior_failure = poll_until_clear(lambda: self._run_journeys([case.witness]), Timeouts(10, every=3))
         earlier, later = NEIGHBOURS[repository.name]
@@ -138,7 +143,7 @@ class Trials:
 
     def _push_and_verify(self, result: Result, *, scenarios: bool, also_told: str = "") -> Result:
         """Push, and run `verify` while timing the convergence. With `scenarios`, repeat it with the inventory."""
-        repository, error, late = self._repository, "", None
+        repository, error, late = self._repository, "", None  # `late`: seconds from settled to verdict
         head = repository.push(also_told)
         # A depot commit is applied within seconds or not at all.
         timeout = "20s" if repository.name == DEPOT else "3m"
@@ -163,7 +168,7 @@ class Trials:
         return replace(result, verdicts=verdicts, error=error)
 
     def _run_journeys(self, journeys: Sequence[str]) -> str:
-        """Run witnesses, the commands of journeys.sh that use an application. Return their errors, or ""."""
+        """Run journeys in parallel. Return their errors, or "" if all work."""
         run_journey, namespace = self._repository.workstation.run_journey, self._repository.namespace
         with ThreadPoolExecutor(4) as pool:
             return "; ".join(filter(None, pool.map(run_journey, journeys, [namespace] * len(journeys))))

@@ -1,4 +1,9 @@
-"""Run the blind set, cases/unseen.yaml. Each mode of `verify` has its own saved runs, so that none shares findings."""
+"""Run cases/unseen.yaml, whose commits were written without reading the code of `verify`.
+
+Each push is verified in up to three modes: `NETWORK` (only --network), `INVENTORY` (also the example suite's scenarios)
+and `REFERENCE` (another clusterspec checkout, to compare times). Each mode has its own run folder, so that none shares
+findings. After a revert or a wrong verdict, the folders are reset and a new baseline run is recorded.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,7 @@ class UnseenTrials(Trials):
         if self._options.witness_only:
             return
         self._manage_suite()
-        # Replace the link, so that the lab's own drift baseline stays unchanged.
+        # The suite's drift baseline is a symlink to the lab's. Use a copy, so that the lab's stays unchanged.
         accepted_settings = baseline.locate_baseline(self._inventories[INVENTORY])
         accepted_settings.unlink()
         shutil.copy(baseline.locate_baseline(self._repository.inventory), accepted_settings)

@@ -22,7 +22,7 @@ KEYS = "store"
 
 @dataclass(frozen=True)
 class Site:
-    """The environment that all stories share.
+    """The environment that all test cases ("stories", see `story`) share.
 
     location: the spec of the lab's BackupStorageLocation. folder: this run's prefix in that bucket.
     """

@@ -1,4 +1,8 @@
-"""The last step of the temporary scenario that `clusterspec record` runs. The scenario's earlier steps sign in."""
+"""The last step of the temporary scenario that `clusterspec record` runs. The scenario's earlier steps sign in.
+
+The step lists the page's controls, or records: `Recording` receives the browser's events, `Transcript` turns them into
+steps, `Replica` names their elements in an offline copy of the page, and `Writer` formats the steps without secrets.
+"""
 
 from __future__ import annotations
 
@@ -80,7 +84,7 @@ def record_page(
     browser = window.visitor.context.browser
     assert browser is not None, "the window has no browser"  # noqa: S101 - a Then step must assert
     unique_word = f"unique{secrets.randbelow(9000) + 1000}"
-    transcript: Transcript | None = None
+    transcript: Transcript | None = None  # created later: it needs the replica, which needs the writer
     writer = Writer(
         get_redactor(request.config),
         (unique_word, str(journey.get_value("unique"))),

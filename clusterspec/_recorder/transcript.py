@@ -1,4 +1,8 @@
-"""Turns input events into steps. An event often changes the last step: two clicks become a double click."""
+"""Turns input events into steps.
+
+Each user action is one entry in a list. An event often pops the last entry and appends a better one: a click on a field
+and five keystrokes become one "fills in", and two clicks become a double click.
+"""
 
 from __future__ import annotations
 
@@ -147,6 +151,7 @@ class Transcript:
         entry.as_list = replica.find_name("list") if event.kind == "click" and replica.opens_list else None
 
     def _replace_last_click(self, event: Event) -> None:
+        """Turn the last click into a double click or a drag, or drop it if it only selected text."""
         entry = self._entries.pop()
         if event.kind == "double-click":
             # Use the first click's target, because that click may have changed the page.
@@ -155,7 +160,7 @@ class Transcript:
             self._append(event, *entry.steps[:-1], step, reference=entry.reference)
         elif event.kind == "drag" and self._replica.choose("target", exact=True):
             step = _make_step("drags {} to {}", entry.reference, self._replica.find_reference("element"))
-            self._append(event, *entry.steps[:-1], step)
+            self._append(event, *entry.steps[:-1], step)  # keeps a hover that preceded the click
 
     def _add_fill(self, event: Event) -> None:
         if event.is_secret:
@@ -210,7 +215,7 @@ class Transcript:
             text = last.event.text + event.text if event.kind == "type" else last.event.text[:-1]
             event = Event("type", text=text)
         if event.kind == "type":
-            if steps := _list_typing_steps(event.text.split("\n"))[1:]:
+            if steps := _list_typing_steps(event.text.split("\n"))[1:]:  # no Enter before the first line
                 self._append(event, *steps)
         elif last and last.event.id == event.id and event.text == "Enter" and _has_single_step(last, _FILL):
             last.steps = [replace(last.steps[0], template=_FILL + _ENTER_SUFFIX)]

@@ -1,4 +1,8 @@
-"""Record how the rewritten copy that a throwaway cluster deploys differs from the user's repository."""
+"""Record how the rewritten copy that a throwaway cluster deploys differs from the user's repository.
+
+`Rewriter` logs each edit that it makes. An edit can also affect other objects, for example through a shared base
+manifest. To find those, `record_lost_objects` compares each new render with the original, and `complete` the last one.
+"""
 
 from __future__ import annotations
 
@@ -69,7 +73,7 @@ class ChangeLog:
         return name in self._accept or name in self._values_sources
 
     def accept(self, name: str, what: str) -> bool:
-        """Like `is_accepted`, and record what the object does."""
+        """Return `is_accepted`. If `throwaway.accept` lists the object, also log `what` it does outside the cluster."""
         if name in self._accept:
             self.accepted.add(Change(name, what))
         return self.is_accepted(name)
@@ -110,10 +114,13 @@ class ChangeLog:
         self.gone.update(map(str, lost))
 
     def complete(self, deployment: Deployment, url: str) -> None:
-        """Record the unlisted differences between both renders. Raises UserError if an accepted object changed."""
+        """Log the remaining differences between the original and the final render. `url` is the copy's Git URL.
+
+        Raises UserError if an object in `throwaway.accept` is missing, or has changed without a patch by the user.
+        """
         self.changes = set(filter(self._is_still_relevant, self.changes))
-        listed = {_drop_hashes(change.subject) for change in self.changes}
-        protected = {*map(_drop_hashes, self._accept - self.patched)}
+        already_logged = {_drop_hashes(change.subject) for change in self.changes}
+        must_not_change = {*map(_drop_hashes, self._accept - self.patched)}
         old_bodies, new_bodies = _index_bodies(self._original), _index_bodies(deployment)
         for name in sorted(self._accept):
             if _drop_hashes(name) in old_bodies.keys() - new_bodies.keys():
@@ -126,13 +133,13 @@ class ChangeLog:
                 if name not in old_bodies or body in old_bodies[name]:
                     continue
                 fields = [*dict.fromkeys(self._explain_differences(name, old_bodies[name], body, url))]
-                if fields and name in protected:
+                if fields and name in must_not_change:
                     raise UserError(
                         f"throwaway.accept: {name} would lose its {join_with_and(fields, limit=3)}, "
                         "which it shares with an object that is not accepted",
                         "also accept the objects that have the same manifest, or that patch it",
                     )
-                if fields and name not in listed:
+                if fields and name not in already_logged:
                     self.record(name, f"has other values in {join_with_and(fields, limit=3)}")
 
     def _is_still_relevant(self, change: Change) -> bool:

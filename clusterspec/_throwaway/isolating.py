@@ -46,7 +46,7 @@ def _classify_foreign_sources(deployment: Deployment) -> dict[str, str]:
 
 
 def _list_subjects(deployment: Deployment) -> Iterator[tuple[str, RenderedObject | HelmRelease, Any, str]]:
-    """Yield each release and object, with its name, its content and the reason to leave it out, if any."""
+    """Yield (name, release or object, content, reason to omit it entirely or "")."""
     for release in deployment.releases:
         yield name_release(release), release, release.values, classify_release("outside", release)
     foreign = _classify_foreign_sources(deployment)
@@ -65,14 +65,16 @@ def isolate(
     affected_names: list[str] = []
     for name, subject, body, omit_reason in _list_subjects(deployment):
         needs_replacement = secret_stores.describe_replacement(body)
+        # A secret store or ACME issuer is replaced by the caller in the first pass, or kept if it is accepted.
         if needs_replacement and (may_trim or log.is_accepted(name)):
             continue
+        # A dry run on a copy, to learn which settings would be removed.
         removed = [] if omit_reason else trimmer.trim(to_builtin_types(body))
         if not (omit_reason or removed or needs_replacement):
-            continue
+            continue  # It has no outside access.
         settings = join_with_and(removed) if removed else "service outside the cluster"
         if log.accept(name, omit_reason or f"keeps its {settings}"):
-            continue
+            continue  # The user allows its outside access.
         if omit_reason and may_trim and name in log.patched:
             continue  # The next render shows whether the user's patch has made it harmless.
         affected_names.append(name)
@@ -110,7 +112,11 @@ def isolate_files(
     trimmer: Trimmer,
     replacer: secret_stores.Replacer,
 ) -> None:
-    """Edit values files, patches and unread manifests that the cluster may render. Accepted objects keep theirs."""
+    """Edit the documents that are not rendered as objects: values files, patches and unread manifests.
+
+    The cluster may still render them. A document is skipped if it seems to belong to an accepted object: by its kind
+    and name, as a values file of an accepted release, or because an accepted object contains the same values.
+    """
     accepted = [obj for obj in deployment.objects if log.is_accepted(str(obj))]
     releases = [release for release in deployment.releases if log.is_accepted(name_release(release))]
     accepted_names = [(obj.kind, get(obj.source.body, "metadata", "name")) for obj in accepted if obj.source]

@@ -1,4 +1,9 @@
-"""The provider of ``--target=throwaway``."""
+"""The provider of ``--target=throwaway``: bootstraps the user's GitOps repository in a temporary cluster.
+
+`check` writes a copy of the repository that cannot affect production. `build` creates and isolates the cluster,
+installs Flux or Argo CD, applies the root objects, and waits until all objects are ready or the bootstrap is blocked.
+Last, it writes the file "identity", which tells later calls and worker processes that the cluster exists.
+"""
 
 from __future__ import annotations
 
@@ -194,7 +199,7 @@ class ThrowawayProvider:
             installing.apply_manifests(workspace, self._session.installation)
             # Argo CD uses up its retries while its own components start.
             result = watcher.wait() if controller == "Argo CD" else None
-        if result is None or not result.why:
+        if result is None or not result.why:  # the installation is not blocked
             with self._record_phase("root objects"):
                 surroundings.update(states.observe(api))
                 installing.apply_manifests(workspace, plan.roots)
@@ -278,6 +283,7 @@ class ThrowawayProvider:
         self._options.listener.finished(event)
 
     def _report(self, layer: str, observation: Observation) -> None:
+        """Report each GitOps object that has become ready as a finished phase. Only GitOps objects have a `path`."""
         now = time.time()
         for state in observation.states:
             started = self._first_seen.setdefault(state.ref, now)

@@ -37,14 +37,15 @@ class Redirection:
         ]
         self._addresses = {*repository.addresses, *map(normalize_repo_url, urls)} - {""}
         flux_sources = [obj for obj in repository.written if self._is_flux_source(obj)]
+        # The kind and name of each Flux source that fetches the original repository.
         self._original_sources = {(obj.kind, obj.name) for obj in flux_sources}
         root_path = get_source_path(original.cluster.root.object) if original.cluster else None
-        names = (
+        root_sync_names = (
             sync.get("name")
             for sync in syncs
             if join_path("", str(sync.get("path")).lstrip("/")) == root_path
         )
-        self.sync_name = str(next(filter(None, names), FLUX_SYSTEM))
+        self.sync_name = str(next(filter(None, root_sync_names), FLUX_SYSTEM))
         """The name of the source that `flux bootstrap` or Flux Operator creates."""
         # If no manifest defines that source, its kind is unknown, so references to any kind must match.
         if not any(obj.name == self.sync_name for obj in flux_sources):
@@ -78,17 +79,17 @@ class Redirection:
                     log.record_left_out(str(obj), "it has the credentials for the real repository")
             elif obj.kind == "AppProject" and self._allow_in_project(to_builtin_types(obj.body)):  # dry run
                 editor.edit(obj, self._allow_in_project)
-            elif not obj.template and (argo.is_application(obj) or self._has_artifact_reference(obj)):
+            elif not obj.template and (argo.is_application(obj) or self._has_oci_or_bucket_ref(obj)):
                 editor.edit(obj, self._edit_references)
             if flux.is_kustomization(obj) and obj.get("spec", "decryption"):
                 editor.edit(obj, _remove_decryption)
 
-    def _has_artifact_reference(self, obj: RenderedObject) -> bool:
+    def _has_oci_or_bucket_ref(self, obj: RenderedObject) -> bool:
         return obj.group.endswith("fluxcd.io") and any(
-            self._is_artifact_reference(mapping) for mapping in yaml_files.iter_nested_mappings(obj.body)
+            self._is_oci_or_bucket_ref(mapping) for mapping in yaml_files.iter_nested_mappings(obj.body)
         )
 
-    def _is_artifact_reference(self, mapping: dict[str, Any]) -> bool:
+    def _is_oci_or_bucket_ref(self, mapping: dict[str, Any]) -> bool:
         kind = str(mapping.get("kind"))
         return kind != "GitRepository" and (kind, str(mapping.get("name"))) in self._original_sources
 
@@ -110,7 +111,7 @@ class Redirection:
 
     def _edit_references(self, manifest: dict[str, Any]) -> None:
         for mapping in yaml_files.iter_nested_mappings(manifest):
-            if self._is_artifact_reference(mapping):
+            if self._is_oci_or_bucket_ref(mapping):
                 mapping["kind"] = "GitRepository"
                 mapping.pop("apiVersion", None)
             elif self._is_original_url(mapping.get("repoURL")):

@@ -68,7 +68,10 @@ class Watcher:
     _retried: dict[Ref, float] = field(default_factory=dict[Ref, float])
 
     def wait(self, required: Collection[Ref] = ()) -> Result:
-        """Wait until the `required` objects exist and all objects are ready. Raises CannotObserve."""
+        """Wait until the `required` objects exist and all objects are ready. Raises CannotObserve.
+
+        Give up, with `Result.why`, at a permanent failure, at the deadline, or after `quiet` seconds without progress.
+        """
         tracker, custom_states = ProgressTracker(self.clock.now()), list[State]()
         last_response_at = last_inspection_at = self.clock.now()
         previous_outcome: object = None
@@ -98,7 +101,7 @@ class Watcher:
             failed = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
             ready_count = len(observation.states) if is_complete and not observation.pending else 0
             # Two polls in a row must agree, since a controller may be about to create more objects.
-            outcome = failed or ready_count
+            outcome = failed or ready_count  # 0 while the bootstrap is in progress
             if outcome and outcome == previous_outcome:
                 return Result(observation, "its controller will not get past this" if failed else "")
             if not outcome and (why := self._explain_giving_up(tracker, observation, now)):

@@ -1,5 +1,7 @@
 """Compares the changed lines of commits, to find reverted commits and reverts that would do harm.
 
+Line numbers are compared only between two diffs that share a revision. For example, a commit counts as undone if the
+diff from its parent to a later revision touches none of the parent's lines that the commit changed.
 All functions that take a checkout raise `GitFailed`, unless they say otherwise.
 """
 
@@ -28,7 +30,7 @@ _ROLLBACK_SECONDS = 14 * 24 * 3600
 
 @dataclass(frozen=True, slots=True)
 class _Hunk:
-    """Adjacent changed lines, with their + or -. `old` and `new` are line numbers; `file` is the diff header."""
+    """Adjacent changed lines, with their + or -. `old` and `new` number them before and after; `file` is the header."""
 
     file: str
     old: range
@@ -151,6 +153,7 @@ def _undoes_earlier_commit(checkout: Checkout, commit: Commit) -> bool:
 
 
 def _has_conflict(checkout: Checkout, commit: Commit, revision: str) -> bool:
+    """Whether the changes from a commit to `revision` touch the commit's lines, so that its revert would conflict."""
     later = _read_hunks(checkout, commit.id, revision, commit)
     return any(
         hunk.file == other.file and _overlap_or_adjoin(hunk.new, other.old)

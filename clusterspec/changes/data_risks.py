@@ -76,11 +76,11 @@ def check_volume(snapshot: Snapshot, pvc: Ref, former: BoundVolume) -> Finding |
     volume = snapshot.get(volume_ref)
     is_recreated = bool(volume and former.uid and uid_of(volume) != former.uid)
     if not (pvc_object or snapshot.lacks(pvc)):
-        return None
+        return None  # the PVC could not be read
     claimants = (pvc_object, volume and snapshot.get(get_bound_pvc(volume)))
     is_in_use = any(_is_bound_to(claimant, former.name) for claimant in claimants)
     if is_in_use and (not is_recreated or former.reclaim_policy == "Retain"):
-        return None
+        return None  # this PVC or a renamed one still has the data
     if former.database_uid and _has_ready_instance(snapshot, former.database_uid):
         return None  # every instance of a database has all of its data
     return _describe_lost_volume(snapshot, pvc, former, is_recreated=is_recreated)
@@ -154,6 +154,7 @@ def _touches(difference: Difference, fields: re.Pattern[str]) -> bool:
 
 
 def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]:
+    """Report changed volume mounts, or else changed data settings, whose digests compare only with the same key."""
     has_digests = bool(now.key) and before.key == now.key
     for ref, old in before.objects.items():
         new = now.objects.get(ref)
@@ -167,7 +168,7 @@ def _find_moved_data(before: Fingerprint, now: Fingerprint) -> Iterator[Finding]
             settings: list[str] = []
         elif before.records_all_paths:
             settings = _list_changed_settings(old.data_settings, new.data_settings)
-        else:
+        else:  # the earlier run is from a release that did not record unresolved paths
             settings = _list_changed_settings(resolved_settings, _select_resolved(new.data_settings))
         # A new mount path is harmless if the settings followed it, and so still resolve to the same locations.
         is_relocated = has_digests and bool(resolved_settings) and not settings

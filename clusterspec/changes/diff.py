@@ -41,7 +41,7 @@ def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference
     # A generated ConfigMap whose hash suffix changed counts as one changed object, under its new name.
     if not (old and new) and strip_kustomize_hash(ref.name) != ref.name:
         if old and _find_other_generation(after, ref):
-            return None
+            return None  # reported under the new name
         old = old or _find_other_generation(before, ref)
     changed_fields: tuple[FieldChange, ...] = ()
     action: ChangeAction = "changed"
@@ -49,7 +49,7 @@ def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference
         if ref.kind == "Secret" and not all(
             fields.DATA_WRITE_TIME_FIELD in state.fields for state in (old, new)
         ):
-            return None
+            return None  # only the write time shows a change of a Secret, and one run lacks it
         has_digests = bool(before.key) and before.key == after.key
         if old.fields != new.fields:
             same_scrubbing = before.scrubbed == after.scrubbed
@@ -62,7 +62,7 @@ def diff_object(before: Fingerprint, after: Fingerprint, ref: Ref) -> Difference
     elif (new and before.lacks(ref)) or (old and after.lacks(ref)):
         action = "added" if new else "removed"
     else:
-        return None
+        return None  # the run without the object did not list its kind or namespace
     # The removal of a field, or a change of a label, may leave the time of the last write as it was.
     written_at, field_manager = "", ""
     if new and (not old or new.written > old.written):
@@ -96,10 +96,11 @@ def _came_from_git(changed: Difference, before: Fingerprint, after: Fingerprint)
         return not changed.is_by_hand and (old != new or any(ref.kind == "GitRepository" for ref in sources))
     if changed.by:
         return changed.by.startswith(_GITOPS_FIELD_MANAGERS)
-    # No new write was recorded. That rules out Flux, whose server-side apply records the time of every change.
+    # No new write was recorded. Assume GitOps, unless Flux applies the object and its last write time is known:
+    # Flux uses server-side apply, which records the time of every change.
     is_applied_by_flux = changed.applier is not None and changed.applier.kind == "Kustomization"
     last_write = after.objects.get(changed.object, DesiredState()).written
-    # That time has whole seconds, so it hides a second write in the second of the earlier snapshot.
+    # Write times have whole seconds. If the earlier snapshot is from the same second, Flux may have written again.
     is_ambiguous = before.taken.startswith(last_write.removesuffix("Z"))
     return not (is_applied_by_flux and last_write) or is_ambiguous
 

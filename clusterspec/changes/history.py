@@ -88,18 +88,19 @@ class PastRuns:
             if diff_object(onset.before, first_failing, ref):
                 last, until = first_failing, onset.bad.id
             elif not _is_before_run_end(changed.at, onset.bad):
-                return None
+                return None  # the scenario already failed without this change
         saved_ids = [folder.name for folder in store.list_saved_runs(self._runs_dir)]  # the newest first
         ids_between = [run_id for run_id in saved_ids if onset.good.id < run_id < until][:_MAX_RUNS_BETWEEN]
         first = onset.before
         for intermediate in filter(None, map(self._load_fingerprint, ids_between)):
             if ref not in intermediate.objects and not intermediate.lacks(ref):  # the run did not read it
                 continue
+            # Going back in time, stop at the first run without the change. Digests compare only with the same key.
             if not diff_object(onset.before, intermediate, ref):
                 first = intermediate if intermediate.key == onset.before.key else first
                 break
             if not diff_object(intermediate, last, ref) and intermediate.key == last.key:
-                last = intermediate
+                last = intermediate  # an older run that already has the final state
         return diff_object(first, last, ref) or changed
 
     def _load_fingerprint(self, run_id: str) -> Fingerprint | None:

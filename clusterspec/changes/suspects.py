@@ -81,7 +81,7 @@ def annotate_failures(
         causes = [finder.annotate_cause(scenario.id, cause, starts) for cause in scenario.diagnosis]
         annotated[scenario.id] = replace(scenario, diagnosis=tuple(causes))
         # Look for a suspect only if no cause is confirmed or already linked to a change.
-        is_consequence = scenario.root and not causes
+        is_consequence = scenario.root and not causes  # of another scenario's failure
         is_explained = any(cause.change or not (cause.suspect or cause.blamed) for cause in causes)
         if not (is_consequence or is_explained):
             unexplained[scenario.id] = finder.find_suspect_edits(scenario.id, starts)
@@ -115,7 +115,11 @@ class _ChangeFinder:
         self._earlier, self._checkouts = earlier, checkouts
 
     def annotate_cause(self, scenario: str, cause: Cause, starts: Sequence[PathStart]) -> Cause:
-        """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess."""
+        """Annotate a cause with the changes since it was last absent, replacing any timestamp-based guess.
+
+        First find the last run in which the scenario passed, or failed for another reason. If a later revision failed
+        to apply, blame its commits; otherwise blame the nearest relevant edits to the cause's object and dependencies.
+        """
         keys = findings.get_finding_keys(cause)
 
         def had_cause(past: PastRun) -> bool:
@@ -123,7 +127,7 @@ class _ChangeFinder:
 
         def lacked_cause(past: PastRun) -> bool:
             is_confirmed = not (cause.suspect or cause.blamed)
-            had_different_cause = _is_explained(past, scenario) and is_confirmed and not had_cause(past)
+            had_different_cause = _has_finding(past, scenario) and is_confirmed and not had_cause(past)
             return past.verdicts[scenario] is Verdict.PASS or had_different_cause
 
         onset = None if cause.accepted else self._earlier.onset(scenario, lacked_cause, had_cause)
@@ -160,7 +164,7 @@ class _ChangeFinder:
         onset = self._earlier.onset(
             scenario,
             lambda past: past.verdicts[scenario] is Verdict.PASS,
-            lambda past: not _is_explained(past, scenario),
+            lambda past: not _has_finding(past, scenario),
         )
         return self._find_edits(onset, starts) if onset else []
 
@@ -225,7 +229,7 @@ def _describe_blame(blame: Blame) -> str:
     return f"It came {'with ' if blame.commit else ''}{blame}." if blame.range else ""
 
 
-def _is_explained(past: PastRun, scenario: str) -> bool:
+def _has_finding(past: PastRun, scenario: str) -> bool:
     """Return whether an earlier run has a finding for the scenario."""
     return any(scenario in finding.scenarios for finding in past.findings)
 

@@ -99,6 +99,17 @@ def add_sources(parser: argparse.ArgumentParser) -> None:
     )
 
 
+def _run_init(args: argparse.Namespace) -> CommandResult:
+    _separate_url_and_folder(args)
+    folder: Path = args.folder
+    file: Path = args.inventory or folder / suites.INVENTORY
+    if args.url:
+        return _init_application(args, file)
+    if suites._lacks_cluster(file) and not args.print:  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+        raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
+    return _print_inventory(args, file) if args.print else _write_suite(args, folder, file)
+
+
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that will be written to ``file``. Raises ``UserError`` and ``CannotObserve``."""
     from clusterspec.discovery.draft import DiscoverySources, build_draft
@@ -216,17 +227,6 @@ def _list_run_options(folder: Path, file: Path) -> list[str]:
     ]
 
 
-def _run_init(args: argparse.Namespace) -> CommandResult:
-    _separate_url_and_folder(args)
-    folder: Path = args.folder
-    file: Path = args.inventory or folder / suites.INVENTORY
-    if args.url:
-        return _init_application(args, file)
-    if suites._lacks_cluster(file) and not args.print:  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
-        raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
-    return _print_inventory(args, file) if args.print else _write_suite(args, folder, file)
-
-
 def _print_inventory(args: argparse.Namespace, file: Path) -> CommandResult:
     draft, text, notes = _draft_new_inventory(args, file)
     if draft:
@@ -237,7 +237,10 @@ def _print_inventory(args: argparse.Namespace, file: Path) -> CommandResult:
 
 
 def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandResult:
-    """Complete or create the inventory, and create the suite's missing files."""
+    """Write the inventory, then the suite's missing files, then a feature for each discovered application.
+
+    A valid inventory is completed in place, a missing one is drafted, and an invalid one is left alone and reported.
+    """
     contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
     draft, text, notes, updated = None, "", list[str](), list[Path]()
@@ -248,7 +251,7 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
         updated = [file] if draft or throwaway_notes else []
     if not _exists(file):
         draft, text, notes = _draft_new_inventory(args, file)
-    has_no_cluster = bool(text) and draft is None
+    has_no_cluster = bool(text) and draft is None  # the new inventory comes from the repository alone
     contents = {file: text, **contents}
     written = [path for path, text in contents.items() if _create_file(path, text)]
     features = _draft_features(args, file)

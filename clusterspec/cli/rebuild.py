@@ -1,7 +1,8 @@
 """``clusterspec rebuild``: destroy and rebuild your cluster with your own Terraform layers or commands.
 
-The user confirms the destruction plan by its hash. Progress is written to a journal, so that `--resume` can continue an
-interrupted rebuild.
+The user confirms the destruction plan by its hash. The cluster is then destroyed, and built again by the user's own
+command (`rebuild.procedure`). Progress is written to a journal, so that `--resume` can continue an interrupted rebuild.
+Two options change nothing: `--plan` checks a Terraform plan, and `--draft` prints the `[rebuild]` settings.
 """
 
 from __future__ import annotations
@@ -113,7 +114,7 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
         raise Failure("--procedure needs --resume and cannot be combined with --destroy-only")
     if ephemeral and not root:
         raise Failure("--ephemeral needs --draft")
-    inventory = load(args.inventory, destroyed=args.resume)
+    inventory = load(args.inventory, destroyed=args.resume)  # the kubeconfig may be gone by now
     if root:
         return _draft_config(root, ephemeral or (), inventory)
     consent = Consent(args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory)
@@ -126,6 +127,7 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
         except UserError as problem:
             raise Failure(str(problem), Status.RED) from problem
         except KeyboardInterrupt:
+            # The hint that is printed on Ctrl-C: the cluster's state, and the command that resumes the rebuild.
             args.interrupted = str(run.explained(UserError("the rebuild is not complete", "")))
             raise
         finally:

@@ -1,8 +1,11 @@
-"""The ``clusterspec verify`` workflow: choose a baseline, wait, check, run scenarios and notify.
+"""The ``clusterspec verify`` workflow, for a Git commit (`target`) or the command after `--` (`args.passed`).
 
-The change to verify is a Git commit (`target`) or the command after `--` (`args.passed`). The baseline is a run from
-before the change; only problems that the baseline did not have make the result red. The state file keeps such a problem
-"open" for later verifications. If the user has no inventory, `--network` discovers a temporary one.
+1. Choose the baseline, a run from before the change. For a command, record one now, and then run the command.
+2. Wait until the cluster has settled, or has a new problem that waiting cannot fix (`observation.is_final`).
+3. Check the last snapshot, and with `--network` the websites and alerts. Only new problems make the result red.
+4. Run the scenarios that the change affects. If the user has no inventory, `--network` discovers a temporary one.
+5. Save new problems in the state file (`CarryOver`), where they stay "open" for later verifications until fixed.
+6. Set the commit status, send notifications, and return the verdict.
 """
 
 from __future__ import annotations
@@ -180,7 +183,7 @@ def _format_verification(verification: Verification, style: console.Style) -> li
 def _verify_change(
     request: _VerifyRequest, check: ClusterCheck
 ) -> tuple[Verification, Path | None, list[str]]:
-    """Return the verdict, the HTML report of the last run on which it is based, and the ids of the new runs."""
+    """Run steps 1 to 5. Return the verdict, the HTML report of its last run, and the ids of the new runs."""
     args = request.args
     try:
         state_file.require_readable(check.out)
@@ -198,7 +201,7 @@ def _verify_change(
         target,
         baseline.compare,
         check.owner.accepted,
-        any_start=bool(baseline_run),
+        any_start=bool(baseline_run),  # after a command, wait for every starting workload
         history=request.history,
     )
     observation = watch.settle(
@@ -240,7 +243,7 @@ def _preload_network_modules() -> None:
 def _evaluate_change(
     request: _VerifyRequest, check: ClusterCheck, evidence: verdict.Evidence, folder: Path
 ) -> tuple[Verification, Path | None, str]:
-    """Run the network checks, save the run, and run the scenarios. ``folder`` is for temporary files.
+    """Run steps 3 and 4: check the cluster, save that run, and run the scenarios. ``folder`` is for temporary files.
 
     Return the verdict, its HTML report, and the id of the health check run, which precedes the scenario run.
     """
@@ -360,6 +363,7 @@ def _check_network(
     from clusterspec.verify import websites
 
     args, snapshot, comparison = request.args, observation.snapshot, observation.comparison
+    # The URLs that worked in the baseline run, which must still work.
     served = comparison.earlier.last_result(promises.STILL_SERVED) if comparison.earlier else None
     check.keep_lists()
 

@@ -1,4 +1,7 @@
-"""Forwards an assignment to a former module attribute, as by `mock.patch`, to the code that uses the current name."""
+"""Forwards an assignment to a former module attribute, as by `mock.patch`, to the code that uses the current name.
+
+For example, patching ``changes.diff.difference`` must also replace its successor ``diff_object``, which the code calls.
+"""
 
 from __future__ import annotations
 
@@ -63,10 +66,10 @@ def _prepare_patch(module: ModuleType, name: str, value: object) -> _Patch | Non
         return None
     defining_module, present_name = _locate(module, name)
     if defining_module is module and present_name == name:
-        return None
+        return None  # not a former name
     present_value = vars(defining_module).get(present_name, _ABSENT)
     if present_value is _ABSENT:
-        return None
+        return None  # its successor is not a module global
     # These modules may have imported the name from the module that defines it.
     importers = dict.fromkeys((defining_module, module, *_list_loaded_successors(module)))
     replaced = [
@@ -82,13 +85,13 @@ def _locate(module: ModuleType, name: str) -> tuple[ModuleType, str]:
     """Follow the renames and moves of a name to the module that holds it, and to its name there."""
     unprefixed_name = module.__name__.removeprefix(PREFIX)
     is_wrapped = any(name in section.get(unprefixed_name, ()) for section in (KEYWORDS, SIGNATURES, WRAPPERS))
-    if name in vars(module) and not is_wrapped:
+    if name in vars(module) and not is_wrapped:  # a wrapper may have been stored under a former name
         return module, name
-    if target := NAMES.get(unprefixed_name, {}).get(name):
+    if target := NAMES.get(unprefixed_name, {}).get(name):  # the name was renamed or moved
         module_name, _, path = target.partition(":")
         is_global = path.isidentifier()
         return _locate(importlib.import_module(current(module_name)), path) if is_global else (module, name)
-    if name not in vars(module):
+    if name not in vars(module):  # the module may have been split up
         for successor in map(importlib.import_module, map(current, SPLIT.get(unprefixed_name, ()))):
             if hasattr(successor, name):
                 return _locate(successor, name)

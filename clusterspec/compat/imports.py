@@ -62,7 +62,11 @@ def serve(name: str, package: str) -> None:
 
 
 class _Finder:
-    """Finds modules that were moved or removed, and current modules that have former names."""
+    """Chooses the loader for a name in ``former.toml``.
+
+    A module that still exists gets its former names added after loading. A moved module (`MOVED`) becomes an alias of
+    the new one. A module that was split up and removed (`SPLIT`) becomes a placeholder that forwards attribute access.
+    """
 
     def __init__(self) -> None:
         self.packages: set[str] = set()
@@ -71,7 +75,7 @@ class _Finder:
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None, /
     ) -> ModuleSpec | None:
         unprefixed_name = fullname.removeprefix(PREFIX)
-        if unprefixed_name == fullname:
+        if unprefixed_name == fullname:  # such as "probes.dns"; see `serve`
             is_served = "." in unprefixed_name and unprefixed_name.partition(".")[0] in self.packages
             return _build_alias_spec(fullname, current(unprefixed_name)) if is_served else None
         if unprefixed_name not in MOVED and unprefixed_name not in _AMENDED:

@@ -1,6 +1,7 @@
 """Backward compatibility: keeps the old names of renamed methods and properties working.
 
-Callers can use either name, and a subclass that overrides one name overrides the other as well.
+Callers can use either name, and a subclass that overrides one name overrides the other as well. If old() was renamed to
+new(), the base class gets an `Alias` from old to new. A subclass that still defines old() gets one from new to old.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ class Alias:
     def __get__(self, instance: object, owner: type) -> Any:
         holders = [base for base in owner.__mro__ if self.name in vars(base)]
         holder = next(base for base in holders if vars(base)[self.name] is self)
-        if holder is holders[0]:
+        if holder is holders[0]:  # no subclass overrides this name, so this is an ordinary access
             return getattr(owner if instance is None else instance, self.target)
         # An override has called super(). Dispatching through the instance would call that override again.
         for base in owner.__mro__[owner.__mro__.index(holder) :]:

@@ -2,6 +2,8 @@
 
 A window retains its position on the screen and its HTTP cache. Its cookies and storage are reset to their state after
 the login, so a rerun starts like a scenario with a shared session in an ordinary run.
+
+`KeptBrowsers` owns one `KeptBrowser`, which has a `_KeptContext` for each user. Steps get windows from `KeptWindows`.
 """
 
 from __future__ import annotations
@@ -83,7 +85,8 @@ class KeptBrowser(Browser):
 
     Attributes:
         states: The cookies and storage after each login, by the key of `UserWindows.open_shared`. They stay in memory.
-        next_key: The key under which the next window is kept, or "" for an ordinary window.
+        next_key: The key under which the next window is kept, or "" for an ordinary window. `KeptWindows` sets it just
+            before `visitor` is called, because the inherited signature has no such parameter.
 
     """
 

@@ -1,4 +1,13 @@
-"""The main loop of watch mode: starts one pytest session after another, and reloads the saved files."""
+"""The main loop of watch mode: starts one pytest session after another, and reloads the saved files.
+
+The loop normally does not wait. It starts the next session at once, and that session waits for a saved file or Enter
+in `Rerun.pytest_collection`, so that pytest's start-up is already done. A session ends in one of three ways:
+
+* It ran the scenarios. Print the prompt, and start the next session.
+* It is outdated: code or settings were saved, or a feature file was added or removed. Start a new session, which finds
+  the trigger still pending and runs at once.
+* It failed before its wait, for example on an invalid inventory. Wait here for the next trigger, and then try again.
+"""
 
 from __future__ import annotations
 
@@ -60,7 +69,7 @@ def watch_scenarios(args: argparse.Namespace, pytest_arguments: Sequence[str]) -
                 continue
             if rerun.started_at is None:  # the session could not start, and would fail again
                 state.triggers.clear()
-            if not state.triggers.poll():
+            if not state.triggers.poll():  # nothing was saved or typed during the run
                 state.printer.print_lines([_PROMPT], "dim")
             if rerun.started_at is None:  # otherwise the next session waits, in `Rerun.pytest_collection`
                 state.triggers.wait()
@@ -109,7 +118,7 @@ def _reload_files(state: WatchState) -> None:
     """Unload the suite's files. Saved code or settings can affect any scenario, so all scenarios then rerun."""
     triggers = state.triggers
     if code_and_settings := {file for file in triggers.saved if file.suffix != FEATURE_SUFFIX}:
-        state.texts.clear()  # every scenario now counts as changed
+        state.texts.clear()  # every scenario now counts as changed; a simulated Enter starts the rerun
         triggers.saved, triggers.has_enter = triggers.saved - code_and_settings, True
     # A name in [users] may now stand for another account or password.
     if code_and_settings & state.files.settings and state.browsers.current:

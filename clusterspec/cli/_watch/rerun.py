@@ -97,7 +97,7 @@ class Rerun:
         timeouts[_SHORTENED_TIMEOUT] = replace(default_timeouts, within=state.timeout_seconds)
         state.files.add_inputs(entry.file for entry in inventory.credentials.values() if entry.file)
         yield
-        config.pluginmanager.unregister(name=controller.OWNER)
+        config.pluginmanager.unregister(name=controller.OWNER)  # `RunController`, which would record the run
         signal.signal(signal.SIGTERM, self._triggers.handle_signal)  # the controller has installed its own
 
     @pytest.hookimpl(tryfirst=True)
@@ -109,7 +109,7 @@ class Rerun:
         if not triggers.poll():
             deferred: Any = session.config.pluginmanager.getplugin(_deferred_plugins.NAME)
             deferred.load_imported()
-            # Free the previous session now, and keep collections during the rerun from scanning the rest.
+            # Use the idle time to free the previous session. `gc.freeze` then spares the rerun a scan of the rest.
             gc.unfreeze()
             gc.collect()
         gc.freeze()
@@ -118,7 +118,7 @@ class Rerun:
             file.suffix != FEATURE_SUFFIX for file in triggers.saved
         )
         if self.is_outdated or triggers.is_stopping:
-            return True
+            return True  # skips pytest's own collection; None lets it run
         self.started_at, self._saved = time.monotonic(), triggers.saved
         triggers.clear()
         shutil.rmtree(self._state.evidence / "evidence", ignore_errors=True)
@@ -135,7 +135,7 @@ class Rerun:
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
         """Run the chosen scenarios, until a file is saved or the user stops."""
         if self.started_at is None:
-            return True
+            return True  # nothing was collected; True always replaces pytest's own loop
         state, config = self._state, session.config
         has_errors = session.testsfailed and not config.option.continue_on_collection_errors
         items = [] if has_errors else self._choose_items(scenarios.filter_scenarios(session.items))
@@ -151,7 +151,7 @@ class Rerun:
         is_green = bool(self._results) and not any(result.red for result in self._results)
         summary = output.summarize_results(self._results, time.monotonic() - self.started_at)
         self._print(config, [summary], "green" if is_green else "red")
-        state.files.add_inputs(())
+        state.files.add_inputs(())  # also watch the modules that this rerun has imported
         if items and state.browsers.current and not self._triggers.is_stopping:
             state.browsers.current.finish_rerun()
         return True
