@@ -105,8 +105,9 @@ def has_specific_match(evidence: Evidence, relation: Mapping[str, Iterable[str]]
 class RootCauseMatcher:
     """Identifies the root causes of a run's failed scenarios, in the order in which the scenarios finished.
 
-    A scenario without its own snapshot is evaluated against the most recent earlier snapshot. `relation` maps each
-    issue's slug to the scenarios that its faults break. The lower an issue's breadth, the more specific the match.
+    For each scenario, call `causes` to rank the matching known issues, `root` if none matches, and then `issues` to
+    turn the slugs into findings. A scenario without its own snapshot uses the most recent earlier snapshot.
+    `relation` maps each issue's slug to the scenarios that fail when the issue is injected in the lab.
     """
 
     def __init__(
@@ -120,8 +121,9 @@ class RootCauseMatcher:
     def causes(self, scenario: Scenario) -> tuple[str, ...]:
         """Return the slugs of the known issues that match a failed scenario.
 
-        Underlying issues come first, then the most specific ones. If the best matches are tied and apply to a whole
-        category or more, the diagnosis is ambiguous and nothing is returned.
+        A confirmed outage that explains other failures (`KnownIssue.underlies`), such as a powered-off node, comes
+        first. The rest follow by breadth: issues that list the scenario, its feature, its category, or "*". If the
+        best matches are tied and apply to a whole category or more, the diagnosis is ambiguous and nothing is returned.
         """
         if not scenario.verdict.red:
             return ()
@@ -134,7 +136,7 @@ class RootCauseMatcher:
         for slug, issue in self._issues_by_slug.items():
             breadth = issue.breadth(evidence.scenario)
             if breadth < breadth_limit and issue.matches(evidence):
-                ranks[slug] = -1 if _is_underlying(issue, evidence) else breadth
+                ranks[slug] = -1 if _is_confirmed_outage(issue, evidence) else breadth
         best_rank = min(ranks.values(), default=BREADTH_NO_MATCH)
         is_tied = list(ranks.values()).count(best_rank) > 1
         if is_tied and best_rank >= BREADTH_CATEGORY:
@@ -144,20 +146,21 @@ class RootCauseMatcher:
     def issues(self, scenario: Scenario, slugs: Sequence[str], settings: Mapping[str, str]) -> list[Finding]:
         """Return findings for the most specific of the known issues in `slugs`.
 
-        If the first issue is underlying, only that issue is reported. A finding is marked as a suspect (a possible
-        cause) if its evidence is not confirmed, or if no fault links the issue to the scenario's feature. `settings`
-        holds the inventory values that are inserted into the findings.
+        `slugs` must be ordered as by `causes`. Only issues with the same breadth as the first are reported, and an
+        outage is reported alone. A finding is only a suspect (a possible cause) unless its evidence is confirmed and
+        the issue lists the scenario or its feature, is an outage that prevented the observation, or is the `root`.
+        `settings` holds the inventory values that are inserted into the findings.
         """
         evidence = self._get_evidence(scenario)
         matching = [self._issues_by_slug[slug] for slug in slugs]
         if not matching:
             return []
         breadth = matching[0].breadth(evidence.scenario)
-        closest = [issue for issue in matching if issue.breadth(evidence.scenario) == breadth]
-        if _is_underlying(closest[0], evidence):
-            closest = closest[:1]
+        most_specific = [issue for issue in matching if issue.breadth(evidence.scenario) == breadth]
+        if _is_confirmed_outage(most_specific[0], evidence):
+            most_specific = most_specific[:1]
         by_subject: dict[Ref, Finding] = {}
-        for issue in closest:
+        for issue in most_specific:
             prevents_observation = issue.underlies and scenario.verdict is model.Verdict.UNKNOWN
             is_linked_to_scenario = (
                 breadth < BREADTH_CATEGORY or prevents_observation or issue.slug == self.root(scenario)
@@ -193,6 +196,7 @@ class RootCauseMatcher:
         return blocking_slugs[0] if len(blocking_slugs) == 1 else ""
 
     def _get_evidence(self, scenario: Scenario) -> Evidence:
+        """Return a scenario's evidence, and remember its snapshots for the scenarios that follow."""
         if self._cached_evidence is None or self._cached_evidence[0] is not scenario:
             self._snapshots = _merge_snapshots(read_snapshots(scenario, self._read), self._snapshots)
             self._cached_evidence = scenario, build_evidence(scenario, self._snapshots)
@@ -213,7 +217,7 @@ def _merge_snapshots(
     return merged
 
 
-def _is_underlying(issue: KnownIssue, evidence: Evidence) -> bool:
+def _is_confirmed_outage(issue: KnownIssue, evidence: Evidence) -> bool:
     return issue.underlies and issue.confirms(evidence)
 
 

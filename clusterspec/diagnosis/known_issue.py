@@ -126,6 +126,9 @@ def match_any(*matches: Callable[[Evidence], bool]) -> Callable[[Evidence], bool
 class KnownIssue:
     """A detector for one known cause. `findings.slugs` assigns it the rule under which it is reported.
 
+    `about` selects the failed scenarios to examine, and `matches` or `finds` detects the issue in their evidence. If
+    `confirms` proves the match, the report shows `remediation`; otherwise it shows `inspection`.
+
     Attributes:
         slug: The stable identifier of the issue, such as "vault-sealed".
         symptom: The effect that users notice.
@@ -179,6 +182,7 @@ class KnownIssue:
     observation: str = ""
 
     def __post_init__(self) -> None:
+        """Extend `matches` so that an object returned by `finds` also counts as a match."""
         if self.finds is not find_nothing:
             predicate = match_any(self.matches, lambda evidence: bool(list(self.finds(evidence))))
             object.__setattr__(self, "matches", predicate)
@@ -194,7 +198,9 @@ class KnownIssue:
         pattern = fill_template(self.object, settings)
         values_by_name = {_format_object_name(pattern, value): value for value in self.finds(evidence)}
         if not values_by_name:
-            values_by_name[pattern.strip(" *")] = ""
+            values_by_name[pattern.strip(" *")] = (
+                ""  # only `matches` applied, so the template names the object
+            )
         message = self.format_message(self.describes(evidence) if self.describes else "")
         return tuple(
             ObjectFinding(

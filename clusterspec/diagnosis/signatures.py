@@ -32,6 +32,8 @@ _NOT_FOUND_RULES = (NOT_FOUND, KEY_NOT_FOUND)
 class Signature:
     """Conditions that a root cause, or an object on its dependency path, must meet. An empty field matches anything.
 
+    Besides kind, namespace and name, only one condition is tested: `down`, or else `says`, or else the reasons.
+
     Attributes:
         names: Glob patterns for the object name.
         rules: The finding must have one of these rules, unless `own_reasons` matches.

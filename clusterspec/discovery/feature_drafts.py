@@ -21,6 +21,7 @@ _MAX_CONCURRENCY = 16
 _MAX_NAME_LENGTH = 60
 _MAX_PROBLEM_LENGTH = 300
 _STEP_WITH_HOST = re.compile(r'(?m)(?:(?<!login at )(?<!redirects to )"(?:https?://)?|^feature: )([\w.-]+)')
+"""Captures the host that starts a quoted step argument or a feature title, except login and redirect targets."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +56,7 @@ def draft_features(
             drafts.notes.append(f"no feature for {host}: no workload or web page was found for this host")
             continue
         label = host.partition(".")[0]
+        # Try "wiki", "wiki-2" and so on, until both the file name and the scenario IDs are unused.
         for name in _generate_file_names(label if label_counts[label] == 1 else host):
             file = suite.features / FOLDER / f"{name}.feature"
             text = _render_feature(f"app-{name}", app, visits[host])

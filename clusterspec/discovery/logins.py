@@ -1,7 +1,7 @@
 """Discover the identity provider and its OIDC clients.
 
-The sources, best first, are the application's login redirect, its settings, and its typical configuration. No user
-signs in, and no secret is sent.
+The sources, best first, are the application's login redirect, its settings, and its typical configuration. Each may
+yield the same key; the draft keeps the first of the most certain facts. No user signs in, and no secret is sent.
 """
 
 from __future__ import annotations
@@ -115,6 +115,7 @@ def _inspect_login(known: DiscoveredCluster, name: str, vantage: Vantage) -> Log
     """Return how a login at an application begins; None if nothing shows that it uses an identity provider."""
     application, host = APPLICATIONS[name], known.host(name)
     configured = {key: _read_setting(known, application, key) for key in application.sign_in.settings}
+    # "source" is not an inventory key, but the application's name for the provider, which appears in its login URLs.
     auth_source_names, _ = configured.get("source", _NOT_CONFIGURED)
     auth_source_name = auth_source_names[0] if auth_source_names else ""
     if name == "matrix" and not auth_source_name:

@@ -28,7 +28,7 @@ class ProductSignature:
     named: tuple[str, ...] = ()
 
     def likeness(self, workload: Workload) -> int:
-        """Score how well a workload matches the product; 0 means no match."""
+        """Score a workload: 8 per matching label value, 4 for the image, and 1 for the name; 0 means no match."""
         label_matches = max((len(labels) for labels in self.words if labels <= workload.words), default=0)
         has_image = any(
             f"/{image}".endswith(f"/{suffix}") for image in workload.images for suffix in self.images
@@ -99,6 +99,6 @@ def find_candidate_workloads(workloads: Iterable[Workload]) -> dict[str, list[Wo
     for workload in workloads:
         scores = {name: signature.likeness(workload) for name, signature in PRODUCTS.items()}
         name = max(scores, key=lambda product: scores[product])
-        if scores[name] > 1:
+        if scores[name] > 1:  # a matching workload name alone is not enough
             by_score.setdefault(name, {}).setdefault(scores[name], []).append(workload)
     return {name: by_score[name][max(by_score[name])] for name in PRODUCTS if name in by_score}

@@ -35,6 +35,7 @@ def parse_statements(text: str) -> Iterator[Statement]:
     """Yield the statements of valid TOML text that ends with a line feed."""
     table: KeyPath = ()
     start = 0
+    # tomllib reports no positions, so lines are added to a statement until it can be parsed on its own.
     for line in re.finditer(r".*\n", text):
         if line.start() > start and not _CAN_END_VALUE.search(line[0]):
             continue  # within a multi-line value, parse again only at a line that could end it
@@ -47,6 +48,7 @@ def parse_statements(text: str) -> Iterator[Statement]:
             table = _get_single_key_path(parsed)
             yield Statement(table, (), start, line.end())
         elif parsed and (key := _KEY.match(source)):
+            # Parse "KEY = 0" instead of the statement, so that the keys of an inline table do not extend the path.
             yield Statement(table, _get_single_key_path(tomllib.loads(f"{key[0]}0")), start, line.end())
         start = line.end()
 

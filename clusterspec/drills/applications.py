@@ -2,6 +2,8 @@
 
 Two helper containers are added to the pod. The gate is an init container that delays the application until a
 NetworkPolicy has isolated the pod. The reader gives the test a shell on the restored files, and runs the disk watchdog.
+`start` creates the pod, deletes the restore pods that still mount its PVCs, isolates the pod while the gate is closed,
+opens the gate, and waits until the application is ready.
 """
 
 from __future__ import annotations
@@ -187,19 +189,19 @@ def start(
     spec["imagePullSecrets"] = pods.list_pull_secrets(site, workload.namespace, production_spec)
     spec = pods.copy_referenced_config(site, workload.namespace, spec)
     main_container = spec["containers"][0]
-    container_names = {
+    unchanged_names = {
         container["name"]: container["name"] for container in (*spec["initContainers"], *spec["containers"])
     }
     _add_helper_containers(spec, files, tools, dedicated, has_sidecars=_supports_native_sidecars(snapshot))
     spec |= tools.placement if files else pods.get_node_constraints(production_spec)
     spec["hostAliases"] = [{"ip": other.address, "hostnames": other.names} for other in others if other.names]
     name = site.new_name("copy")
-    pods.create(site, name, "copy", spec, pods.get_security_annotations(template, container_names))
+    pods.create(site, name, "copy", spec, pods.get_security_annotations(template, unchanged_names))
     site.watches.append(
         DiskWatchdog(ContainerRef(name, READER_CONTAINER), Ref("StorageClass", "", tools.class_name))
     )
     for restored in files:
-        # Some drivers attach a volume to one pod only.
+        # Delete the restore pod, but never an earlier application. Some drivers attach a volume to one pod only.
         if restored.reader.container != READER_CONTAINER:
             watch.disarm_and_delete_pod(site, restored.reader)
 
@@ -248,7 +250,7 @@ def _add_helper_containers(
     has_sidecars: bool,
 ) -> None:
     """Add an init container that blocks startup until the pod is isolated, and the watchdog, which also reads files."""
-    base_container = tools.tools["containers"][0]
+    base_container = tools.tools["containers"][0]  # the restore image, without credentials
     volume_by_pvc = {
         get_mapping(volume, "persistentVolumeClaim").get("claimName"): volume["name"]
         for volume in spec["volumes"]

@@ -1,7 +1,8 @@
 """Restores a CloudNativePG database for a restore test: a new Cluster recovers from the object store.
 
 The new Cluster has neither `backup` nor `plugins`, so it never archives into the production Cluster's path. A Job from
-the `keeper` module owns the new Cluster and limits its lifetime.
+the `keeper` module owns the new Cluster and limits its lifetime. `restore` checks disk space and isolation, creates
+the NetworkPolicies, the Job and the Cluster, and revokes access to the object store once the recovery has finished.
 """
 
 from __future__ import annotations
@@ -158,7 +159,8 @@ def _check_space_and_isolation(
 ) -> RestoredFiles:
     """Check disk space and network isolation with a temporary pod and PVC, and return the PVC's description.
 
-    The operator's own pod cannot be used, because it would start the server before the checks had run.
+    The operator's own pod cannot be used, because it would start the server before the checks had run. The pod and
+    the PVC are deleted again; the description still gives the image and the node for the recovery.
     """
     spec = source["spec"]
     container = {"image": get_mapping(source, "status").get("image") or spec.get("imageName")}
@@ -172,7 +174,7 @@ def _check_space_and_isolation(
     try:
         isolation.isolate(site, files.reader, origin.data.ref)
     finally:
-        site.watches.pop()
+        site.watches.pop()  # forget the watchdog that `with_claim` registered for this pod
         site.scratch.delete("Pod", files.reader.pod)
         site.scratch.delete("PersistentVolumeClaim", files.claim)
     return files

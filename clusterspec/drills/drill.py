@@ -1,4 +1,8 @@
-"""Coordinates one restore test: restores backups and starts applications on the restored data."""
+"""Coordinates one restore test: restores backups and starts applications on the restored data.
+
+A scenario calls `RestoreTest.restore` for each PVC or database, then `RestoreTest.start` for each application. A
+restore produces files in a new PVC, a running database server, or a dump, which is loaded into a new server at once.
+"""
 
 from __future__ import annotations
 
@@ -101,6 +105,7 @@ class RestoreTest:
     ) -> RestoredBackup:
         """Restore like `restore`, but with a script; see `restorers.restore_with_command`."""
         origins = self._begin_restore(name, plan, path)
+        # Prefer a CronJob, because the script can run in its container.
         origin = max(origins, key=lambda origin: origin.backup.tool == "CronJob")
         with self.watched():
             copy = restorers.restore_with_command(self.site, origin, script, image, secrets)
@@ -133,17 +138,18 @@ class RestoreTest:
         return self.copy
 
     def _load_dump(self) -> None:
+        """Start the production database's workload on an empty PVC, and load the last restored dump into it."""
         copy, site = self.copy, self.site
         origin, dump, files = copy.origin, copy.dump, copy.files
         if not (dump and files):
             return
         shell = site.shell(files.reader)
         # The server's user must be able to read the dump.
-        size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
+        dump_size = shell('chmod -R a+rX "$1"; wc -c <"$1/$2"', files.folder, dump.file).stdout
         pvc_spec = get_mapping(origin.snapshot.get(origin.data.claims[0]), "spec")
         class_name = claims.choose_storage_class(site, pvc_spec.get("storageClassName", ""))
         max_bytes = int(parse_quantity(get_mapping(pvc_spec, "resources", "requests").get("storage")))
-        needed_bytes = min(int(size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(size)
+        needed_bytes = min(int(dump_size) * _DUMP_EXPANSION_FACTOR, max_bytes) or int(dump_size)
         if not files.is_dedicated:
             claims.require_free_space(shell, files.folder, class_name, needed_bytes)
         empty_pvc = claims.create_pvc(site, class_name, claims.compute_pvc_size(needed_bytes))
@@ -203,6 +209,10 @@ class RestoreTest:
     def _start(
         self, workload: Ref, restored_pvcs: dict[Ref, str], *, initialised: bool
     ) -> RestoredApplication:
+        """Start a workload with the PVCs that `restored_pvcs` substitutes for its production PVCs.
+
+        The new pod takes over the restored files of those PVCs. For a database, these files hold the dump to load.
+        """
         site, snapshot = self.site, self.copy.origin.snapshot
         mounted = applications.map_volumes_to_pvcs(
             workload, snapshot.get(workload), [*restored_pvcs]
@@ -212,6 +222,7 @@ class RestoreTest:
             for number, copy in enumerate(self.copies)
             if copy.files and copy.origin.data.ref in mounted
         }
+        # The pod's helper containers need an image with a shell, which any restore of files can supply.
         files_with_tools = [*mounted_files.values(), *(copy.files for copy in self.copies if copy.files)]
         if not files_with_tools:
             raise CannotDrill(
@@ -229,6 +240,7 @@ class RestoreTest:
             initialised=initialised,
             dedicated=self._dedicated_pvcs,
         )
+        # The restore pods are gone, so later checks must read the files through the application's pod.
         for number, files in mounted_files.items():
             reader = ContainerRef(application.pod, READER_CONTAINER)
             moved = replace(files, reader=reader, folder=applications.get_mount_path(files))

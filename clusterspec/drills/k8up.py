@@ -37,6 +37,7 @@ _CREDENTIALS = {
     "azure": {"accountNameSecretRef": "AZURE_ACCOUNT_NAME", "accountKeySecretRef": "AZURE_ACCOUNT_KEY"},
     "b2": {"accountIDSecretRef": "B2_ACCOUNT_ID", "accountKeySecretRef": "B2_ACCOUNT_KEY"},
     "gcs": {"projectIDSecretRef": "GOOGLE_PROJECT_ID", "accessTokenSecretRef": "GOOGLE_ACCESS_TOKEN"},
+    # "passwordSecretReg" is K8up's own spelling.
     "rest": {"userSecretRef": "USER", "passwordSecretReg": "PASSWORD"},
     "s3": {"accessKeyIDSecretRef": "AWS_ACCESS_KEY_ID", "secretAccessKeySecretRef": "AWS_SECRET_ACCESS_KEY"},
 }
@@ -120,6 +121,7 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
     kind = next((kind for kind in _REPOSITORIES if kind in backend), "s3")
     store = get_mapping(backend, kind)
 
+    # A credential comes from the backend's Secret reference, or else the operator's settings, or else the PodConfig.
     secret_refs = {variable: store.get(key) for key, variable in _CREDENTIALS.get(kind, {}).items()}
     secret_refs["RESTIC_PASSWORD"] = backend.get("repoPasswordSecretRef")
     env: list[JsonObject] = [
@@ -155,6 +157,7 @@ def derive_k8up_access(site: RestoreNamespace, origin: RestoreSource) -> Storage
     spec["volumes"] = [*get_list(pod, "volumes"), *get_list(backup_spec, "volumes")]
     if secret := operator.setting("image-pull-secret"):
         spec["imagePullSecrets"] = [{"name": secret}]
+    # Select the snapshots: K8up uses the namespace as the restic host, and mounts each PVC at /data/NAME.
     dump = _find_dump_pattern(site, origin)
     folder = "" if dump else f"/data/{origin.data.ref.name}"
     tags = tuple(tag for tags in backup_spec.get("tags", ()) for tag in tags.split(","))
@@ -257,6 +260,7 @@ def _find_option_values(args: Sequence[str], option: str) -> Iterator[str]:
 
 
 def _is_dumped(origin: RestoreSource) -> bool:
+    """Whether the data is backed up as the output of a pod's backup command, rather than as the PVC's files."""
     return bool(origin.path) or origin.data.ref not in origin.backup.data
 
 

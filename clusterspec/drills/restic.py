@@ -49,6 +49,9 @@ _ROOT, _CURRENT_DIR = PurePosixPath("/"), PurePosixPath()
 class ResticSnapshot:
     """A restic snapshot and the location of the data in it.
 
+    With the PVC mounted at /data, `restic backup /data` stores the files under "/data", so `inside` is "/data".
+    `cd /data/db && restic backup .` stores them at the snapshot's root, so `inside` is "/" and `below` is "db".
+
     Attributes:
         taken: The time of the snapshot in ISO 8601.
         inside: The directory within the snapshot that holds the PVC's data.
@@ -101,6 +104,7 @@ class Repository:
                 for variables, options in _REQUIRED_SETTINGS.items()
                 if options.isdisjoint(self._call.connection)
             ),
+            # The shell variable $limit holds the timeout command, or nothing if the image lacks that program.
             f"command -v timeout >/dev/null && limit='timeout {limit}'" if limit else "",
             f'$limit restic --no-lock --no-cache {connection} "$@" </dev/null {output}',
         ]
@@ -177,20 +181,21 @@ class Repository:
         return self._locate_pvc_data(stored, snapshot["paths"])
 
     def _locate_pvc_data(self, stored: ResticSnapshot, paths: Sequence[str]) -> ResticSnapshot:
+        """Return the snapshot with `inside`, `below` and `owner` set. `paths` are its absolute source paths."""
         top_level_nodes: list[JsonObject] = []
         for line in self._read_json("ls", stored.id, "/").splitlines():
             node = parse_json_object(line.encode()) or {}
             is_node = node.get("struct_type", node.get("message_type")) == "node"
             if is_node and PurePosixPath(node["path"]).parent == _ROOT:
                 top_level_nodes.append(node)
-        tree_root = _find_tree_root(paths, top_level_nodes, self._call)
+        source_root = _find_tree_root(paths, top_level_nodes, self._call)
         folder = PurePosixPath(self.access.folder)
         # If the snapshot's root is above the PVC's mount path, restore only the PVC's directory.
-        if folder != tree_root and folder.is_relative_to(tree_root):
-            return replace(stored, inside=_ROOT / folder.relative_to(tree_root))
+        if folder != source_root and folder.is_relative_to(source_root):
+            return replace(stored, inside=_ROOT / folder.relative_to(source_root))
         files = [node for node in top_level_nodes if node["name"] != "lost+found"]
         owner = f"{files[0].get('uid', 0)}:{files[0].get('gid', 0)}" if files else ""
-        return replace(stored, below=tree_root.relative_to(folder), owner=owner)
+        return replace(stored, below=source_root.relative_to(folder), owner=owner)
 
     def _select_snapshots(self, snapshots: Sequence[JsonObject], path: str) -> list[JsonObject]:
         """Select this backup's snapshots, because several backups may share a repository."""
@@ -213,6 +218,7 @@ class Repository:
         return from_backup_pods or matching
 
     def _matches_backup_path(self, path: str, literals: Mapping[str, str], requested_pattern: str) -> bool:
+        """Whether a snapshot's source path overlaps the PVC's mount path or, for a dump, is the backed-up file."""
         if self.access.folder:
             snapshot_path, folder = PurePosixPath(path), PurePosixPath(self.access.folder)
             return snapshot_path.is_relative_to(folder) or folder.is_relative_to(snapshot_path)
@@ -301,7 +307,8 @@ def _find_tree_root(
     if {path.rstrip("/") for path in call.paths} == {"."}:
         return common
     names = {node["name"] for node in top_level_nodes}
-    for tree_root in reversed(common.parents):
-        if names == {common.relative_to(tree_root).parts[0]}:
-            return tree_root
+    # For /data/db, a single top-level entry "data" means that the root is /, and "db" that it is /data.
+    for source_root in reversed(common.parents):
+        if names == {common.relative_to(source_root).parts[0]}:
+            return source_root
     return common

@@ -1,4 +1,8 @@
-"""Chooses and runs the restore method for each backup tool during a restore test."""
+"""Chooses and runs the restore method for each backup tool during a restore test.
+
+Velero and CloudNativePG have their own modules. The other tools are read in two pods. The first has no PVC, and finds
+the newest backup and its size. The second mounts a new PVC that is large enough, and restores the backup into it.
+"""
 
 from __future__ import annotations
 
@@ -35,9 +39,9 @@ _UNSUPPORTED_TOOL_REASONS: Mapping[str, str] = {
 
 def _restore_with_access(site: RestoreNamespace, origin: RestoreSource) -> RestoredBackup:
     access = ACCESS_BUILDERS[origin.backup.tool](site, origin)
-    if access.call:
+    if access.call:  # the backup runs restic
         return _restore_restic_snapshot(site, origin, access)
-    if access.stores and not access.folder:
+    if access.stores and not access.folder:  # it does not mount the source PVC, so it stores a dump
         return _restore_dump_file(site, origin, access)
     raise CannotDrill(
         f"{origin.backup.plan} has no recognizable `restic backup` command and no dump on a volume: "
@@ -94,7 +98,7 @@ def _restore_restic_snapshot(
     )
     restore_pods.require_data(files, f"its newest snapshot, {snapshot.id} taken at {snapshot.taken},")
     copy = RestoredBackup(origin, snapshot.taken, f"the snapshot {snapshot.id}", files)
-    if access.folder:
+    if access.folder:  # the snapshot holds the files of a PVC, not a dump
         return copy
     file, _, _ = dumps.find_newest_dump(shell, backup_ref, files.folder, origin.path)
     return replace(copy, dump=dumps.verify_dump(shell, backup_ref, files.folder, file))

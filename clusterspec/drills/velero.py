@@ -105,7 +105,11 @@ def _find_newest_run(origin: RestoreSource) -> tuple[Ref, str]:
 
 
 def _require_restorable_upload(site: RestoreNamespace, origin: RestoreSource, run: Ref) -> JsonObject:
-    """Return the PodVolumeBackup or DataUpload of the PVC in a run."""
+    """Return the PodVolumeBackup or DataUpload of the PVC in a run.
+
+    The upload alone is not enough: the backup analysis (`backup.copied`) must also be certain that a real Restore
+    could use the run. No such record fails the test; only uncertain records make the test unsupported.
+    """
     plan, pvc = origin.backup.plan, origin.data.ref
     upload = _find_completed_upload(site, run, uid_of(origin.snapshot.get(pvc)))
     if upload is None and origin.backup.is_snapshot:
@@ -166,6 +170,7 @@ def _build_source_fields(
     These fields also work for a DataUpload, because Velero's data mover writes to the same repositories.
     """
     spec, pvc = upload["spec"], origin.data.ref
+    # A DataUpload's built-in mover, "velero" or "", uses Kopia. A PodVolumeBackup names its uploader instead.
     uploader = spec.get("datamover", "").removeprefix("velero") or spec.get("uploaderType", "kopia")
     if uploader != "kopia":
         raise CannotDrill(

@@ -1,7 +1,8 @@
 """Starts the pods in which a restore test reads backup storage.
 
 Each pod uses the image and a copy of the credentials of the container that made the backup. The pod stays idle, and the
-test executes commands in it.
+test executes commands in it. `RestorePods.without_claim` only inspects the storage, `RestorePods.with_claim` also
+mounts a new PVC to restore into, and `RestorePods.with_source` mounts the production PVC for an in-place restore.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ _PVC_VOLUME_NAME = "clusterspec-claim"
 _PVC_ROOT_PATH = f"{watch.WATCHED_VOLUMES_DIR}/{_PVC_VOLUME_NAME}"
 _USER_FIELDS = ("runAsUser", "runAsGroup", "runAsNonRoot", "fsGroup", "supplementalGroups")
 _FIND_FIRST_FILE_SCRIPT = 'cd "$1" && find . -type f {} ! -path "./lost+found/*" | head -n 1'
+"""Prints the first file below $1. "{}" is a `str.format` field for further `find` conditions."""
 
 
 class RestorePods:
@@ -158,6 +160,7 @@ class RestorePods:
     def _mount_pvc(self, spec: JsonObject, pvc_name: str, folder: str, sub_path: str) -> None:
         mounts = [{"name": _PVC_VOLUME_NAME, "mountPath": folder, "subPath": sub_path}]
         spec["volumes"].append({"name": _PVC_VOLUME_NAME, "persistentVolumeClaim": {"claimName": pvc_name}})
+        # restic also writes the directories above the PVC's mount path, so they need a writable volume.
         if folder != RESTORE_DIR:
             mounts.insert(0, {"name": "clusterspec-tree", "mountPath": RESTORE_DIR})
             spec["volumes"].append({"name": "clusterspec-tree", "emptyDir": {}})
@@ -247,6 +250,7 @@ class RestorePods:
             claims.require_free_space(
                 shell, folder, class_name, needed_bytes, dedicated=has_own_file_system, note=note
             )
+        # The watchdog deletes files, so it is armed only now that the volume is known to be empty.
         watchdog = DiskWatchdog(place, Ref("StorageClass", "", class_name))
         watch.arm_watchdog(site, watchdog, dedicated=[_PVC_ROOT_PATH] if has_own_file_system else [])
         helper_pod_spec = {

@@ -1,4 +1,9 @@
-"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash."""
+"""Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash.
+
+`inject_fault` saves the original state, writes the journal entry, injects the fault and waits for its symptom. After
+the block, it reverts the fault, waits until the symptom has gone, and removes the entry. Fault kinds are called through
+`method`, because a kind that was written for an earlier release may use other method names.
+"""
 
 from __future__ import annotations
 
@@ -109,6 +114,7 @@ def inject_faults(
         for fault in faults
     ]
     with ThreadPoolExecutor(max_workers=max(len(injections), 1)) as pool:
+        # An ExitStack would work one fault at a time, so the context managers are entered and exited in the pool.
         futures = [pool.submit(injection.__enter__) for injection in injections]
         try:
             for future in futures:
@@ -228,7 +234,7 @@ def _retry_step(step: Callable[[], T], failure: str, timeouts: Timeouts) -> T:
 
     def attempt() -> tuple[T, ...]:
         try:
-            return (step(),)
+            return (step(),)  # truthy even if the step returns None; () means "try again"
         except (CannotObserve, OSError) as error:
             errors.append(error)
             return ()

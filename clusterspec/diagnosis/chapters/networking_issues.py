@@ -58,6 +58,7 @@ def _list_node_services(evidence: Evidence) -> list[NodeService]:
         for name, services in value_or(node_snapshot.programs, {}).items()
         if name not in node_snapshot.off
     )
+    # The scenario's observations are not grouped by node, so they may include the services of a powered-off node.
     observed = () if node_snapshot.off else evidence.facts(NodeService)
     return [*observed, *(service for services in services_by_node for service in services)]
 

@@ -22,7 +22,7 @@ _MAX_BACKUP_INTERVAL = timedelta(hours=25)
 
 
 def _get_node_mirrors(snapshot: Observations) -> dict[str, list[Mirror]]:
-    """Return, for each node that responded, the mirrors that have more than one endpoint."""
+    """Return the mirrors of each node that responded. A lone endpoint is the registry itself, not a mirror."""
     nodes = value_or(snapshot.mirrors, {}).items()
     return {
         name: [mirror for mirror in mirrors if mirror.endpoints[1:]]

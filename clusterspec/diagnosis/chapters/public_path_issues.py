@@ -90,7 +90,7 @@ def _is_certificate_expiring(evidence: Evidence) -> bool:
 
 
 def _is_unlisted_host_public(evidence: Evidence) -> bool:
-    """Return whether a host that is not in the inventory served a page."""
+    """Return whether a host that is not in the inventory served a page. The issue's scenario requests only those."""
     return any(response.status < _FIRST_ERROR_STATUS for response in evidence.facts(Response))
 
 

@@ -1,6 +1,8 @@
 """Checks that the restored application serves every original Git repository with its branches and tags.
 
 Repositories are discovered as bare "OWNER/NAME.git" directories in the PVC, the layout of Gitea, Forgejo and Gogs.
+The refs whose production files have not changed since the backup are expected. The restored application must advertise
+them over HTTP, and `git rev-list` must find their objects. A problem that production also has is not a data loss.
 """
 
 from __future__ import annotations
@@ -31,6 +33,7 @@ _REF_FILE_LINE = re.compile(
     rf"|packed-refs:(?P<packed_commit>{_COMMIT}) (?P<packed_ref>{_REF}))"
 )
 _ADVERTISED_REF = re.compile(rf"[0-9a-f]{{4}}([0-9a-f]{{64}}|[0-9a-f]{{40}}) ({_REF})(?=[\n\x00])")
+# Takes repositories as arguments, reads lines of "ARGUMENT-NUMBER COMMIT...", and prints the numbers of broken ones.
 _CHECK_OBJECTS_SCRIPT = """
 command -v git >/dev/null || exit 127
 while read -r number objects; do
@@ -123,6 +126,7 @@ def _read_refs(tree: FileTree, folders: Iterable[str]) -> Mapping[str, dict[str,
         and match[1] in repository_folders
     ]
     refs = defaultdict[str, dict[str, tuple[str, str]]](dict)
+    # With /dev/null as an extra file, grep prints every line as "FILE:LINE", even for a single file.
     for line in tree.run_on_files('grep "" /dev/null "$@" 2>/dev/null', files).splitlines():
         match = _REF_FILE_LINE.fullmatch(line)
         if not match or (folder := tree.in_claim(match["repository"])) not in repository_folders:

@@ -72,7 +72,7 @@ def compare_server_rows(
             restored_tables = {key: replace(table, counter=0) for key, table in restored_tables.items()}
         original_tables: dict[str, tables.Table] = {}
         for key, table in original_server.tables(name, start.seconds, scope.excepted).items():
-            is_excluded_by_engine = table.is_excluded and not dump
+            is_excluded_by_engine = table.is_excluded and not dump  # a dump includes unlogged tables
             is_excluded = is_excluded_by_engine or tables.matches_table(key, scope.selection.tables)
             original_tables[key] = replace(table, is_excluded=is_excluded)
         database_pair = DatabasePair(
@@ -94,7 +94,11 @@ def _pair_databases(
     dump: Dump | None,
     requested_name: str,
 ) -> Mapping[str, str]:
-    """Map each compared database to its name in the copy, or to "" if it is missing."""
+    """Map each compared database to its name in the copy, or to "" if it is missing.
+
+    A dump that names no database is paired with `requested_name`, or else by its table names. Otherwise, databases
+    are paired by name: only the requested or dumped database, or else every database that has tables in the copy.
+    """
     restored_tables = {
         name: set(columns)
         for name in restored_server.databases()

@@ -2,6 +2,9 @@
 
 A restore test reads both the production server and the restored server this way, and compares the results. Only each
 row's checksums, auto-increment ID and date leave the server. Table and column names are transferred hex-encoded.
+
+`DatabaseReader.tables` reads the columns, then the rows in time-limited batches, and last the server's metadata on
+when each table or row was written. The subclasses supply the SQL dialect and interpret that metadata.
 """
 
 from __future__ import annotations
@@ -254,8 +257,9 @@ where table_schema = database() and ifnull(generation_expression, '') = '' and t
   select table_name from information_schema.tables
   where table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED'))
 order by table_name, ordinal_position"""
+    # Prints the uptime; the time and whether all tables fit in the cache; then one line per table.
     # InnoDB has the time of the last change only in memory, and only for as many tables as it keeps open.
-    _AGES = """
+    _WRITE_TIMES_SQL = """
 show global status like 'Uptime';
 select unix_timestamp(), count(*) < @@table_definition_cache from information_schema.tables where engine = 'InnoDB';
 select hex(table_name), auto_increment - 1, unix_timestamp(create_time), unix_timestamp(update_time),
@@ -287,7 +291,8 @@ from information_schema.tables where table_schema = database()"""
         start: float,
     ) -> dict[str, Table]:
         del writers
-        (_, uptime), (now, all_tables_cached), *ages = self._query(database, self._AGES)
+        (_, uptime), (now, all_tables_cached), *ages = self._query(database, self._WRITE_TIMES_SQL)
+        # If the server started before the backup and evicted no table, no update time means no change since then.
         has_complete_update_times = all_tables_cached == "1" and int(now) - int(uptime) < start
         for name, counter, created, updated, is_innodb in ages:
             if table := by_table.get(_decode_hex(name)):
@@ -315,8 +320,11 @@ where c.relkind = 'r' and c.relpersistence <> 't' and n.nspname not in ('pg_cata
 class PostgreSQL(DatabaseReader):
     """Reads PostgreSQL, and dates rows by their transaction IDs (`xmin`), which increase over time.
 
-    Rows with an ID below the "horizon" are known to predate the backup. The horizon comes from a checkpoint before the
-    backup, or from the flushed rows of a table whose file was last modified before the backup.
+    Rows with an ID below the "horizon" are known to predate the backup. A table's horizon is the highest of:
+
+    * the first unfinished transaction at the last checkpoint, if that checkpoint was before the backup;
+    * the ID after the table's newest flushed row, if the table's file was last modified before the backup;
+    * the same ID of any other table, if its file is older than the backup by `LONG_TRANSACTION_SECONDS`.
     """
 
     engine = "postgresql"
@@ -336,9 +344,10 @@ select {_HEX_TABLE_NAME}, encode(convert_to(a.attname, 'UTF8'), 'hex'),
     where indrelid = c.oid and indisprimary and indkey[k] = a.attnum)
 {_USER_TABLES.format("join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped")}
 order by c.oid, a.attnum"""
+    # Each output line has a record type ("table", "counter", "checkpoint" or "file"), a key, and further fields.
     # Every statement but the first may fail for lack of privileges. The checkpoint must be read before the
     # modification times of the files that the checkpoint wrote.
-    _AGES = f"""
+    _WRITE_TIMES_SQL = f"""
 select 'table', {_HEX_TABLE_NAME}, c.oid, c.xmin, c.relpersistence {_USER_TABLES.format("")};
 select 'counter', {_HEX_TABLE_NAME}, pg_sequence_last_value(s.seqrelid)
 {
@@ -375,8 +384,8 @@ select 'file', {
         start: float,
     ) -> dict[str, Table]:
         records = defaultdict[str, dict[str, list[str]]](dict)
-        for kind, first, *fields in self._query(database, self._AGES, may_fail=True):
-            records[kind][first if kind == "checkpoint" else _decode_hex(first)] = fields
+        for kind, record_key, *fields in self._query(database, self._WRITE_TIMES_SQL, may_fail=True):
+            records[kind][record_key if kind == "checkpoint" else _decode_hex(record_key)] = fields
         file_mtimes = {name: int(seconds) for name, (seconds,) in records["file"].items() if seconds}
         flushed_xid, horizon = _parse_checkpoint(records["checkpoint"], start)
 

@@ -277,11 +277,11 @@ def _classify_missing_table(databases: DatabasePair, table: Table) -> _RowCounts
     if was_renamed:
         return _RowCounts(newer=table.count or 0)
     has_old_date = any(_is_dated_before(row, databases.start) for row in rows)
-    has_newer_restored_table = any(
+    has_table_created_later = any(
         original[name].position > table.position and original[name].columns == restored[name].columns
         for name in original.keys() & restored.keys()
     )
-    has_supporting_evidence = has_newer_restored_table or not restored or _is_stale(databases, rows)
+    has_supporting_evidence = has_table_created_later or not restored or _is_stale(databases, rows)
     if table.existed or (has_old_date and has_supporting_evidence):
         return _RowCounts(is_table_lost=True)
     newer = sum(row.date is not None and row.date >= databases.start for row in rows)
@@ -322,6 +322,7 @@ def _get_highest_id(table: Table) -> int:
 def _count_missing_rows(
     databases: DatabasePair, table: Table, restored_table: Table, missing: Sequence[Row], counts: _RowCounts
 ) -> None:
+    """Add each missing row to `counts` as lost, newer than the backup, or of unknown age."""
     if table.counter < restored_table.counter:  # the counter was reset, as after TRUNCATE
         missing = [row._replace(number=None) for row in missing]
     highest_id, is_stale = _get_highest_id(restored_table), _is_stale(databases, missing)
@@ -353,17 +354,17 @@ def _has_two_indicators(
 ) -> bool:
     """Return whether two indicators of the module docstring apply. `highest_id` is the highest restored ID."""
     is_within_counter = row.number is not None and row.number <= max(restored_table.counter, highest_id)
-    if is_stale and _is_dated_before(row, databases.start):  # 5 and 1
+    if is_stale and _is_dated_before(row, databases.start):  # outdated copy, old date
         return True
-    if not restored_table.count and (is_within_counter or table.seems_unchanged):  # 3, and 2 or 4
+    if not restored_table.count and (is_within_counter or table.seems_unchanged):  # empty, old ID or write
         return True
     if row.number is None:
         return False
-    if table.seems_unchanged and row.number < highest_id:  # 4 and 2
+    if table.seems_unchanged and row.number < highest_id:  # old last write, old ID
         return True
-    if databases.has_one_writer:  # 2 and 1
+    if databases.has_one_writer:  # old ID, old date
         return is_within_counter and _is_dated_before(row, databases.start)
-    # 2 and 1 with a margin: a server's dump reads its counters after its rows, while further rows are added.
+    # Old ID and old date, with a margin: a server's dump reads its counters after its rows, while rows are added.
     return row.number <= highest_id and _is_dated_before(row, databases.start - LONG_TRANSACTION_SECONDS)
 
 

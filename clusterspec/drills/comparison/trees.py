@@ -1,7 +1,12 @@
 """Lists original and restored files, and determines which files predate the backup.
 
 Paths start with "/" at the PVC root. No single timestamp is reliable: `cp -p` and uploads set the mtime, `fsGroup`
-updates every ctime on each mount, and neither changes when a parent directory is renamed.
+updates every ctime on each mount, and neither changes when a parent directory is renamed. `FileTreePair.predates`
+therefore checks the file and each of its parent directories, and relies on three facts:
+
+* A ctime cannot be set, so an entry with a ctime before the backup has not been written or renamed since then.
+* Adding or renaming an entry updates its directory's mtime, so all entries of a directory with an old mtime are old.
+* After a directory is renamed, the copy still has its files under the previous path.
 """
 
 from __future__ import annotations
@@ -200,6 +205,7 @@ class FileTreePair:
         if entry.ctime < self.start:
             return self.predates(path)
         # A new ctime is harmless if `fsGroup` caused it. Unlike `cp -p`, that also updates the parent's ctime.
+        # The file must also still have the mtime that the backup stored.
         folder = self.original.entries.get(posixpath.dirname(path), entry)
         is_metadata_change = folder.ctime >= self.start and self._has_no_new_entries(posixpath.dirname(path))
         has_same_old_mtime = (
@@ -209,6 +215,7 @@ class FileTreePair:
         return is_metadata_change and has_same_old_mtime and self.predates(path)
 
     def _existed_in_parent_at_backup(self, path: str) -> bool:
+        """Whether the parent directory had an entry of this name when the backup began. The parent may have moved."""
         entry = self.original.entries.get(path)
         # Directories above a mounted subPath are not visible.
         if entry is None or entry.ctime < self.start or self._has_no_new_entries(posixpath.dirname(path)):
@@ -249,14 +256,15 @@ class FileTreePair:
         entry = entries[path]
         if not may_be_renamed:
             return False
-        namesakes = self._files_only_in_copy.get(posixpath.basename(path), ())
+        same_name_in_copy = self._files_only_in_copy.get(posixpath.basename(path), ())
         if entry.mtime >= self.start:  # the file has changed, so only its name can be compared
-            return bool(namesakes)
-        same_size = (other for other in namesakes if other.size == entry.size)
+            return bool(same_name_in_copy)
+        same_size = (other for other in same_name_in_copy if other.size == entry.size)
         return any(other.mtime == entry.mtime or not self._preserves_mtimes for other in same_size)
 
     @cached_property
     def _preserves_mtimes(self) -> bool:
+        """Whether the restore kept mtimes: at least one path has the same old mtime in both trees."""
         entries = self.original.entries
         return any(
             path in entries and entries[path].mtime == entry.mtime < self.start

@@ -45,7 +45,7 @@ class ProviderChanged(Change):
     settings: Mapping[str, Any]
 
     def _why_not(self, target: Target) -> str | None:
-        resource_type, *name = self.of.split()
+        resource_type, *name = self.of.split()  # "client gitea" gives "client" and ["gitea"]
         return explain_unavailable(target, name[0] if resource_type in {"client", "secret"} else "")
 
     def _read(self, target: Target, _place: str) -> JsonObject:
@@ -71,7 +71,7 @@ class ProviderChanged(Change):
         elif resource_type == "mapper":
             mapper = apply_patch(self._fetch_resource(admin, target), value)
             admin.put_scope({"name": name[0], "protocolMappers": [mapper]})
-        else:
+        else:  # "step"
             path = f"/authentication/flows/{(admin.realm() or {})['browserFlow']}/executions".replace(
                 " ", "%20"
             )
@@ -104,7 +104,7 @@ class ProviderChanged(Change):
             scope, mapper = name
             mappers = get_list(admin.scope(scope) or {}, "protocolMappers")
             resource = next((candidate for candidate in mappers if candidate["name"] == mapper), None)
-        else:
+        else:  # "step"
             resource = next(
                 (step for step in list_login_steps(admin) if get_step_name(step) == name[0]), None
             )

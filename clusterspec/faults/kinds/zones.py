@@ -88,6 +88,7 @@ class ZoneChanged(Change):
         return {**saved, "values": values}
 
     def _write(self, target: Target, place: str, value: Json) -> None:
+        """Write the property. A new SOA carries its own higher serial; for other RRsets, pdnsutil increases it."""
         zone, values, rrset = target.inventory.cluster.domain, value["values"], _parse_rrset(place)
         if not rrset:
             arguments = ("set-kind", zone) if place == ZONE_KIND else ("set-meta", zone, place)
@@ -137,9 +138,11 @@ class SerialReset(ZoneChanged):
     changes: tuple[tuple[str, str], ...] = ((r"^(\S+ \S+) \d+", r"\1 1"),)
 
     def _save(self, target: Target, place: str) -> Json:
+        # Skip the inherited check that something would change, because `_same` ignores the serial.
         return self._read(target, place)
 
     def _inject(self, target: Target, place: str, saved: Json) -> None:
+        # Bypass `_write`, which would increase the serial. The inherited revert relies on that increase.
         changed = self._alter(target, place, saved)
         zone, (soa,) = target.inventory.cluster.domain, changed["values"]
         with _SOA_LOCK:
