@@ -42,7 +42,11 @@ class _Measurement(NamedTuple):
 
 
 def describe_data_loss(snapshot: Snapshot, claim: Ref, former: JsonObject) -> str:
-    """Describe the evidence of data loss: a small measured size, or else the lack of a restore; "" if there is none."""
+    """Describe the evidence that the new volume lacks the data; "" if there is none.
+
+    A size of zero, or a sharp drop from the previous volume's measured size, is direct evidence. A size that is
+    unknown, outdated, or small only relative to the capacity needs evidence that no restore can have happened.
+    """
     velero_sizes = _read_velero_sizes(snapshot, uid_of(snapshot.get(claim)))
     last = _find_latest((*velero_sizes, *_read_volsync_sizes(snapshot, claim)))
     if last is None or last.total_bytes is None:

@@ -143,6 +143,7 @@ def contains(outer: Ref | None, inner: Ref | None) -> bool:
     """Whether two volumes have the same source, or the second is a subdirectory of the first."""
     if outer is None or inner is None:
         return False
+    # Volumes that are named after their source, such as an NFS path, can be shared across namespaces.
     is_comparable = outer.namespace == inner.namespace or INLINE_SOURCE_FIELDS.get(
         outer.name.partition(":")[0]
     )

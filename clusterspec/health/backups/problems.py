@@ -128,6 +128,7 @@ def analyze_further(snapshot: Snapshot, others: Sequence[Finding]) -> Iterator[F
 
 
 def _check_plan(snapshot: Snapshot, backup: Backup, reported: set[Ref]) -> Iterator[Finding]:
+    """Check one backup plan. `reported` holds the objects that the general rules already report."""
     if backup.plan.kind == "CronJob":  # the general rules check its Jobs and references
         if not backup.guess:
             yield from _check_annotation(snapshot, backup)
@@ -364,16 +365,19 @@ def _check_removed_backup(snapshot: Snapshot, dataset: Data) -> Iterator[Finding
 
 
 def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
-    """Report data whose newest complete backup is older than the strictest matching `promised_backups` limit."""
+    """Report data whose newest complete backup is older than the strictest matching `promised_backups` limit.
+
+    A volume that only stores backups is exempt. If an unconfirmed backup may meet the limit, at most warn.
+    """
     max_age_by_pattern = snapshot.expectations.promised_backups
-    ages = [
+    max_ages = [
         seconds
         for pattern, seconds in max_age_by_pattern.items()
         if fnmatchcase(data.format_name(dataset.ref), pattern)
     ]
-    if not ages or (dataset.destination_of and not dataset.backups):
+    if not max_ages or (dataset.destination_of and not dataset.backups):
         return
-    limit_seconds = min(ages)
+    limit_seconds = min(max_ages)
     newest = max((evidence.ended for _, evidence in dataset.whole_copies), default="")
     if snapshot.age(newest) <= limit_seconds:
         return

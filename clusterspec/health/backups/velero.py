@@ -102,7 +102,11 @@ def _retention_seconds(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> 
 
 
 def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> Iterator[Backup]:
-    """Yield one `Backup` per method, with its PVCs. The "files" backup comes first and carries all the evidence."""
+    """Yield one `Backup` per method, with its PVCs. The "files" backup comes first and carries all the evidence.
+
+    The plan's current `spec` selects the PVCs and their methods. If the last successful run should contain a PVC but
+    has no upload for it, the PVC may get uncertain evidence, or an entry in `left_out` that says why it was skipped.
+    """
     last_run = next(reversed(backup.succeeded), None)
     evidence = [record for run in backup.succeeded for record in _read_upload_evidence(snapshot, run)]
     evidence += (record for run in backup.runs for record in _read_partial_run_evidence(snapshot, run))
@@ -110,8 +114,8 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
         record.data for record in evidence if last_run is None or record.started >= last_run.started
     }
     ever_uploaded = {record.data for record in evidence}
-    last_backup = snapshot.get(last_run.object) if last_run else {}
-    last_spec = mapping_or_empty(last_backup, "spec")
+    run_manifest = snapshot.get(last_run.object) if last_run else {}
+    last_spec = mapping_or_empty(run_manifest, "spec")
     # The server has written its own defaults into the spec of the run.
     settings = {key: value for key, value in last_spec.items() if key in _SERVER_DEFAULT_FIELDS} | spec
     pvcs_by_method = defaultdict[Method, list[Ref]](list)
@@ -119,7 +123,7 @@ def _split_by_method(snapshot: Snapshot, backup: Backup, spec: JsonObject) -> It
     for pvc in snapshot.of(PVC_KIND):
         is_selected, was_uploaded = selection.is_selected(snapshot, spec, pvc), pvc in last_uploaded
         if is_selected:
-            method = "files" if was_uploaded else _determine_method(snapshot, settings, pvc, last_backup)
+            method = "files" if was_uploaded else _determine_method(snapshot, settings, pvc, run_manifest)
             pvcs_by_method[method].append(pvc)
         if last_run is None or was_uploaded or not _was_in_scope(snapshot, last_run, pvc):
             continue
@@ -166,10 +170,10 @@ def _expects_data_mover(snapshot: Snapshot, settings: JsonObject, run: Run, pvc:
     )
 
 
-def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, last_run: JsonObject) -> Method:
-    """Return a PVC's backup method. `last_run` is the last successful run, which did not upload the PVC."""
-    took_no_snapshots = bool(last_run) and not any(
-        mapping_or_empty(last_run, "status").get(count) for count in _SNAPSHOT_COUNTS
+def _determine_method(snapshot: Snapshot, spec: JsonObject, pvc: Ref, run_manifest: JsonObject) -> Method:
+    """Return a PVC's backup method. `run_manifest` is the last successful Backup, which did not upload it, or {}."""
+    took_no_snapshots = bool(run_manifest) and not any(
+        mapping_or_empty(run_manifest, "status").get(count) for count in _SNAPSHOT_COUNTS
     )
     # A resource policy's rules are in a ConfigMap, whose values the cluster snapshot omits.
     wants_files = None if spec.get("resourcePolicy") else selection.uses_fs_backup(snapshot, spec, pvc)

@@ -1,6 +1,8 @@
 """Traces a client's error to a server that is ready but logs errors: the cluster DNS, or an HTTP server.
 
-An error in a ready container's log explains nothing by default. Here, the client's finding (`effect`) confirms it.
+Errors in a ready container's log are normally side issues (`Finding.aside`). They become a cause if a failing client
+confirms them: a pod logs a DNS timeout, for example, while CoreDNS logs that its upstream server is unreachable.
+Throughout this module, `effect` is the client's finding.
 """
 
 from __future__ import annotations
@@ -50,7 +52,7 @@ def find_failing_servers(snapshot: Snapshot, effect: Finding) -> Iterator[Findin
 
 
 def _list_errors(effect: Finding) -> list[str]:
-    """Return a pod's own errors. Kubelet errors, such as failed image pulls, involve other network paths."""
+    """Return the client's own errors. Kubelet errors, such as failed image pulls, involve other network paths."""
     if quotes := list_log_evidence(effect):
         return [*quotes[0].text.splitlines()[-_LAST_ERROR_LINES:], effect.message.partition(": ")[2]]
     return [effect.message] if effect.check == "conditions" and effect.object.kind != "Node" else []
@@ -64,6 +66,7 @@ def _list_failed_lookups(snapshot: Snapshot, effect: Finding) -> list[str]:
     if not texts or describe_custom_dns(snapshot, get_pod_template(snapshot.get(effect.object))):
         return []
     services = messages.find_dns_services(snapshot)
+    # None stands for a lookup error that does not name its DNS server.
     addresses = {None, *(get_mapping(snapshot.get(service), "spec").get("clusterIP") for service in services)}
     return [text for text in texts if not (lookup := _LOOKUP.search(text)) or lookup["server"] in addresses]
 
@@ -73,8 +76,8 @@ def _find_dns_errors(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
     lookups = _list_failed_lookups(snapshot, effect)
     pods = list_dns_pods(snapshot) if lookups else []
     for log in (log for log in snapshot.logs if log.pod in pods and is_ready(snapshot.get(log.pod))):
-        errors = _list_recent_errors(snapshot, log)
-        same_name = [
+        errors = _list_recent_dns_errors(snapshot, log)
+        errors_for_host = [
             error
             for error in errors
             if (name := _QUERIED_NAME.search(error)) and any(_has_host(text, name[1]) for text in lookups)
@@ -86,22 +89,22 @@ def _find_dns_errors(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
             for text in lookups
         )
         upstream_errors = [*filter(origins.is_connection_failure, errors)] if needs_upstream else []
-        if same_name or len(upstream_errors) >= _MIN_UPSTREAM_ERRORS:
-            yield _report_dns_error(snapshot, log, to_single_line((same_name or upstream_errors)[-1]))
+        if errors_for_host or len(upstream_errors) >= _MIN_UPSTREAM_ERRORS:
+            yield _report_dns_error(snapshot, log, to_single_line((errors_for_host or upstream_errors)[-1]))
 
 
 def _has_host(text: str, host: str) -> bool:
     return bool(re.search(rf"(?<![\w.-]){re.escape(host)}(?!\.?[\w-])", text))
 
 
-def _list_recent_errors(snapshot: Snapshot, log: Log) -> list[str]:
+def _list_recent_dns_errors(snapshot: Snapshot, log: Log) -> list[str]:
     recent = (line for line in lines.parse_timestamped(log.errors) if snapshot.age(line.at) < _RECENT_SECONDS)
     return [line.text for line in recent] if log.errors else [*filter(lines.is_error, log.text.splitlines())]
 
 
 def _report_dns_error(snapshot: Snapshot, log: Log, error: str) -> Finding:
     workload, rule = snapshot.derived(PodIndex).top(log.pod), lines.match_rule(error) or ERROR_LOGGED
-    return next(_list_logged_errors(snapshot, workload), None) or Finding.of(
+    return next(_list_log_findings(snapshot, workload), None) or Finding.of(
         rule,
         workload,
         f"container {log.container} is ready, but fails to answer DNS queries: {error}",
@@ -112,7 +115,8 @@ def _report_dns_error(snapshot: Snapshot, log: Log, error: str) -> Finding:
     )
 
 
-def _list_logged_errors(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+def _list_log_findings(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
+    """Return the findings for errors that a workload's containers log although they are ready."""
     findings = snapshot.derived(collect_findings).get(workload, ())
     return (
         finding for finding in findings if finding.aside and not finding.latent and list_log_evidence(finding)
@@ -140,6 +144,6 @@ def _find_server_errors(snapshot: Snapshot, effect: Finding) -> Iterator[Finding
             continue  # the pod's own access log
         for service in _list_services(snapshot, effect, text) if rule or is_server_error else ():
             for workload in Service(snapshot, service).workloads():
-                for finding in _list_logged_errors(snapshot, workload):
+                for finding in _list_log_findings(snapshot, workload):
                     if is_server_error or (finding.rule is rule and rule in {NO_SPACE_LEFT, DATA_UNUSABLE}):
                         yield finding

@@ -94,7 +94,7 @@ def _list_persistent_without_scratch(snapshot: Snapshot) -> tuple[Finding, ...]:
 
 
 def _is_transient(snapshot: Snapshot, finding: Finding) -> bool:
-    """Whether a finding is transient, such as a Service without endpoints while its only pod starts."""
+    """Whether a finding is `young`, or is a missing object or endpoint with only young causes, like a starting pod."""
     if finding.young or finding.rule not in {NO_READY_ENDPOINTS, NOT_FOUND}:
         return finding.young
     return all(
@@ -167,6 +167,7 @@ def find_host_problems(snapshot: Snapshot, host: str) -> tuple[Cause, ...]:
     request = Request.of(host)
     candidates, healthy_path = _search_dependencies(snapshot, request)
     problems = snapshot.derived(_collect_active_problems)
+    # The first symptom, or else the root cause itself, is the finding on the host's path.
     broken = (
         cause
         for cause in candidates
@@ -191,7 +192,7 @@ def _search_dependencies(snapshot: Snapshot, request: Request) -> tuple[list[Cau
     candidates: list[Cause] = []
     healthy_path: DependencyPath = ()
     queue = deque[tuple[DependencyPath, int]]([((request.start,), 0)])  # (path, soft edges on it)
-    visited = set[tuple[Ref, Ref | None, bool]]()
+    visited = set[tuple[Ref, Ref | None, bool]]()  # (object, its user, reached by hard dependencies only)
     while queue:
         path, soft_edges = queue.popleft()
         ref, is_firm_path = path[-1], soft_edges == 0

@@ -230,7 +230,11 @@ def _was_class_removed(snapshot: Snapshot, manifest: JsonObject) -> bool:
 
 
 def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
-    """Check an Ingress without a class. Traefik serves it by default; ingress-nginx needs an option."""
+    """Check an Ingress without a class. Traefik serves it by default; ingress-nginx needs an option.
+
+    It is a problem if all classes belong to ingress-nginx, or only Ingresses with a class get an address. It is a
+    warning if the class was removed and there is no default class. Otherwise, it is at most a possible cause.
+    """
     manifest = snapshot.get(ingress)
     classes = snapshot.of("IngressClass")
     controllers = snapshot.derived(_index_controller_arguments)
@@ -241,16 +245,16 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
     only_nginx = bool(controllers) and all(
         get_mapping(declared, "spec").get("controller") == _INGRESS_NGINX for declared in classes.values()
     )
-    confirmed = only_nginx or _is_class_unserved(snapshot, manifest)
+    is_problem = only_nginx or _is_class_unserved(snapshot, manifest)
     class_was_removed = _was_class_removed(snapshot, manifest)
-    if has_default and list_status_addresses(manifest) and not (confirmed or class_was_removed):
+    if has_default and list_status_addresses(manifest) and not (is_problem or class_was_removed):
         return
-    is_likely = confirmed or (class_was_removed and not has_default)
+    is_reported = is_problem or (class_was_removed and not has_default)
     if has_default:
         message = "it specifies no class, and the default IngressClass applies only to new Ingresses"
     else:
         message = "it specifies no class, and no IngressClass is the default"
-    if confirmed:
+    if is_problem:
         message += ", so no controller serves it"
     observation = "no argument makes the controller watch Ingresses without a class"
     yield Finding.of(
@@ -259,9 +263,9 @@ def _check_missing_class(snapshot: Snapshot, ingress: Ref) -> Iterator[Finding]:
         message,
         *(Evidence(f"arguments of {ref}", observation) for ref in controllers),
         remediation=f"Set ingressClassName to {join_with_and([ref.name for ref in classes])}.",
-        check=None if is_likely else "other",
-        level=None if confirmed else "warning",
-        suspect=not is_likely,
+        check=None if is_reported else "other",
+        level=None if is_problem else "warning",
+        suspect=not is_reported,
     )
 
 

@@ -132,28 +132,31 @@ class ContainerLog:
         key_line, hangs = crashes.find_key_line(self.text), symptom.rule is INIT_CONTAINER_HANGS
         has_dns_failure = bool(messages.DNS_FAILURE.search(error_log.text))
         suspects = list(messages.find_unreachable_services(snapshot, error_log.text, self.pod.namespace))
-        called = self.list_called_services()
+        configured = self.list_called_services()
         backend_unavailable = server_fails or messages.NO_CONNECTION.search(key_line)
+        # If the log does not say what the container is waiting for, suspect the Services in its settings.
         if hangs:
-            suspects += called
+            suspects += configured
         elif backend_unavailable and not suspects and not self._names_external_host(key_line):
-            suspects += (service for service in called if service in snapshot.objects)
+            suspects += (service for service in configured if service in snapshot.objects)
 
-        proven = [
+        log_findings = [
             *self._find_config_errors(error_log, key_line, "warning" if symptom.young else symptom.level)
         ]
         if has_dns_failure or hangs:
-            proven += error_log.find_missing_services([*filter(snapshot.lacks, suspects)], called)
+            log_findings += error_log.find_missing_services([*filter(snapshot.lacks, suspects)], configured)
+        # A failed lookup implicates the pod's own DNS settings if it has any, and otherwise the cluster DNS.
         if name_servers := describe_custom_dns(snapshot, snapshot.get(self.pod)):
             symptom = self._add_custom_dns(symptom, name_servers, suspects if has_dns_failure else ())
         elif has_dns_failure:
             suspects += messages.find_dns_services(snapshot)
 
-        because = dict.fromkeys((*(finding.object for finding in proven), *suspects, *symptom.because))
+        because = dict.fromkeys((*(finding.object for finding in log_findings), *suspects, *symptom.because))
         yield replace(symptom, evidence=(*symptom.evidence, *self.quote_tail()), because=tuple(because))
-        yield from map(self.of_workload, proven)
+        yield from map(self.of_workload, log_findings)
 
     def _find_config_errors(self, error_log: ContainerLog, key_line: str, level: Level) -> Iterator[Finding]:
+        """Yield the RBAC denials, full PVCs, malformed variables and wrong role bindings that the errors show."""
         yield from error_log.find_rbac_denials(level)
         yield from error_log.find_full_pvcs(level)
         for quote in replace(self, text=error_log.text or key_line).quote_tail():

@@ -128,7 +128,11 @@ def _rate_entries(log: str, entries: list[list[str]], *, has_exited: bool) -> di
 
 
 def _is_retry_decisive(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:
-    """Whether no final or known error competes with a retried one. Connection failures yield to a specific error."""
+    """Whether a retried error is the best explanation of the failure.
+
+    Other errors outrank it if they are known failures or are near the end of the log. The exception is that a
+    connection failure does not outrank a more specific retried error.
+    """
     is_specific = not origins.is_connection_failure(retried_error)
     final_lines = texts[-_SAME_FAILURE_LINES:]
     return all(
@@ -195,6 +199,6 @@ def _list_last_failure_errors(texts: list[str]) -> list[str]:
 
 
 def _rank_vagueness(text: str) -> tuple[bool, bool]:
-    """Return a sort key that puts known failure phrases first, then lines with failure keywords."""
+    """Return the sort key (lacks a known failure phrase, lacks a failure keyword), which puts specific lines first."""
     message = _LEVEL_WORD.sub("", text[:_MAX_LINE_LENGTH])
     return not signatures.match_failure(message), not _FAILURE_KEYWORD.search(message)

@@ -55,7 +55,11 @@ _SHOWN_ERRORS = 3
 
 
 def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[Finding]:
-    """Report recurring errors and errors in successful Jobs, unless a known finding explains them."""
+    """Report errors that recur in a ready pod, end a ready pod's log, or precede a Job's success.
+
+    A controller's error about an object that has a finding becomes evidence for that finding instead. For a workload
+    that is known to fail, only recurring errors that are unrelated to the failure are reported.
+    """
     failures = _index_failures(known)
     for log in (log for log in snapshot.logs if log.errors):
         workload, pod = snapshot.derived(PodIndex).top(log.pod), snapshot.get(log.pod)
@@ -139,6 +143,7 @@ def _check_other_errors(
 
 
 def _list_errors(snapshot: Snapshot, log: Log) -> list[list[Line]]:
+    """Return the occurrences of each error that is not harmless, the latest error first."""
     pod = snapshot.get(log.pod)
     errors = loglines.group_errors(log.errors)
     return [error for error in errors if not harmless_errors.is_harmless(pod, log.container, error)]

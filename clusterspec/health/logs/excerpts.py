@@ -1,7 +1,11 @@
 """Reads the selected logs from a cluster or a file, and keeps the few lines that the rules need.
 
-Logs are read for failing containers, healthy containers, and containers whose mounted configuration changed after they
-started.
+The lines kept depend on the container's state. Several states can apply, as for a ready container that restarts often:
+
+* Failing: `Log.text` gets the tail and important earlier errors. This takes precedence over the other states.
+* Healthy: `Log.errors` gets the errors, and `Log.text` the lines that other checks need, such as RBAC denials.
+* Changed (its mounted configuration changed after it started): `Log.text` gets the lines about a failed reload.
+* Neighbor (another container in the pod of a failing one): `Log.text` gets the errors at the end of the log.
 """
 
 from __future__ import annotations
@@ -58,9 +62,9 @@ def collect_excerpts(
 
     `present` lists the available logs when the source is a file.
     """
-    with_logs = {run.pod for run in present or ()}
-    failing = selection.select_failing(snapshot.objects.values(), with_logs)
-    healthy = selection.select_healthy(snapshot, with_logs)
+    pods_with_logs = {run.pod for run in present or ()}
+    failing = selection.select_failing(snapshot.objects.values(), pods_with_logs)
+    healthy = selection.select_healthy(snapshot, pods_with_logs)
     changed = selection.select_reconfigured(snapshot)
     reader = _ExcerptReader(
         snapshot,
@@ -72,7 +76,7 @@ def collect_excerpts(
     excerpts = map_concurrently(reader.read_excerpt, reader.runs, most=MAX_CONCURRENT_REQUESTS)
     unread: dict[tuple[Ref, str], NotRead] = {}
     for run in (*(runs[0] for runs in failing), *healthy, *changed):
-        if run not in excerpts:
+        if run not in excerpts:  # selected, but over the limit on the number of containers
             is_available = present is None or run in present
             unread[run.pod, run.container] = NotRead(Why.BEYOND_LIMIT if is_available else Why.NOT_IN_FILE)
     with_text = {run for run, (log, _) in excerpts.items() if log.text.strip()}
@@ -113,7 +117,7 @@ class _ExcerptReader:
         """Return the excerpt of a log, and the error if it could not be read completely."""
         read = partial(self._source.read, run)
         is_failing, is_healthy, is_changed = run in self._failing, run in self._healthy, run in self._changed
-        tail = evidence = errors = ""
+        tail = other_lines = errors = ""
         ends_in_error, read_error = False, None
         try:
             if run.pod in k8up.find_latest_backup_pods(self._snapshot):
@@ -126,18 +130,18 @@ class _ExcerptReader:
             now = self._source.read_at(run) if is_healthy or is_changed else None
             if is_healthy:
                 if now:
-                    evidence, errors, ends_in_error = self._read_healthy(run.pod, read, now)
+                    other_lines, errors, ends_in_error = self._read_healthy(run.pod, read, now)
                 else:
-                    evidence, read_error = self._read_without_timestamps(run.pod, read)
+                    other_lines, read_error = self._read_without_timestamps(run.pod, read)
                 announcements = self._read_port_announcements(run.pod, read)
-                evidence = "\n".join((evidence, *announcements))
+                other_lines = "\n".join((other_lines, *announcements))
                 tail = "\n".join((*(text for text in announcements if text not in tail), tail))
             if is_changed and not is_failing:
                 since_change = read(sinceTime=self._changed[run], **_RECONFIGURED_LOG_OPTIONS)
-                evidence = "\n".join((evidence, *reloads.find_rejection_lines(since_change)))
+                other_lines = "\n".join((other_lines, *reloads.find_rejection_lines(since_change)))
         except NotRead as error:
             read_error = error
-        text = tail if is_failing else evidence.strip()
+        text = tail if is_failing else other_lines.strip()
         return Log(run.pod, run.container, text, run.previous, errors, ends_in_error), read_error
 
     def _read_port_announcements(self, pod: Ref, read: Callable[..., str]) -> list[str]:
@@ -147,7 +151,7 @@ class _ExcerptReader:
         return [text for port in ports if (text := listen_ports.find_announcement(startup_log, port))]
 
     def _read_healthy(self, pod: Ref, read: Callable[..., str], now: datetime) -> tuple[str, str, bool]:
-        """Return the evidence for other checks, the error excerpt, and whether the log ends with an error."""
+        """Return the lines that other checks need, the error excerpt, and whether the log ends with an error."""
         if not is_ready(self._snapshot.get(pod)):  # a Job's pod that has succeeded
             log_tail = read(timestamps="true", **_JOB_LOG_OPTIONS)
             omitted_data = loglines.find_omitted_data_line(loglines.parse_timestamped(log_tail))

@@ -267,12 +267,16 @@ def _measure_gaps(occurrences: Sequence[Line]) -> list[float]:
 def _select_last_outage(occurrences: list[Line]) -> list[Line]:
     """Return the occurrences after the last long gap, so that two short outages do not count as one."""
     gaps = _measure_gaps(occurrences)
-    pause = max(_MIN_ONGOING_SECONDS, _MIN_OCCURRENCES * statistics.median(gaps or [0]))
-    ends = (number for number, gap in enumerate(gaps, 1) if gap > pause and not _is_backoff(gaps[:number]))
-    return occurrences[max(ends, default=0) :]
+    # A gap ends an outage if it is several times the usual gap, unless it continues an exponential backoff.
+    max_gap = max(_MIN_ONGOING_SECONDS, _MIN_OCCURRENCES * statistics.median(gaps or [0]))
+    outage_starts = (
+        number for number, gap in enumerate(gaps, 1) if gap > max_gap and not _is_backoff(gaps[:number])
+    )
+    return occurrences[max(outage_starts, default=0) :]
 
 
 def _is_backoff(gaps: Sequence[float]) -> bool:
+    """Whether each of the last gaps is longer than the one before, by at most `_BACKOFF_FACTOR`."""
     return len(gaps) >= _MIN_OCCURRENCES - 1 and all(
         earlier < later <= _BACKOFF_FACTOR * earlier
         for earlier, later in pairwise(gaps[1 - _MIN_OCCURRENCES :])

@@ -101,7 +101,11 @@ class LogPathMatcher:
                 yield from ((first.start(), name) for name in names if name in self._pods)
 
     def _score_match(self, path: str, start: int, pod: JsonObject, container: str) -> Match | None:
-        """Mask the known names around the pod name at `start`, then score the rest. A "" container is the only one."""
+        """Score a path as the log of one container; None if it cannot be. A "" container is the pod's only one.
+
+        In "dump/logs-web-0-app-prev.log", the pod name at `start` is "web-0", `prefix` is "logs-", and `after` is
+        "-app-prev.log". Known names are masked, and any other text that is not filler counts against the match.
+        """
         ref, specs = ref_of(pod), filter_mappings(mapping_or_empty(pod, "spec").get("containers"))
         before = path[:start]
         known_names = (ref.name, container, ref.namespace, mapping_or_empty(pod, "metadata").get("uid") or "")

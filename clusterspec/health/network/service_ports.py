@@ -153,7 +153,11 @@ def _is_announced_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bo
 
 
 def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: _Target) -> bool | None:
-    """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out."""
+    """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out.
+
+    An undeclared number also counts if the pod's settings or log mention it. It is ruled out if the pod declares it for
+    another protocol, or declares another main port and all its ConfigMaps could be searched.
+    """
     number, declared = target.number_or_name, _get_declared_ports(pod)
     if target in declared or target in _get_probed_ports(pod):
         return True
@@ -251,7 +255,9 @@ class ServicePortChecker:
     ) -> Finding:
         """Build the finding for a selector that also matches a workload without the port.
 
-        Clients may exist that no object mentions, so only auxiliary ports go unreported.
+        Clients may exist that no object mentions, so an unused port is reported too, unless it is optional or the pod
+        is unready or belongs to a Job. It is a problem if the pod certainly lacks the port, and either the port is in
+        use or the pod has its own Service.
         """
         used = bool(self._users(port))
         serves_another_port = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
@@ -292,12 +298,18 @@ class ServicePortChecker:
     def _build_missing_port_finding(
         self, port: JsonObject, workload: Ref, pod: JsonObject, *, certain: bool
     ) -> Finding:
-        """Build the finding. It is only a suspect if the port may exist after all, or if it is optional."""
+        """Build the finding. It is only a suspect if the port may exist after all (not `certain`), or is optional.
+
+        It is a problem, not a warning, if the targetPort is a name, or if the pod declares a port that was probably
+        meant.
+        """
         target = _get_target_port(port).number_or_name
         by_name = isinstance(target, str)
-        another_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
+        another_port_works = any(self._has_port(pod, _get_target_port(other)) for other in self._ports)
         # Charts add ports that nothing uses, and a headless Service is only a name for its pods.
-        is_optional_port = not self._users(port) and (another_works or self._spec.get("clusterIP") == "None")
+        is_optional_port = not self._users(port) and (
+            another_port_works or self._spec.get("clusterIP") == "None"
+        )
         is_only_named_port = by_name and len(self._ports) == 1
         reported = certain and (is_only_named_port or not is_optional_port)
         has_unused_port = any(

@@ -22,7 +22,9 @@ from clusterspec.kube.fields import labels_of
 
 _LONGHORN = "longhorn.io"
 _RECONCILE_ANNOTATION = "cnpg.io/reconciliationLoop"
-# Values of Longhorn's node-drain-policy. With any other value, a volume's last healthy replica blocks the drain.
+# Values of Longhorn's node-drain-policy. By default, a volume's last healthy replica blocks the drain. With the first
+# two values, Longhorn moves every replica (or the last one) away, which needs a node that can take it. The other two
+# ignore all replicas, or the replicas of detached volumes.
 _EVICTS_ALL, _EVICTS_LAST_REPLICA = "block-for-eviction", "block-for-eviction-if-contains-last-replica"
 _ALLOWS_ALL, _ALLOWS_STOPPED = "always-allow", "allow-if-replica-is-stopped"
 

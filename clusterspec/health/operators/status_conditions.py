@@ -100,7 +100,7 @@ def check_conditions(snapshot: Snapshot, ref: Ref, status: CurrentStatus, *, at_
         or has_failure_keyword(get_condition_type(candidate.condition))
     ]
     is_down = _is_down(snapshot, ref, status)
-    # Prefer the summary condition, unless another condition says more about the failure.
+    # Sort the most informative failure first: each true key demotes. The summary condition (Ready) wins ties.
     failing.sort(
         key=lambda candidate: (
             _is_only_warning(candidate.condition),
@@ -140,6 +140,7 @@ def _find_failing(item: JsonObject, status: CurrentStatus) -> Iterator[_FailedCo
     for part, condition in all_conditions:
         if not polarity.is_failing(condition) or _is_from_removed_parent(item, part):
             continue
+        # Skip a failure of an earlier generation if that condition, or Ready=True, exists for the current one.
         superseded = (part.path, get_condition_type(condition)) in current or (
             ready_now and not polarity.is_of_a_backup(condition)
         )
@@ -227,6 +228,11 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedConditio
 def _report_object(
     snapshot: Snapshot, ref: Ref, status: CurrentStatus, failing: Sequence[_FailedCondition]
 ) -> Finding:
+    """Report the first failing condition, and quote the others.
+
+    A condition that only says "in progress" gets a grace period, unless an Event shows that Flux is retrying after an
+    error. The finding is also `young` if Flux is about to try a newer revision or spec.
+    """
     item, first = snapshot.get(ref), failing[0]
     condition = first.condition
     since = str(condition.get("lastTransitionTime") or "")
@@ -234,9 +240,9 @@ def _report_object(
         since = get_creation_time(item)
     events = _list_recent_events(snapshot, ref, since)
     event_message = to_single_line(events[0].get("message")) if events else ""
-    is_under_way = polarity.is_under_way(condition)
+    reports_progress = polarity.is_under_way(condition)
     is_retrying = bool(events) and get_condition(item, "Reconciling").get("reason") == "ProgressingWithRetry"
-    if is_retrying and is_under_way:
+    if is_retrying and reports_progress:
         # While Flux retries, the condition reports only progress, and the error is in the last Event.
         reason, message = str(events[0].get("reason")), event_message
     else:
@@ -244,17 +250,17 @@ def _report_object(
     message = message or f"{condition.get('type')} is {condition.get('status')}"
     if first.location:
         message = f"{first.location}: {message}"
-    in_progress = is_under_way and not is_retrying
-    within_grace = in_progress and snapshot.age(since) < _get_grace_seconds(snapshot, ref, condition)
+    is_progressing = reports_progress and not is_retrying
+    within_grace = is_progressing and snapshot.age(since) < _get_grace_seconds(snapshot, ref, condition)
     remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
-    if in_progress and not within_grace and since:
+    if is_progressing and not within_grace and since:
         message += f"; unchanged since {since}"
-    if in_progress and get_condition_status(condition) == "Unknown" and not events:
+    if is_progressing and get_condition_status(condition) == "Unknown" and not events:
         message += reconciliation.describe_controller(snapshot, ref)
         remediation = reconciliation.advise_on_controller(snapshot, ref)
     references = snapshot.derived(ReferenceIndex).of.get(ref, ())
-    is_outdated = overtaken.is_overtaken(snapshot, ref, reconciliation.get_spec_write_time(item))
-    if failure_text.has_exhausted_helm_retries(ref, item) and not is_outdated:
+    is_superseded = overtaken.is_overtaken(snapshot, ref, reconciliation.get_spec_write_time(item))
+    if failure_text.has_exhausted_helm_retries(ref, item) and not is_superseded:
         message += "; Flux has stopped retrying"
         remediation = (
             "Fix the error. If the fix changes neither the chart nor its values, retry with "
@@ -271,10 +277,10 @@ def _report_object(
         level=_choose_level(snapshot, ref, condition),
         related=(reference.target for reference in references if reference.role == "scale-target"),
         latent=status.is_ready and not first.part.path and not polarity.is_bad_type(condition),
-        young=within_grace or is_outdated,
+        young=within_grace or is_superseded,
         since=since,
         # Flux tries again only after a change.
-        permanent=not is_outdated and (reason == "BuildFailed" or is_condition_true(item, "Stalled")),
+        permanent=not is_superseded and (reason == "BuildFailed" or is_condition_true(item, "Stalled")),
     )
 
 

@@ -79,9 +79,9 @@ def _is_obsolete(snapshot: Snapshot, ref: Ref) -> bool:
     series = _get_series_key(snapshot, ref)
     if series and snapshot.derived(_index_latest_starts)[series] > _read_start_time(item):
         return True
-    scheduled = _get_schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or get_owner(snapshot, ref)
-    # A task that is declared in Git is still wanted.
-    if scheduled or get_flux_owner(item) or not _read_end_time(item):
+    is_managed = _get_schedule_label(item) or _NUMBERED_NAME.fullmatch(ref.name) or get_owner(snapshot, ref)
+    # Only finished one-off tasks expire. The last run of a schedule or an owner, and a task in Git, are still wanted.
+    if is_managed or get_flux_owner(item) or not _read_end_time(item):
         return False
     replaced = snapshot.derived(_index_latest_successes).get(
         (ref.kind, ref.namespace), ""

@@ -1,4 +1,9 @@
-"""Determine from a container's status, Events and log whether it is crash-looping and what killed it."""
+"""Determine from a container's status, Events and log whether it is crash-looping and what killed it.
+
+A crash-looping container shows CrashLoopBackOff only part of the time, and may even be ready between two crashes. The
+subclass `containers.Container` therefore calls `_is_between_crashes`, and then `_is_undecided` to see whether the
+finding must wait. It compares `_seconds_starting` with the grace period of a container that is not ready.
+"""
 
 from __future__ import annotations
 
@@ -130,6 +135,7 @@ class ContainerStatus:
         is_down = "terminated" in get_mapping(self.status, "state")
         if termination.get("reason") == "OOMKilled":
             return is_down or since_end < _HOUR_SECONDS
+        # One exit after an hour's run is not a loop, and a clean exit counts only after several restarts.
         if is_down:
             return last_run_seconds < _HOUR_SECONDS and (
                 bool(termination.get("exitCode")) or self._restarts >= _LOOP_RESTARTS
@@ -225,6 +231,6 @@ class ContainerStatus:
         if not self._ended_by_itself():
             return uptime
         unready_seconds = self.snapshot.age(get_condition(self.pod, "Ready").get("lastTransitionTime"))
-        if self._restarts <= 1:
+        if self._restarts <= 1:  # do not count the time before the first run, such as scheduling and pulling
             unready_seconds = min(unready_seconds, self.snapshot.age(self.ended.get("startedAt")))
         return max(uptime, unready_seconds) if math.isfinite(unready_seconds) else uptime

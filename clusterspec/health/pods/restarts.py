@@ -70,13 +70,17 @@ def ended_with_node(snapshot: Snapshot, pod: JsonObject, end: JsonObject) -> boo
         return False
     age = snapshot.age(end["finishedAt"])
     node_ready_age = snapshot.age(get_condition(snapshot.get(node), "Ready").get("lastTransitionTime"))
-    if _was_stopped(end) and abs(node_ready_age - age) <= _CORRELATION_SECONDS:
+    if _was_steady_until_stop(end) and abs(node_ready_age - age) <= _CORRELATION_SECONDS:
         return True
     return was_stopped_before_boot(snapshot, pod, end) or _did_node_stop_pods(snapshot, node, age)
 
 
 def _did_node_stop_pods(snapshot: Snapshot, node: Ref, age: float) -> bool:
-    """Compare the node's pods that stopped `age` seconds ago with those that kept running (the survivors)."""
+    """Whether so many of a node's pods stopped `age` seconds ago that the node itself must have restarted.
+
+    Either several workloads stopped within seconds of each other and no pod kept running (a survivor), or the pods that
+    stopped after a steady run outnumber the survivors.
+    """
     stopped_pods, survivors, stopped_workloads = set[Ref](), set[Ref](), set[Ref]()
     for other_pod, status in _list_node_containers(snapshot, node):
         termination, running = get_last_termination(status), get_mapping(status, "state", "running")
@@ -84,7 +88,7 @@ def _did_node_stop_pods(snapshot: Snapshot, node: Ref, age: float) -> bool:
         was_shut_down = _has_stop_exit_code(termination) and seconds_apart <= _SHUTDOWN_SECONDS
         if running and was_shut_down and not snapshot.events(other_pod, "Unhealthy"):
             stopped_workloads.add(identify_replica_group(snapshot, other_pod))
-        if _was_stopped(termination) and seconds_apart <= _CORRELATION_SECONDS:
+        if _was_steady_until_stop(termination) and seconds_apart <= _CORRELATION_SECONDS:
             stopped_pods.add(other_pod)
         elif running and snapshot.age(running.get("startedAt")) > age + _CORRELATION_SECONDS:
             survivors.add(other_pod)
@@ -120,7 +124,7 @@ def _has_stop_exit_code(termination: JsonObject) -> bool:
     return termination.get("exitCode") in _STOP_EXIT_CODES and termination.get("reason") != "OOMKilled"
 
 
-def _was_stopped(termination: JsonObject) -> bool:
+def _was_steady_until_stop(termination: JsonObject) -> bool:
     return _has_stop_exit_code(termination) and get_run_seconds(termination) >= _STEADY_SECONDS
 
 

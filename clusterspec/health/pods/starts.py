@@ -254,6 +254,7 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
     if workload.kind == "Pod":
         # The pod may have a controller that was not collected.
         pods = snapshot.derived(_index_replicas)[identify_replica_group(snapshot, workload)]
+    # An evicted pod without a workload is reported until a replacement exists, however old the eviction is.
     is_unreplaced = workload.kind == "Pod" and not any(is_alive(snapshot.get(ref)) for ref in pods)
     evicted = [ref for ref in pods if _is_terminated_by_node(snapshot.get(ref))]
     times = {ref: _get_last_change_time(snapshot.get(ref)) for ref in evicted}
@@ -262,7 +263,7 @@ def check_evictions(snapshot: Snapshot, workload: Ref) -> Iterator[Finding]:
         return
     latest = max(recent, key=lambda ref: (times[ref], ref))
     if workload.kind == "Pod" and workload != latest:
-        return
+        return  # each replica counts as its own workload here, so report the group only once
     ready_count = sum(is_ready(snapshot.get(ref)) for ref in pods)
     if len(recent) > 1:
         headline = f"{len(recent)} of its pods were terminated by their node"

@@ -116,7 +116,11 @@ class _Reason(NamedTuple):
 def explain_unschedulable(
     snapshot: Snapshot, namespace: str, spec: JsonObject, message: str, since: str
 ) -> Verdict:
-    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending."""
+    """Explain why a pod is unschedulable, given the scheduler's `message` and the time it went Pending.
+
+    Without Node objects, or for an unbound PVC, only the message is used. If a node fits the pod's constraints, the
+    obstacle is usually other pods, as the message says. If no node fits, the Node objects show why.
+    """
     reasons, nodes = _parse_reasons(message), _Nodes(snapshot, namespace, spec)
     if reasons[0].obstacle is UNBOUND_PVC or not snapshot.of("Node"):
         return _explain_from_message(spec, reasons)
@@ -284,6 +288,7 @@ class _Nodes:
         return blocking
 
     def _is_only_option(self, ref: Ref) -> bool:
+        """Whether an unschedulable node is to blame because no schedulable node could run the pod instead."""
         if self.can_run_pod():
             return False
         without_volume = set(self.selected).difference(self.eligible)
@@ -320,6 +325,7 @@ class _Nodes:
         return [*self._describe_untolerated_taints(large_enough)]
 
     def _explain_all_unschedulable(self) -> tuple[Obstacle, list[str]]:
+        """Explain why the pod cannot go elsewhere if all its eligible nodes are unschedulable or reserved."""
         workers = [ref for ref in self.eligible if ref not in self.reserved]
         facts = [*self._describe_untolerated_taints(workers), *self.describe_states(workers)]
         if not workers:

@@ -72,6 +72,7 @@ def _list_objects(cause: Cause, scenario: Scenario) -> list[str]:
 def _make_implicit_cause(scenario: Scenario) -> Cause | None:
     """Return a placeholder cause, so that a failure without a rule or a confirmed cause can be accepted too."""
     errors = "\n".join(step.error for step in scenario.steps)
+    # An unconfirmed cause (`suspect`) suffices if the step's own error message names it.
     has_named_cause = any(
         not cause.suspect or f"{cause.object}: {cause.reason}" in errors for cause in scenario.diagnosis
     )
@@ -84,6 +85,7 @@ def _make_implicit_cause(scenario: Scenario) -> Cause | None:
 
 
 def _replace_causes(scenario: Scenario, causes: Sequence[Cause]) -> Scenario:
+    """Record a known failure if all causes are suppressed and one is confirmed; else move those to ``accepted``."""
     suppressed = tuple(cause for cause in causes if cause.accepted)
     remaining = tuple(cause for cause in causes if not cause.accepted)
     if not suppressed:

@@ -1,4 +1,8 @@
-"""Extracts objects and logs from the files of a cluster dump or support bundle."""
+"""Extracts objects and logs from the files of a cluster dump or support bundle.
+
+`read` parses the files, then `split_objects_and_logs` matches log files to pods and records everything it skips.
+`parse`, `extract_objects` and `extract_logs` do the same for a plain mapping of files, without that record.
+"""
 
 from __future__ import annotations
 

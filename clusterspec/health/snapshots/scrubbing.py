@@ -102,8 +102,11 @@ class _Section(Enum):
 class Scrubber:
     """Scrubs objects in place. Pass all objects to `objects`, then call `finish` once.
 
-    `objects` reduces each free-form value (a "setting") and collects the secrets that it sees. A message may quote a
-    secret of any object, so messages and logs are redacted only in `finish`.
+    Each string is treated in one of three ways:
+
+    * A setting (any free-form value) is reduced to its addresses: "postgres://app:pw@db" becomes "[redacted] //db".
+    * A kept value (a field that Kubernetes defines, or that `_KEPT_FIELD` matches) loses only embedded credentials.
+    * A message may quote a secret of any object. `objects` collects the secrets; `finish` redacts messages and logs.
     """
 
     def __init__(self) -> None:
@@ -117,8 +120,9 @@ class Scrubber:
         self._queries: set[str] = set()  # query strings of probes and hooks
         self._settings: set[str] = set()  # original values, which may contain tokens
         self._public_names: set[str] = set()  # images and hostnames
+        # (mapping, key, value without the hosts, hosts) of each setting that may be a login rather than an address
         self._ambiguous_hosts: list[tuple[JsonObject, str, str, list[str]]] = []
-        self._lookup_snapshot = Snapshot((), datetime.now(UTC), {})
+        self._lookup_snapshot = Snapshot((), datetime.now(UTC), {})  # for resolving Service names
 
     def objects(self, items: Collection[JsonObject]) -> None:
         """Remove all free-form values from the objects."""
@@ -188,6 +192,7 @@ class Scrubber:
                 parent[key] = value_without_hosts
 
     def _scrub_object(self, item: JsonObject) -> None:
+        """Scrub one object. Checks that need the original values run first, and store their results in it."""
         metadata, version = item["metadata"], str(item.get("apiVersion") or "v1")
         managers = [_summarize_managed_fields(entry) for entry in metadata.pop("managedFields", None) or ()]
         if item["kind"] == "ConfigMap" and version == "v1":
@@ -292,7 +297,7 @@ class Scrubber:
             self._scrubbed_settings[value] = value if _HARMLESS.fullmatch(value) else safe_value
         return self._scrubbed_settings[value]
 
-    def _scrub_field(self, value: str) -> str:
+    def _scrub_kept(self, value: str) -> str:
         """Redact the secrets in a kept field, and remember them because messages may repeat them."""
         safe_value = value if _PLAIN.fullmatch(value) else free_text.redact_field(value)
         if safe_value != value:
@@ -300,7 +305,7 @@ class Scrubber:
         return safe_value
 
     def _scrub_address(self, value: str) -> str:
-        return kept_fields.strip_url_credentials(self._scrub_field(value))
+        return kept_fields.strip_url_credentials(self._scrub_kept(value))
 
     def _scrub_request(self, request: JsonObject) -> None:
         """Remove the query string of a probe or hook, and remember it because Events and logs repeat it."""
@@ -342,6 +347,7 @@ class Scrubber:
                 node[key] = self._scrub_list(key, cast("list[Any]", value), section)
 
     def _scrub_string(self, node: JsonObject, key: str, section: _Section) -> str:
+        """Return the scrubbed `node[key]`. Messages, URLs and custom status text are also queued for `finish`."""
         value: str = node[key]
         # Next to a remoteRef, secretKey holds a key name, not a secret.
         if key == "secretKey" and "remoteRef" in node:
@@ -354,15 +360,15 @@ class Scrubber:
         is_word_or_timestamp = value.isalnum() or value.endswith("Z")
         if key in _MESSAGE_FIELDS or "://" in value or (is_custom_status and not is_word_or_timestamp):
             self._message_fields.append((node, key))
-            return value if key in _MESSAGE_FIELDS else self._scrub_field(value)
-        return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_field(value))
+            return value if key in _MESSAGE_FIELDS else self._scrub_kept(value)
+        return self._kept_values.get(value) or self._kept_values.setdefault(value, self._scrub_kept(value))
 
     def _scrub_mapping(self, key: str, value: JsonObject, section: _Section) -> None:
         if key == "annotations":
             value.pop("kubectl.kubernetes.io/last-applied-configuration", None)
             for name, text in value.items():
                 if _is_kept_annotation(name, str(text)):
-                    value[name] = self._scrub_field(str(text))
+                    value[name] = self._scrub_kept(str(text))
                     self._message_fields.append((value, name))
                 else:
                     value[name] = self._scrub_setting(name, str(text))
@@ -394,7 +400,7 @@ class Scrubber:
                 self._message_fields.append((values, number))
             elif isinstance(element, str):
                 is_kept = section is _Section.BUILT_IN or key == "values" or _KEPT_FIELD.fullmatch(key)
-                values[number] = self._scrub_field(element) if is_kept else self._scrub_setting(key, element)
+                values[number] = self._scrub_kept(element) if is_kept else self._scrub_setting(key, element)
         return values
 
 

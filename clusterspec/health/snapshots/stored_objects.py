@@ -112,7 +112,7 @@ def _has_status(item: JsonObject) -> bool:
 
 
 def are_manifests(items: Collection[JsonObject]) -> bool:
-    """Whether the objects are manifests rather than live objects, which have a status or creation time."""
+    """Whether a dump has only manifests: no object has a real status, although some would have one in a cluster."""
     if any(
         _has_status(item) or (item.get("status") and _has_server_metadata(item) and _always_has_status(item))
         for item in items
@@ -129,8 +129,9 @@ def _always_has_status(item: JsonObject) -> bool:
 def drop_manifests(all_listings: Collection[Listing], omissions: Omissions) -> None:
     """Remove the manifests: objects without server metadata (a UID or creation time) and without a status.
 
-    A status without server metadata shows that a file was edited by hand; if such objects are at least as common as
-    intact ones, the whole dump was. There, an object is a manifest only if it lacks a status that its kind always has.
+    Users also strip that metadata from live objects by hand, which shows as a status without server metadata. In such a
+    file, a ConfigMap may well be live, so only objects that lack a mandatory status, such as a Deployment's, are
+    removed. The whole dump counts as edited if stripped objects with a status are at least as common as intact ones.
     """
     without_server_metadata = [
         (listing, item)
@@ -211,8 +212,8 @@ def find_complete_kinds(all_listings: Collection[Listing], *, incomplete: bool) 
     )
     for listing in with_objects:
         for ref in map(ref_of, listing.items):
-            single = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
-            if listing.whole or single:
+            is_enough = not listing.is_list and not incomplete and (ref.kind == "Node" or not has_selection)
+            if listing.whole or is_enough:
                 kind = "Event" if ref.kind.startswith("Event.events.") else ref.kind
                 namespaces_by_kind[kind].add(ref.namespace or ALL_NAMESPACES)
     if not complete_by_path and not incomplete:

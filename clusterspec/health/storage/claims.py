@@ -122,16 +122,17 @@ def _check_pending_pvc(snapshot: Snapshot, ref: Ref, pvc: JsonObject) -> Iterato
         for name, pod in snapshot.derived(PodIndex).alive(workload)
         if ref in node_fit.list_pvcs(ref.namespace, get_mapping(pod, "spec"))
     ]
-    has_node = "volume.kubernetes.io/selected-node" in get_mapping(pvc, "metadata", "annotations")
+    has_selected_node = "volume.kubernetes.io/selected-node" in get_mapping(pvc, "metadata", "annotations")
     events = snapshot.events(ref)[:1]
     has_late_binding_class = storage_class.get("volumeBindingMode") == "WaitForFirstConsumer"
     binds_late = has_late_binding_class and not spec.get("volumeName")
+    # If StorageClasses were not listed, any class may be WaitForFirstConsumer.
     may_bind_late = binds_late or (not snapshot.knows("StorageClass") and spec.get("storageClassName") != "")
-    waits_for_pod = may_bind_late and not (events or has_node)
+    waits_for_pod = may_bind_late and not (events or has_selected_node)
     if waits_for_pod and not pods:
         return
     pods_with_node = [name for name, pod in pods if node_fit.node_of(pod).name]
-    if binds_late and not has_node and pods_with_node:
+    if binds_late and not has_selected_node and pods_with_node:
         message = (
             f"its class is WaitForFirstConsumer, but {pods_with_node[0]} has a nodeName, which skips the "
             "scheduler"

@@ -56,6 +56,7 @@ def check_blocked_rollout(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:
         # findings.
         waiting = {name: pod for name, pod in pods.items() if absent_pods.is_excused(snapshot, name)}
         nodes, explanation = _awaited_nodes(snapshot, waiting), "cannot start"
+        # The waiting pods are assumed to be updated ones. Serving pods beyond the other updated pods are outdated.
         outdated = max(0, len(serving) - max(0, rollout.updated - len(waiting)))
     else:
         return
