@@ -37,7 +37,11 @@ def suggest_similar_key(place: KeyPath, cutoff: float = 0.6) -> list[str]:
 
 
 def suggest_other_table(place: KeyPath, value: object) -> str:
-    """Suggest another table for a key; return "" if none fits or a typo is more likely."""
+    """Suggest where an unknown key belongs; return "" if no table fits, or to let the caller report a typo.
+
+    The first match wins: this exact key in another table; a very similar key in this table (a typo); a very similar key
+    in another table, unless this table has a fairly similar one; a table with exactly the keys that `value` has.
+    """
     name = str(place[-1])
     if name in _OTHER_FILE_HINTS and isinstance(value, list) and _keys_of(cast("object", value)):
         return _OTHER_FILE_HINTS[name]
@@ -47,7 +51,6 @@ def suggest_other_table(place: KeyPath, value: object) -> str:
     # A quoted TOML key, such as "cluster.name", can contain dots. Match only its last segment.
     last_segment = name.rpartition(".")[2]
     candidates: list[str] = []
-    # A typo in this table beats an inexact match elsewhere. The last resort is a table with the value's own keys.
     if last_segment in paths_by_key or not suggest_similar_key(place):
         for similar_key in _find_closest(last_segment, [*paths_by_key], _VERY_SIMILAR):
             candidates += paths_by_key[similar_key]

@@ -297,12 +297,13 @@ class Inventory(Table):
     @property
     def logins(self) -> Mapping[str, Paths]:
         """The path rules of each website that requires a login, by host. Raises LeftOut if there is none."""
+        # For each host, whether each path prefix requires a login. "/" does, unless a service says otherwise.
         rules_by_host: dict[str, dict[str, bool]] = {}
         for name, service in self.services.items():
             if service.host:
                 rules = rules_by_host.setdefault(service.host, {})
                 if name in {"identity", "test-app", *self.relying_parties}:
-                    rules.setdefault("/", False)
+                    rules.setdefault("/", False)  # these services have a login of their own, or need none
                 rules |= dict.fromkeys(service.public_paths, False) | dict.fromkeys(service.login_paths, True)
         paths = {host: Paths({"/": True, **rules}) for host, rules in rules_by_host.items()}
         if protected := {

@@ -1,7 +1,10 @@
 """Inventory views that raise ``LeftOut``, instead of returning None, for omitted sections and keys.
 
 Most of the inventory is optional. With these views, a step can read `inventory.dns` without testing for None: if the
-section is missing, ``LeftOut`` marks the scenario as unsupported.
+section is missing, ``LeftOut`` marks the scenario as unsupported. There are two views:
+
+* `Strict`, which providers put in their target, raises for an omitted key such as `cluster.domain`.
+* `Planned`, which steps get, also raises for an omitted section such as `[dns]`.
 """
 
 from __future__ import annotations
@@ -146,6 +149,7 @@ class Planned(Strict):
 def to_plain_inventory(inventory: Inventory) -> Inventory:
     """Convert any view back to a plain inventory, in which omitted values are None."""
     values = _read_fields(inventory)
+    # The last base class of each strict table is its plain table, such as `Cluster`.
     tables = {
         table_class.section: table_class.__bases__[-1](**_read_fields(values[table_class.section]))
         for table_class in _STRICT_TABLE_CLASSES

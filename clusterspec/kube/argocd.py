@@ -134,7 +134,7 @@ class Application:
 
     @property
     def comparison_error(self) -> JsonObject:
-        """The ComparisonError condition if manifest generation failed; otherwise {}."""
+        """The ComparisonError condition if manifest generation failed, which leaves no compared commit; else {}."""
         if any(map(commit_of, _list_revisions(self._sync_status))):
             return {}
         return get_condition(self.item, "ComparisonError")
@@ -177,6 +177,7 @@ class Application:
         has_new_revision = attempted_revisions != _list_revisions(self._sync_status)
         if any(attempted_revisions) and (has_new_revision or not self._has_same_settings(self.result)):
             return True
+        # The failure concerns the current revision. It is obsolete only if ordinary objects failed, which now match.
         failed = [entry for entry in filter_mappings(self.result.get("resources")) if _has_failed(entry)]
         return bool(failed) and not any(entry.get("hookType") for entry in failed)
 
@@ -232,6 +233,7 @@ class Application:
         return "under way", "it has not been synced yet"
 
     def _select_sources(self, status: JsonObject) -> list[Source]:
+        """Return the sources at a sync's revisions. If Synced, the compared revisions are live even without a sync."""
         return self.compared if self._is_synced else _parse_sources(self._spec, status)
 
     def _matches_comparison(self, entry: JsonObject) -> bool:

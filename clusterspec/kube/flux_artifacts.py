@@ -125,7 +125,8 @@ class Generator(flux.Resource):
         inputs = {alias: flux.Source(objects.get(ref, {})) for alias, ref in self.sources.items()}
         if self._has_observed_sources(inputs):
             return True
-        # The controller writes the sources digest last, and not at all if another artifact fails.
+        # The controller writes the sources digest last, and not at all if another artifact fails. So use the commit
+        # that the artifact records, which is conclusive only for a single source. Otherwise compare the update times.
         commit = commit_of(artifact.origin)
         source_commits = [commit_of(source.origin) for source in inputs.values()]
         if commit and commit not in source_commits:

@@ -86,7 +86,9 @@ def _should_alert(run: Run, result: ScenarioResult, *, is_selection: bool) -> bo
     """Whether a scenario has its own alert. Only the user's scenarios and those of a schedule (`is_selection`) can."""
     scenario = result.scenario
     if result.verdict is Verdict.UNSUPPORTED:
+        # Alert if the user's scenario should have run: the pins file says so or, without a pin, a schedule selects it.
         pin = run.pins.get(scenario.id)
         return scenario.is_custom and (pin.expected == pins.RUN if pin else is_selection)
     # One broken node fails dozens of built-in scenarios, for which the nightly run has a single alert.
+    # Expected failures, such as those of planned scenarios, are neither red nor a pass, and never alert.
     return (scenario.is_custom or is_selection) and (result.red or result.verdict is Verdict.PASS)

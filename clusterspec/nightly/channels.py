@@ -41,6 +41,121 @@ _ISSUE_RECIPIENT = "issue"
 """The recipient key of the issue tracker. Other recipients are keyed by their address fingerprint."""
 
 
+def report_start(config: NightlyConfig, started: float | None = None) -> Iterator[str]:
+    """Report that a nightly run has started. Yield an error message for each channel that fails.
+
+    ``started`` is the Unix start time, by default now. It must equal `NightlyRun.started`, because Healthchecks matches
+    the end of a run to its start.
+    """
+    reporter, settings = _Reporter.load(config), config.inventory.nightly
+    now = time.time() if started is None else started
+    reporter.state = reporter.state.with_start(now)
+    yield from reporter.save_state(None, now + settings.deadline + session.GRACE_SECONDS)
+    if monitor := settings.heartbeat:
+        yield from try_channel(
+            "heartbeat",
+            lambda: heartbeat.report_start(monitor, config.read_credential(monitor.credential), now),
+        )
+
+
+def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[str]:
+    """Report the outcome of a nightly run. Yield an error message for each channel that fails.
+
+    The order is: save the state, send notifications, update the issue, report each feature, send the heartbeat, and
+    save the state again with these deliveries. The heartbeat comes last, so that it can report the other failures.
+
+    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. Per-feature
+    monitors always get the real result.
+    """
+    reporter, settings = _Reporter.load(config), config.inventory.nightly
+    previous_state = reporter.state
+    reporter.state = previous_state.after(nightly_run)
+    problems = [*reporter.save_state(nightly_run)]
+    senders: dict[str, Callable[[], object]] = {}
+    if name := settings.notifications:
+        senders["notifications"] = lambda: reporter.notify(name, nightly_run)
+    if tracker := settings.issues:
+        senders["issues"] = lambda: reporter.update_issue(tracker, nightly_run)
+    for channel, send in senders.items():
+        if not nightly_run.maintenance:
+            problems += reporter.deliver(channel, nightly_run, send)
+        elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
+            # Nothing is due during maintenance, so a channel that was up to date must not look overdue.
+            reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
+    if _feature_monitors.select_monitors(config.inventory, config.schedule):
+        problems += reporter.deliver(
+            "features",
+            nightly_run,
+            lambda: _feature_monitors.report_features(config, nightly_run, reporter.state.scenarios),
+        )
+    if monitor := settings.heartbeat:
+        channel_errors = tuple(problems)
+        if nightly_run.maintenance:
+            is_success = not (previous_state.alarmed or channel_errors)
+        else:
+            is_success = heartbeat.is_successful(nightly_run, channel_errors)
+        reporter.state = replace(reporter.state, alarmed=not is_success)
+        problems += reporter.deliver(
+            "heartbeat",
+            nightly_run,
+            lambda: heartbeat.report_outcome(
+                monitor,
+                config.read_credential(monitor.credential),
+                nightly_run,
+                channel_errors,
+                well=is_success,
+            ),
+        )
+    yield from dict.fromkeys([*problems, *reporter.save_state(nightly_run)])
+
+
+def send_test_messages(config: NightlyConfig) -> Mapping[str, str]:
+    """Send a test message through every channel, and return each channel's result."""
+    results = _test_channels(config)
+    monitor = config.inventory.nightly.heartbeat
+    if monitor and monitor.kind == "healthchecks":
+        results["heartbeat"] = _get_channel_result(
+            "heartbeat", lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential))
+        )
+    elif monitor:
+        product = "Gatus" if monitor.kind == "gatus" else "Uptime Kuma"
+        results["heartbeat"] = f"not tried: {product} would record a test message as a real result"
+    return results
+
+
+def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
+    """Test every channel and, if all work, start the timers of the heartbeat monitor and the alerts.
+
+    Return each channel's result. An alarm raised by an earlier run is not cleared.
+    """
+    settings, results = config.inventory.nightly, _test_channels(config)
+    folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": config.out}
+    results |= {
+        name: _get_channel_result(name, partial(_check_writable, folder))
+        for name, folder in folders.items()
+        if folder
+    }
+    monitor = settings.heartbeat
+    if not settings.channels:
+        return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
+    if not _all_work(results):
+        return {**results, "heartbeat": "not sent"} if monitor else results
+    reporter = _Reporter.load(config)
+    message = f"Nightly runs of {config.inventory.cluster.name} are installed."
+    is_success = not reporter.state.alarmed
+    if monitor:
+        results["heartbeat"] = _get_channel_result(
+            "heartbeat",
+            lambda: heartbeat.send_initial_result(
+                monitor, config.read_credential(monitor.credential), message, well=is_success
+            ),
+        )
+    if _all_work(results) and not reporter.state.finished:
+        reporter.state = reporter.state.with_start(time.time())
+        results["saved runs"] = next(reporter.save_state(None), CHANNEL_OK)
+    return results
+
+
 @dataclass
 class _Reporter:
     """Sends a run's messages and keeps the nightly state file and metrics up to date.
@@ -54,7 +169,7 @@ class _Reporter:
 
     @classmethod
     def load(cls, config: NightlyConfig) -> _Reporter:
-        states = [NightlyState()]
+        states = [NightlyState()]  # the last entry is used: this one, unless the file can be read
         read_errors = tuple(try_channel("memory", lambda: states.append(memory.read(config.memory))))
         channels = [name for name in _CHANNELS if getattr(config.inventory.nightly, name)]
         return cls(config, states[-1].keep_channels(channels), read_errors)
@@ -157,118 +272,6 @@ class _Reporter:
         State files from earlier releases list no findings, so their recipients are assumed to know the current ones.
         """
         return news.compare_with_known(self.state.findings.get(recipient, nightly_run.findings), nightly_run)
-
-
-def report_start(config: NightlyConfig, started: float | None = None) -> Iterator[str]:
-    """Report that a nightly run has started. Yield an error message for each channel that fails.
-
-    ``started`` is the Unix start time, by default now. It must equal `NightlyRun.started`, because Healthchecks matches
-    the end of a run to its start.
-    """
-    reporter, settings = _Reporter.load(config), config.inventory.nightly
-    now = time.time() if started is None else started
-    reporter.state = reporter.state.with_start(now)
-    yield from reporter.save_state(None, now + settings.deadline + session.GRACE_SECONDS)
-    if monitor := settings.heartbeat:
-        yield from try_channel(
-            "heartbeat",
-            lambda: heartbeat.report_start(monitor, config.read_credential(monitor.credential), now),
-        )
-
-
-def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[str]:
-    """Report the outcome of a nightly run. Yield an error message for each channel that fails.
-
-    A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. Per-feature
-    monitors always get the real result.
-    """
-    reporter, settings = _Reporter.load(config), config.inventory.nightly
-    previous_state = reporter.state
-    reporter.state = previous_state.after(nightly_run)
-    problems = [*reporter.save_state(nightly_run)]
-    senders: dict[str, Callable[[], object]] = {}
-    if name := settings.notifications:
-        senders["notifications"] = lambda: reporter.notify(name, nightly_run)
-    if tracker := settings.issues:
-        senders["issues"] = lambda: reporter.update_issue(tracker, nightly_run)
-    for channel, send in senders.items():
-        if not nightly_run.maintenance:
-            problems += reporter.deliver(channel, nightly_run, send)
-        elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
-            # Nothing is due during maintenance, so a channel that was up to date must not look overdue.
-            reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
-    if _feature_monitors.select_monitors(config.inventory, config.schedule):
-        problems += reporter.deliver(
-            "features",
-            nightly_run,
-            lambda: _feature_monitors.report_features(config, nightly_run, reporter.state.scenarios),
-        )
-    if monitor := settings.heartbeat:
-        channel_errors = tuple(problems)
-        if nightly_run.maintenance:
-            is_success = not (previous_state.alarmed or channel_errors)
-        else:
-            is_success = heartbeat.is_successful(nightly_run, channel_errors)
-        reporter.state = replace(reporter.state, alarmed=not is_success)
-        problems += reporter.deliver(
-            "heartbeat",
-            nightly_run,
-            lambda: heartbeat.report_outcome(
-                monitor,
-                config.read_credential(monitor.credential),
-                nightly_run,
-                channel_errors,
-                well=is_success,
-            ),
-        )
-    yield from dict.fromkeys([*problems, *reporter.save_state(nightly_run)])
-
-
-def send_test_messages(config: NightlyConfig) -> Mapping[str, str]:
-    """Send a test message through every channel, and return each channel's result."""
-    results = _test_channels(config)
-    monitor = config.inventory.nightly.heartbeat
-    if monitor and monitor.kind == "healthchecks":
-        results["heartbeat"] = _get_channel_result(
-            "heartbeat", lambda: heartbeat.send_test_ping(monitor, config.read_credential(monitor.credential))
-        )
-    elif monitor:
-        product = "Gatus" if monitor.kind == "gatus" else "Uptime Kuma"
-        results["heartbeat"] = f"not tried: {product} would record a test message as a real result"
-    return results
-
-
-def send_first_heartbeat(config: NightlyConfig) -> Mapping[str, str]:
-    """Test every channel and, if all work, start the timers of the heartbeat monitor and the alerts.
-
-    Return each channel's result. An alarm raised by an earlier run is not cleared.
-    """
-    settings, results = config.inventory.nightly, _test_channels(config)
-    folders = {"metrics": settings.metrics, "pages": settings.pages, "saved runs": config.out}
-    results |= {
-        name: _get_channel_result(name, partial(_check_writable, folder))
-        for name, folder in folders.items()
-        if folder
-    }
-    monitor = settings.heartbeat
-    if not settings.channels:
-        return {**results, "heartbeat": "The heartbeat failed: the inventory has no [nightly.heartbeat]."}
-    if not _all_work(results):
-        return {**results, "heartbeat": "not sent"} if monitor else results
-    reporter = _Reporter.load(config)
-    message = f"Nightly runs of {config.inventory.cluster.name} are installed."
-    is_success = not reporter.state.alarmed
-    if monitor:
-        results["heartbeat"] = _get_channel_result(
-            "heartbeat",
-            lambda: heartbeat.send_initial_result(
-                monitor, config.read_credential(monitor.credential), message, well=is_success
-            ),
-        )
-    if _all_work(results) and not reporter.state.finished:
-        reporter.state = reporter.state.with_start(time.time())
-        results["saved runs"] = next(reporter.save_state(None), CHANNEL_OK)
-    return results
 
 
 def _test_channels(config: NightlyConfig) -> dict[str, str]:

@@ -142,12 +142,12 @@ class NightlyConfig:
         )
 
     def preflight(self) -> tuple[str, ...]:
-        """Test the run's prerequisites, and return a message for each missing one. Raises like ``admit``."""
+        """Call ``admit``, then test the scenarios' prerequisites. Return the problems, or raise like ``admit``."""
         is_skipped = self.inventory.cluster.provider != "existing" or self.schedule
         return self.admit() or (() if is_skipped else tuple(self._find_missing_prerequisites()))
 
     def admit(self) -> tuple[str, ...]:
-        """Check whether the run may start. Return the error if the cluster is unreachable.
+        """Check the cluster's identity and the consent to disrupt it. Return the error if the cluster is unreachable.
 
         Raises:
             Refused: the cluster is the wrong one, or confirmation is missing.
@@ -196,7 +196,7 @@ def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inve
         return apply_kubeconfig_overrides(inventory, context=context)
     if cluster.kubeconfig is None:
         context = load_kube_context(inventory).context
-    elif not cluster.identity:
+    elif not cluster.identity:  # with an identity, the run already refuses any other cluster
         with contextlib.suppress(UserError):  # the run reports it
             context = load_kube_context(inventory).context
     return apply_kubeconfig_overrides(inventory, context=context)

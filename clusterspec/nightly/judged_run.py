@@ -1,6 +1,11 @@
 """Runs the scenarios of a nightly run with pytest, and derives the outcome from the saved results.
 
-The results are also compared with the pins file, so that a missing scenario is noticed.
+The results are also compared with the pins file, so that a missing scenario is noticed. The first match decides:
+
+1. unknown: the saved run is unreliable (`blind`), or the required pins file is missing and no scenario failed.
+2. red: a scenario failed, or the run did not cover the expected scenarios.
+3. unknown: the run did not pass for another reason (`verdicts.red`), such as a scenario that is unknown or not run.
+4. green.
 """
 
 from __future__ import annotations

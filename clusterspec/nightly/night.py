@@ -60,7 +60,8 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     """
     timer = _PhaseTimer(config.inventory.nightly.deadline, time.time() if started is None else started)
     evaluation, fault = RunEvaluation(Outcome.UNKNOWN, ()), ""
-    doubts: tuple[str, ...] = ()  # reasons not to trust the scenarios that passed
+    # `evaluation.reasons` explain the outcome of the whole run. A doubt also makes each passed scenario unknown.
+    doubts: tuple[str, ...] = ()
     try:
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
@@ -69,6 +70,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                 evaluation = _run_scenarios(config, timer)
             doubts = evaluation.blind
             is_green = evaluation.outcome is Outcome.GREEN
+            # A run that overlaps a maintenance window neither injects a fault nor records expected results.
             if is_green and config.plants and not _describe_maintenance(config, timer):
                 with timer.phase("fault"):
                     # This doubt remains if the injection raises an exception.

@@ -33,7 +33,8 @@ if TYPE_CHECKING:
 
 # Runs in every frame before the page's own scripts. It records in `window[STATE]` when the DOM last changed, and
 # reports each new text of an element that looks like an alert or a toast through the console, which needs no round
-# trip. `_on_console_message` receives these reports.
+# trip. `_on_console_message` receives these reports. A text is an "error" if both its style (a class such as "danger")
+# and its words suggest one. One of these signs is enough in an alert or a toast, or after user input.
 _OBSERVER_SCRIPT = build_script(r"""() => {
     if (window[STATE]) return;
     const log = console.debug.bind(console), setTimer = setTimeout.bind(window), now = Date.now;
@@ -198,9 +199,10 @@ class PageActivity:
         self.typed_texts: set[str] = set()
         self._context = context
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
+        # Finished API writes and their end times. `collect_events` looks for a JSON error behind a success status.
         self._writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
         self._traffic_at = self._relevant_since = 0.0
-        self._write_responses: deque[Response] = deque(maxlen=_MAX_EVENTS)
+        self._write_responses: deque[Response] = deque(maxlen=_MAX_EVENTS)  # for `describe_failed_write`
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
         context.on("request", self._on_traffic)

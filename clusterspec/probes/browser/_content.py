@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 MAX_DENIAL_LENGTH = 400
 """The maximum length of a denial page with HTTP 200. A longer page merely mentions a denial."""
 _MAX_EXCERPT_LENGTH = 300
+# Returns the three fields of `Content`. The main text is that of the <main> element or, without one, of the nearest
+# ancestor of the main heading that has more text than the heading. Errors are elements with a class or id like "error".
 _READ_CONTENT_SCRIPT = r"""() => {
     const MARGIN = "nav, aside, footer, [role=navigation], [role=banner], [role=contentinfo], [role=complementary]";
     const ERROR = /^(?!no|has-no)[\w-]*(error|danger|invalid|negative|critical)[\w-]*$/i;

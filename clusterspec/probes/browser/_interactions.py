@@ -49,6 +49,7 @@ _HAS_ACCEPTED_TEXT_SCRIPT = build_script(r"""(field, [text, previous]) => {
     return value.trim() !== "" && (value !== previous || contains(field, focused))
         || isEditable(focused) && simplify(readValue(focused)).includes(simplify(text));
 }""")
+# True if nothing suggests that the element is clickable. A selected tab or item may rightly ignore another click.
 _IS_PLAIN_TEXT_SCRIPT = build_script("""element => getComputedStyle(element).cursor !== "pointer"
     && !element.isContentEditable && !listAncestors(element).some((each, depth) => each.matches(
         "a, button, input, select, textarea, label, summary, canvas, video, audio, [onclick], [draggable=true],"
@@ -136,7 +137,11 @@ class ElementSearch:
 
 
 def _explain_obstacle(match: Match, kind: Kind) -> str:
-    """Return why a user cannot use an element, or "". The browser is queried only if the element looks blocked."""
+    """Return why a user cannot use an element, or "".
+
+    `match` only shows that the element looks blocked, for example by an open dialog. The browser must confirm this: a
+    field is blocked if it cannot get the focus, and a button or link if a trial click or hover times out.
+    """
     if kind == "field":
         if match.is_disabled:
             return "the field is disabled or read-only"

@@ -16,6 +16,8 @@ ELEMENT_EDGE = "\ue000"
 _LETTER = r"[a-z\u00df-\u00f6\u00f8-\u052f]"
 """Latin, Greek and Cyrillic. Chinese and Japanese do not separate words."""
 _CAMEL_CASE = re.compile(r"(?<=[a-z])(?=[A-Z][a-z])")
+# Walks the rendered page, including shadow roots, and returns the text that is drawn. Block elements are separated by
+# newlines, and inline elements by `ELEMENT_EDGE`.
 _READ_TEXT_SCRIPT = """([edge, withGenerated]) => {
     const pieces = [];
     const hasArea = box => box.width > 0 && box.height > 0;
@@ -80,7 +82,7 @@ def read_page_texts(page: Page, *, with_generated: bool = False) -> Iterator[str
     `with_generated` also yields each text together with what style sheets insert, and the selected options of lists.
     """
     for frame in list_loaded_frames(page):
-        for is_included in {False, with_generated}:
+        for is_included in {False, with_generated}:  # one pass, or two with `with_generated`
             yield cast("str", frame.evaluate(_READ_TEXT_SCRIPT, [ELEMENT_EDGE, is_included]))
 
 
@@ -124,5 +126,8 @@ def _ignore_case(text: str) -> str:
 
 
 def _get_continuation(character: str) -> str:
-    """Return the characters that would continue a word or a number. A counter may directly follow its label."""
+    """Return a pattern for the characters that would continue a word or a number, or else NUL, which no text has.
+
+    A digit does not continue a word, because a counter may directly follow its label, as in "Issues3".
+    """
     return r"\d" if character.isdigit() else _LETTER if re.match(_LETTER, character) else r"\x00"

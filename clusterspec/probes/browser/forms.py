@@ -88,6 +88,7 @@ def classify_fields(screen: Screen) -> Fields:
 
 def _select_login_form(screen: Screen) -> Screen:
     """Keep only the form with a single password field, dropping others such as a registration or a newsletter."""
+    # A `Screen` does not say which form a control belongs to, so each submit button is taken to end a form.
     groups: list[list[Control]] = [[]]
     for control in screen.controls:
         groups[-1].append(control)
@@ -246,7 +247,7 @@ def is_other_login_method(button: Control) -> bool:
 
 
 def _find_continue_button(candidates: Sequence[Control], buttons: Sequence[Control]) -> Control | None:
-    """Return the first candidate with a label such as "Continue", or else the page's only submit button."""
+    """Return the first candidate with a label such as "Continue", or else one that alone among `buttons` submits."""
     for button in candidates:
         if _CONTINUE_LABELS.search(button.label):
             return button

@@ -69,8 +69,9 @@ def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:
     is_named_login = layout.has_login_title or barriers.is_login_endpoint(screen.url)
     if barrier.kind == "none" or (screen.has_sign_out and not is_named_login):
         return False
-    if fields.password:
+    if fields.password:  # a login form, unlike a form to change the password
         return layout.login_form is not None and (barrier.kind == "login" or fields.name is not None)
+    # Without a password field: a short page that asks only for the username, or a login page with only buttons.
     asks_for_name = screen.fields == [fields.name] and not (layout.shows_application or screen.has_sign_out)
     return (asks_for_name and layout.text_length <= MAX_DENIAL_LENGTH) or (
         barrier.kind == "login" and forms.asks_for_login(screen, ())
@@ -167,6 +168,7 @@ def _explain_no_denial_page(
     if _is_other_page(requested_url, screen.url):
         if signed_in and not screen.has_sign_out and forms.asks_for_login(screen, ()):
             return "the page offers a login, so the session may have ended"
+        # Many applications deny access by redirecting to another of their pages, which must then load properly.
         if page_exists and host_and_port_of(requested_url) == host_and_port_of(screen.url):
             return explain_no_content(window, screen, requested_url, signed_in=signed_in)
         problem = (

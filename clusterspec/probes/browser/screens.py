@@ -32,6 +32,8 @@ _WEBAUTHN_DETECTION_SCRIPT = """(() => {
         };
     }
 })()"""
+# Walks at most 20,000 elements once. Returns `facts`, the fields of `Screen`, and `elements`, the DOM node of each
+# control. `content` is sorted by region: dialogs, main content, other text, headers and footers, and menus last.
 _READ_PAGE_SCRIPT = """() => {
     const children = node => node.shadowRoot?.childNodes
         ?? (node.assignedNodes?.({flatten: true}).length ? node.assignedNodes({flatten: true}) : node.childNodes);
@@ -180,7 +182,7 @@ class Window:
         self.error_responses: deque[str] = deque(maxlen=_MAX_ERROR_RESPONSES)
         self._pending: dict[Request, float] = {}
         self._snapshot_handle: JSHandle | None = None
-        self._read_count = 0
+        self._read_count = 0  # selects the pause from `_POLL_MILLISECONDS`; reset when the page may change
         self._request_counts = Counter[str]()
         context = visitor.context
         context.add_init_script(_WEBAUTHN_DETECTION_SCRIPT)

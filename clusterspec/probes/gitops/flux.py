@@ -150,8 +150,9 @@ class HelmRelease(Reconciled):
         """
         if since and not any(upgrade.deployed > since for upgrade in self.upgrades):
             return False
-        before = [upgrade for upgrade in self.upgrades[1:2] if upgrade.status in _SUCCEEDED]
-        return self.repeated or any(upgrade.number > 1 and upgrade.deployed > commit for upgrade in before)
+        # If even the previous revision is newer than the commit, there were two upgrades. Revision 1 is the install.
+        previous = [upgrade for upgrade in self.upgrades[1:2] if upgrade.status in _SUCCEEDED]
+        return self.repeated or any(upgrade.number > 1 and upgrade.deployed > commit for upgrade in previous)
 
     def __str__(self) -> str:
         history = ", ".join(

@@ -117,6 +117,7 @@ def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | Ne
 def _resolve_at_server(
     vantage: Vantage, server: str, settings: ResolvConf, name: str, timeout: float
 ) -> Lookup | NetworkFailure:
+    """Query the name in each search domain and take the first with records; then test that domain for a wildcard."""
     # Send one query first, because an unresponsive server would cost a timeout for each of the others.
     if isinstance(first_answer := dns.query(vantage, server, name, "A", timeout=timeout), NetworkFailure):
         return first_answer
@@ -130,7 +131,7 @@ def _resolve_at_server(
     addresses = _collect_addresses(by_domain[answering_domain])
     lookup = Lookup(name, addresses, as_written=_collect_addresses(by_domain[""]), ndots=settings.ndots)
     domain = answering_domain and _find_matched_domain(name, answering_domain, by_domain[answering_domain])
-    if not domain:
+    if not domain:  # the name resolved as written, or not at all
         return lookup
     wildcard_questions = [(generate_unknown_hostname(domain), rdtype) for rdtype in _TYPES]
     wildcard_answers = dns.queries(vantage, server, wildcard_questions, timeout=timeout, recurse=True)

@@ -1,4 +1,9 @@
-"""Make urllib3 connect from a vantage point, for the `requests` library and the Kubernetes client."""
+"""Make urllib3 connect from a vantage point, for the `requests` library and the Kubernetes client.
+
+`dial_from` gives a pool manager connection classes that get their sockets from `Vantage.dial`. `TimeLimitedVantage`
+limits the total time of a request: inside its ``with`` block, the pools find it in `_limit` and register each new or
+reused socket with it, and a timer thread shuts those sockets down when the time is up.
+"""
 
 from __future__ import annotations
 
@@ -127,8 +132,8 @@ def _attach_tls_context(conn: Any, pool: HTTPSConnectionPool) -> None:
         files = (pool.ca_certs if verify else None, pool.cert_file, pool.key_file)
         with _tls_load_lock:
             conn.ssl_context = _load_tls_context(*map(_fingerprint_file, files), verify=verify)
-        conn.ca_certs = conn.cert_file = conn.key_file = None
-    elif conn.ssl_context is None:
+        conn.ca_certs = conn.cert_file = conn.key_file = None  # the cached context has loaded them
+    elif conn.ssl_context is None:  # system CAs or a custom hostname check: use a context of its own
         conn.ssl_context = disable_strict_x509(create_urllib3_context())
         if not (conn.ca_certs or conn.ca_cert_dir):
             conn.ssl_context.load_default_certs()

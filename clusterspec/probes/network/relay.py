@@ -1,5 +1,8 @@
 """Open connections from a remote machine or pod by relaying a local socket through `ssh -W` or `nc`.
 
+The caller gets one end of a socket pair, and the program reads the other end as its standard input. `nc` also writes
+directly to that end, whereas a thread copies ssh's output. Markers on standard error report the connection.
+
 `vantage` is the name of that machine or pod, for error messages. `prefix` is the start of a command line that runs a
 program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to connect to.
 """
@@ -69,7 +72,8 @@ class _Dialler:
     Attributes:
         connected_marker: Printed when the connection to the peer is open.
         peer_error_marker: Later errors concern the peer, not the connection to the vantage point.
-        waiting_marker: Printed when ssh starts to wait indefinitely for the peer. Empty for nc, which has a timeout.
+        waiting_marker: Printed when ssh starts to wait indefinitely for the peer. Empty for nc, which has a timeout,
+            so this field also tells the two programs apart.
 
     """
 

@@ -60,6 +60,9 @@ def inbox(vantage: Vantage, url: str) -> Server:
 class Followed:
     """A tracked alert, identified by name and labels, that must reach a receiver.
 
+    Steps poll each method until it reports nothing: `misrouted`, `not_firing`, `undelivered("firing")`, `still_firing`
+    and `undelivered("resolved")`. All but `undelivered` update `before`, so that only later notifications count.
+
     Attributes:
         prometheus: Returns an HTTP client for Prometheus.
         alertmanagers: Returns an HTTP client for each Alertmanager replica.

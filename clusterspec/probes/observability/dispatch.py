@@ -93,6 +93,7 @@ def find_unsent_critical(metrics: Server, alerts: Server, now: float) -> Iterato
     pipeline = _Pipeline.load(metrics, alerts, now)
     blocked_alerts: dict[_FindingKey, set[str]] = {}
     for rule in critical:
+        # One list for each alert that the rule could fire. An empty list means that this alert would be sent.
         obstacle_lists = [pipeline.find_obstacles(labels) for labels in pipeline.predict_labels(rule)]
         for obstacle in set(chain.from_iterable(obstacle_lists)):
             key = _FindingKey(obstacle, is_warning=obstacle.chosen or not all(obstacle_lists))
@@ -175,7 +176,11 @@ class _Pipeline:
         )
 
     def predict_labels(self, rule: rules.AlertingRule) -> list[Labels]:
-        """Return the labels that the rule's alerts would have if its current series fired, as far as delivery needs."""
+        """Return the labels of each alert that the rule would fire if all its current series crossed the threshold.
+
+        An alert has the rule's labels and inherits the others from its series, which also overrides external labels.
+        Only labels that routes, silences, inhibit rules or relabelling read are queried, such as `namespace`.
+        """
         inherited = sorted(self._list_relevant_labels() - (rule.labels.keys() - rule.external))
         label_sets = list[Labels]()
         if inherited:

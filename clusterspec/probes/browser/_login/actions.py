@@ -1,4 +1,12 @@
-"""Perform the next action on a login page. Each `try_…` method returns whether it acted."""
+"""Perform the next action on a login page. Each `try_…` method returns whether it acted.
+
+`Actions.try_page` chooses the action from where the browser is and from what `Progress` has recorded:
+
+* At the application, before the login: fill in the application's own form, or click its login or SSO button.
+* At the identity provider: enter the username and password, then a one-time code, then grant consent.
+* Back at the application: enter a one-time code if the application's own form asks for one.
+* At any other host: start again with the application's own form, or click a login button. No password is entered.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +76,7 @@ class Actions:
         self._clicked_keys.clear()
 
     def try_page(self, screen: Screen) -> bool:
-        """Act according to the stage: at the provider, back at the application, or before the login has begun."""
+        """Click a button that the request names, or else perform the next action of the current stage."""
         progress = self._progress
         if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR or progress.traffic.challenge_url:
             return False
@@ -158,7 +166,7 @@ class Actions:
                 # A script may still add the SSO button.
                 is_ready = progress.prefers_form or not self._window.is_awaiting_content
                 return is_ready and self._try_credentials(screen, fields)
-            if progress.username_host:
+            if progress.username_host:  # the form's first page took only the username
                 return self._try_second_factor(screen) or self._try_choice(
                     screen, forms.find_password_button(screen, self._clicked_keys)
                 )
@@ -195,6 +203,7 @@ class Actions:
         progress, label = self._progress, self._request.button.casefold()
         progress.login_buttons.append(forms.get_button_key(button))
         progress.clicked_sso_button |= bool(label) and label in button.label.casefold()
+        # A proxy's page has an error status, so this is the application itself, seen without a session.
         if progress.is_on_application(screen.url) and progress.status < HTTPStatus.BAD_REQUEST:
             self.may_have_proxy, progress.has_static_sign_out = False, screen.has_sign_out
         return self._try_click(screen, button)
@@ -223,12 +232,13 @@ class Actions:
             return True
         if progress.sent_password and not fields.password:
             consent = forms.find_consent_button(screen, self._clicked_keys)
-            is_decline = forms.shows_access_denied(screen) and consent != find_way_forward(screen)
-            if not is_decline and self._try_code(screen):
+            # On an "access denied" page, click only a button such as "Proceed", which shows that it is a prompt.
+            is_denial_page = forms.shows_access_denied(screen) and consent != find_way_forward(screen)
+            if not is_denial_page and self._try_code(screen):
                 return True
-            if self._try_choice(screen, None if is_decline else consent):
+            if self._try_choice(screen, None if is_denial_page else consent):
                 return True
-        elif not (progress.sent_password or screen.fields):
+        elif not (progress.sent_password or screen.fields):  # a choice of login methods
             password_button = forms.find_password_button(screen, self._clicked_keys)
             if self._try_choice(screen, password_button):
                 return True

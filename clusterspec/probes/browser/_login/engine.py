@@ -1,4 +1,10 @@
-"""Run a login: poll the page, act on it, and finish when a verdict has stayed the same for long enough."""
+"""Run a login: poll the page, act on it, and finish when a verdict has stayed the same for long enough.
+
+Each poll first tries an action, such as entering the password (`_try_action`). If there is none, `_assess` returns a
+verdict: the outcome if the page stays as it is, and how long to wait before accepting that outcome (`_is_final`). For
+example, "Invalid password" is final after `BRIEF`, but a form with no reaction only after `LONG`. With the default
+`patience`, `BRIEF` is 1 s, `NORMAL` 5 s and `LONG` 15 s. Every action restarts the timers and the page timeout.
+"""
 
 from __future__ import annotations
 
@@ -119,9 +125,9 @@ class Engine:
         previous: Screen | None = None
         verdict = Verdict(Stuck(strip_query(window.page.url), "", "the page does not finish loading"), NORMAL)
         # These three durations are multiples of `patience`.
-        unchanged_for = 0.0
+        unchanged_for = 0.0  # the URL and the controls are the same; the text may change
         idle_for = 0.0  # unchanged, and not loading either
-        verdict_held_for = 0.0
+        verdict_held_for = 0.0  # the verdict is the same, even if the page changes
         started_at, deadline = time.monotonic(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
         while (polled_at := time.monotonic()) < started_at + deadline.limit:
             traffic.wait_for_document()
@@ -145,6 +151,7 @@ class Engine:
             unchanged_for = unchanged_for + elapsed if is_unchanged else 0.0
             if traffic.is_navigating and unchanged_for < BRIEF:
                 continue
+            # Act on a new page that has fully loaded, or on a stable one. After `NORMAL`, ignore pending requests.
             is_ready = is_new_document or (is_unchanged and not window.is_changing) or unchanged_for >= NORMAL
             if self._try_action(screen, verdict.outcome, idle_for, is_ready=is_ready):
                 return None
@@ -158,10 +165,15 @@ class Engine:
         return verdict.outcome
 
     def _try_action(self, screen: Screen, outcome: Outcome, idle_for: float, *, is_ready: bool) -> bool:
-        """Act on a page for which the last poll expected `outcome`. Less certain actions wait for an idle page."""
+        """Perform the first action that applies, and return whether one did. `outcome` is the last poll's verdict.
+
+        Links are followed at once, and forms are used when the page `is_ready`. Guesses wait for an idle page: a new
+        login for `BRIEF`, and repeating the last action or clicking plain text for `NORMAL`.
+        """
         progress, actions = self.progress, self._actions
         if progress.traffic.challenge_url:
             return actions.try_challenge(screen)
+        # The scenario's own success or failure text has appeared, so only the verdict remains.
         if verdicts.match_requested_texts(progress, screen):
             return False
         if idle_for >= NORMAL and actions.try_again(screen):
@@ -187,9 +199,9 @@ class Engine:
             idle_for >= NORMAL and progress.looks_signed_out(screen)
         )
         if is_saved_session:
-            if not (is_signed_out or has_failed):
+            if not (is_signed_out or has_failed):  # the session still works
                 return False
-        else:
+        else:  # a login page without an error means that the first login only passed a proxy
             is_behind_proxy = is_signed_out and self._actions.may_have_proxy and not has_failed
             if not is_behind_proxy or verdicts.find_errors(progress, screen):
                 return False
@@ -208,6 +220,7 @@ class Engine:
         if self._actions.bypasses_form(screen) and screen.fields:
             return Verdict(self._report_bypass(screen.url), BRIEF)
         verdict = verdicts.assess(progress, screen)
+        # The last action submitted a form, but the page sent no request.
         is_unsent = progress.last_form is progress.last_screen and not (
             progress.traffic.has_sent or progress.redirects
         )

@@ -36,6 +36,9 @@ class Progress:
         password_url: The page on which the password was last entered, or "".
         password_sent_at: The Unix time at which the password was last entered, or 0.
         username_host: The host to which the username was sent, or "".
+        prefers_form: Whether to choose the application's own form over SSO. `Actions` also sets this if SSO leads to
+            a host that may not receive the password.
+        clicked_sso_button: Whether the button that `LoginRequest.button` names was clicked.
         uses_form: Whether the credentials go to the application's own form.
         last_screen: The page on which the last action was performed.
         last_form: The page on which a credential was last submitted.
@@ -54,6 +57,7 @@ class Progress:
         self.last_screen = self.last_form = Screen("")
         self.login_buttons: list[str] = []
         self.has_static_sign_out: bool | None = None
+        # Indexes into `window.visited`: the start of this login, the last action, and the password submission.
         self._first_visit = self._visits_before_action = self._visits_before_password = 0
 
     def restart(self) -> None:

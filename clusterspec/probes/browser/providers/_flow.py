@@ -54,7 +54,10 @@ class _BorrowedContext:
 def complete_flow(
     page: Page, username: str, password: str, flow_paths: Sequence[str]
 ) -> SignedIn | Refused | Stuck:
-    """Sign in, until the page closes or leaves the provider's `flow_paths`."""
+    """Sign in, until the page closes or leaves the provider's `flow_paths`, such as Keycloak's "/realms/".
+
+    `page` is already at the provider. The engine that is created below calls `has_ended` before and after each poll.
+    """
     origin = urlsplit(page.url)[:2]
 
     def is_in_flow(url: str) -> bool:
@@ -66,7 +69,7 @@ def complete_flow(
             return Arrived(strip_query(page.url))
         if screen is None or screen.fields or engine.progress.username_host:
             return None
-        window.status = window.status or page.evaluate(_READ_STATUS_SCRIPT)
+        window.status = window.status or page.evaluate(_READ_STATUS_SCRIPT)  # loaded before `window`
         # The provider rejects the application's request, for example its redirect URI.
         is_rejected = HTTPStatus.BAD_REQUEST <= window.status < HTTPStatus.INTERNAL_SERVER_ERROR
         errors = is_rejected and verdicts.find_errors(engine.progress, screen)
@@ -76,9 +79,10 @@ def complete_flow(
         return SignedIn(asked=False)
     with ExitStack() as cleanup:
         context = _BorrowedContext(page.context, cleanup)
+        # `Window` needs only these two attributes of a visitor.
         window = Window(cast("Visitor", SimpleNamespace(context=context, page=page)))
         window.visited.append(page.url)
-        request = LoginRequest("", username, password, is_in_flow)
+        request = LoginRequest("", username, password, is_in_flow)  # no start URL: the login has begun
         engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_built_in=True)
         try:
             outcome = engine.resume(has_ended)
