@@ -53,10 +53,10 @@ def collect_run_permissions(run: Run) -> RecordedPermissions:
         by_profile[STARTUP_SECTION] = {"run": _minimize_permissions(run.rights)}
     for scenario in run.scenarios:
         profile = next((tag for tag in scenario.tags if tag in {"conformance", "disruptive"}), "")
-        has_queried = (
+        had_nothing_to_check = (
             scenario.verdict is Verdict.UNSUPPORTED and "readonly" in scenario.tags and bool(scenario.rights)
         )
-        if profile and (scenario.verdict is Verdict.PASS or has_queried):
+        if profile and (scenario.verdict is Verdict.PASS or had_nothing_to_check):
             name = scenario.id.partition("[")[0]
             by_profile.setdefault(profile, {}).setdefault(name, set()).update(
                 _minimize_permissions(scenario.rights)
@@ -182,6 +182,7 @@ def render_manifest(rights: Iterable[str], known: Mapping[str, tuple[str, str]])
         if role in by_role:
             rules = list(_build_rules(by_role[role]))
             text.append(f"# {description}\n{_render_object(_RBAC, 'ClusterRole', role, rules=rules)}")
+            # The other roles are optional and powerful, so the operator must bind them.
             if role in {READ_ROLE, CHANGE_ROLE}:
                 text.append(_render_binding(role))
     secrets_by_namespace: dict[str, set[str]] = {}

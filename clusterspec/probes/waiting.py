@@ -268,7 +268,8 @@ class _Wait:
         abort_if: Callable[[T], str | None],
         abort_unseen: Callable[[CannotObserve], str | None] = never_give_up,
     ) -> T:
-        hold_start: float | None = None  # the end of the first observation of this hold
+        """Poll until `until` has been true for the hold time. A hold in progress may continue past the timeout."""
+        hold_start: float | None = None  # when the condition was first seen true; None while it is not true
         while True:
             started_at, get_refusal = self._elapsed(), refusals.watch()
             try:

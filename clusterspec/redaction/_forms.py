@@ -1,9 +1,11 @@
 """Finds one secret in a text, however it is grouped, wrapped, quoted or truncated.
 
-A `Reading` is the decoded text. The "key" of a text or secret is only its letters and digits, in lower case.
+A `Reading` is the decoded text. The "key" of a text or secret is only its letters and digits, in lower case: the
+secret `Xk9-fQ2m-7Lp4` and the text `XK9F Q2M7 LP4` have the same key. A match is found at an `index` of the text's key,
+converted to a span of the text, and widened over the secret's own symbols (`SecretForm._extend`).
 The less a secret resembles ordinary words, the more freely it is matched:
 
-* A distinctive secret is matched by its key, so case and all separators are ignored.
+* A distinctive (long or random-looking) secret is matched by its key, so case and all separators are ignored.
 * A word with digits or symbols may be in another case, wrapped or in groups of one size.
 * Plain words may only be escaped or in groups, so that the password `changeme` does not hide "Change me". Long ones may
   also be in capitals.
@@ -74,7 +76,11 @@ _QUOTE_PATTERNS = {
 
 
 class SecretForm:
-    """One spelling of a secret. `anchors` has the keys of its shortest recognized prefix and suffix, if any."""
+    """One spelling of a secret.
+
+    `anchors` has the keys of its first and last `_MIN_FRAGMENT_LENGTH` characters; a text with neither has no truncated
+    copy. It is empty if only the whole secret counts: with `whole_only`, or for a short secret, URL, document or host.
+    """
 
     def __init__(self, name: str, value: str, *, whole_only: bool = False) -> None:
         self.name, self._value = name, value
@@ -111,6 +117,7 @@ class SecretForm:
 
     def find_prefixes(self, reading: Reading) -> Iterator[Span]:
         """Yield each prefix of the secret, and the pieces of its rest that follow closely."""
+        # Find where the secret begins, literally or by key, then follow each beginning as far as the two keys agree.
         anchor = re.compile(_make_pattern(self._value[: self._min_prefix_length]))
         literal = {  # the span of each exact match of the shortest prefix, by its position in the key
             bisect_left(reading.positions, match.start()): match.span()
@@ -132,7 +139,7 @@ class SecretForm:
                 covered = index + length
 
     def _find_pieces(self, text: str, position: int, matched: int) -> Iterator[Span]:
-        """Yield the words after a prefix that continue the secret, whose key has `matched` characters so far."""
+        """Yield the secret's rest in nearby words, such as on the next log line. `matched` key characters are found."""
         limit = position + _MAX_PIECE_DISTANCE
         start = None  # where the current run of matching words begins in the text
         for word in _WORD.finditer(text, position, limit + 4 * len(self._value)):
@@ -163,6 +170,7 @@ class SecretForm:
         start = self._positions[length - 1] + 1
         if length < len(self.key):
             return self._value[start : self._positions[length]].rstrip()
+        # A TOTP seed may be printed with up to six characters of Base32 padding.
         return "======" if self._is_seed else self._value[start:]
 
     def _is_distinctive_prefix(self, length: int) -> bool:

@@ -1,4 +1,4 @@
-"""Finds and replaces all known secrets in a text. A fast search by key selects the forms to match in full."""
+"""Replaces known secrets in a text. Its letters and digits (its key) select the candidates for `SecretForm`."""
 
 from __future__ import annotations
 
@@ -158,6 +158,7 @@ def _list_spellings(secret: str) -> Iterator[str]:
         yield spelling
         for reading in decode_escapes(spelling)[1:]:
             value = reading.text.strip()
+            # Skip a short result that would hide ordinary text: plain words, or less than half of the secret.
             if len(value) >= MIN_STRONG_LENGTH or not (
                 _WORDS.fullmatch(value) or 2 * len(value) < len(secret)
             ):

@@ -1,6 +1,8 @@
 """Finds a short prefix or suffix (an "end") of a secret next to a redaction marker or an ellipsis.
 
 Such an end remains if a text was truncated, or if a pattern replaced a part of the secret before the secret was known.
+For example, `Xk9-fQ2…` reveals a part of `Xk9-fQ2m-7Lp4`. All short ends of each secret are stored, and the pieces of
+text on both sides of each cut are looked up among them. A marker is replaced together with the end; an ellipsis stays.
 `SecretForm` recognizes longer ends anywhere.
 """
 

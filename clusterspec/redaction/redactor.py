@@ -88,6 +88,10 @@ class Redactor:
 
     Register a value with ``know`` as soon as it is known; the final scan finds it in earlier records. The values
     are never part of the repr.
+
+    A strong secret is searched for in four ways, each with its own index: ``_strong`` finds its exact escaped and
+    base64 forms, ``_forms`` a regrouped or truncated copy, and ``_remainders`` a few characters left beside a cut.
+    As a last resort, ``_plain`` is searched after all nested encodings in the text have been decoded.
     """
 
     __slots__ = (
@@ -162,6 +166,7 @@ class Redactor:
         if _index.hide_secrets(name, [(name, secret)]) != name and len(secret) >= MIN_DISTINCTIVE_LENGTH:
             # The marker would repeat the secret, and the final scan would find it there.
             name = "a credential"
+        # Parts that may be printed alone, such as the password in a URL, are indexed as secrets too.
         seeds = _index.list_seeds(secret)
         parts = [*_split_secret(secret), *seeds]
         for part in parts:

@@ -1,4 +1,4 @@
-"""Observes all sources of signals, and compares them with an earlier run."""
+"""Observe all signals, such as redirects, API paths and scrape targets, and compare them with an earlier run."""
 
 from __future__ import annotations
 
@@ -65,7 +65,7 @@ def compare_source(
             replace(signal, state="unknown", detail=text.first_line(str(error))) for signal in before.values()
         ]
     stored, findings = signals.compare_signals(before, current, context.scope, context.snapshot.taken)
-    if context.snapshot.namespace:
+    if context.snapshot.namespace:  # a run for one namespace keeps the earlier signals of the others
         observed = {signal.name for signal in current}
         stored += (
             signal

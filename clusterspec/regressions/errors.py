@@ -1,7 +1,11 @@
 """Find the errors that containers began to log after a change.
 
-Each container's errors are compared with those of earlier runs, which store only digests of the wording. A new error
-counts if it is linked to a changed object, and the log is then watched to see whether the error recurs.
+Each container's errors are compared with those of earlier runs, which store only digests of the wording:
+
+* An error is new if it is unknown, began after the change, and is linked to a changed object (its "subject").
+* If a new error was still occurring at the snapshot, the log is watched for `_WATCH_SECONDS`. The signal is "broken" if
+  the error recurs after `_RECOVERY_PERIOD`, and stays so in later runs while the error recurs.
+* It is only "suspect" if the error may be an old one (reworded, or from another replica), or is notable but stops.
 
 Logs are read after the website requests, so that errors which those requests provoke are part of the baseline.
 Quotations come from the snapshot, whose logs are redacted.
@@ -200,6 +204,7 @@ class _ContainerErrors:
         return poll_until(find_recurring, bool, _WATCH_SECONDS) if thresholds else {}
 
     def _is_still_active(self, occurrences: list[Line]) -> bool:
+        """Whether the error was still occurring at the snapshot, allowing for its latest interval between lines."""
         last = occurrences[-1]
         interval = last.at - occurrences[-2].at if occurrences[1:] else timedelta()
         allowed_pause = max(_QUIET_PERIOD, min(interval, timedelta(seconds=_WATCH_SECONDS)))

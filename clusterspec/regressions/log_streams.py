@@ -78,6 +78,7 @@ def _is_collector(context: SignalContext, workload: Ref) -> bool:
 def _observe_store(
     context: SignalContext, store: logs.Store, kind: str, pipeline: tuple[Ref, ...], before: Signals
 ) -> Iterator[Signal]:
+    """Yield a signal for each namespace whose logs are in the store (`stored`), or were in the earlier run."""
     snapshot_time, suffix = context.snapshot.taken.timestamp(), f" in {store.server.object}"
 
     def list_namespaces(seconds_before: int) -> set[str]:
@@ -91,6 +92,7 @@ def _observe_store(
         signal.memory.get("namespace", ""): signal for name, signal in before.items() if name.endswith(suffix)
     }
     has_lost_logs = any(signal.lost for signal in previous.values())
+    # After a change or a loss, wait for new lines from the namespaces that are writing. Otherwise only record.
     if previous and (context.scope.find_changes(*pipeline) or has_lost_logs):
         expected = _find_writing_namespaces(context, previous, pipeline)
         stored = poll_until(

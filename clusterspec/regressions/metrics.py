@@ -1,6 +1,11 @@
 """Detect scrape targets, alerting rules, alert input metrics and Alertmanagers that a Prometheus has lost.
 
-Each is one signal. A signal of the earlier run that is missing now is reported only if its source still exists.
+Each is one signal. After waiting for a configuration reload, all signals are read repeatedly while one that the change
+affects is still broken or unknown. A signal of the earlier run that is missing now is reported only if its source (the
+monitor, rule file or exporter) still exists: as "suspect" if the loss may be intended, and otherwise as "broken".
+
+A signal's memory names its Prometheus ("server"). A scrape job adds its "pool", the scraped "workload" and its "job"
+label, and an alerting rule adds "alert". These keys also tell the earlier run's signals apart.
 """
 
 from __future__ import annotations
@@ -191,6 +196,8 @@ class PrometheusSignals:
             if not (is_declared and context.is_running(workload)):
                 continue
             changes = context.scope.find_changes(*signal.objects)
+            # Perhaps intended: another job scrapes the workload, the targets were not pods, the scrape annotation
+            # changed, or one of the objects was deleted.
             may_be_intended = (
                 workload in {*scraped, self._workload}
                 or any("prometheus.io/scrape" in field.path for change in changes for field in change.fields)
@@ -301,7 +308,7 @@ class PrometheusSignals:
             target.state for target in targets if target.memory["workload"] in (exporters or previous.objects)
         }
         if states != {"works"}:
-            return "unknown" if states else None
+            return "unknown" if states else None  # an exporter is down, or all are gone
         exposing_targets = series.list_exposing_targets(self._server, selector.metric)
         if any(selector.job in {"", job} for job, _ in exposing_targets):
             return None  # a target still declares the metric

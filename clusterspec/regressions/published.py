@@ -99,6 +99,7 @@ def _get_path(receiver: JsonObject) -> str:
 
 
 def _compare_paths(receivers: dict[Ref, JsonObject], before: Signals) -> Iterator[Signal]:
+    """Yield a signal for each Receiver. Only hashes of its secret path and of its type and resources are stored."""
     current = dict[str, Signal]()
     for ref, item in receivers.items():
         name, spec = f"the webhook URL of {ref}", mapping_or_empty(item, "spec")
@@ -134,6 +135,8 @@ def _find_replaced_receivers(current: Signals, before: Signals) -> Iterator[Sign
 
 
 def _observe_routes(context: SignalContext, paths: list[str], before: Signals) -> Iterator[Signal]:
+    """Check that each host still routes the Receivers' `paths` to the controller, by requesting an unused path."""
+
     def is_controller(service: Ref) -> bool:
         workloads = Service(context.snapshot, service).workloads()
         return any("notification-controller" in {ref.name, *context.list_images(ref)} for ref in workloads)

@@ -42,6 +42,7 @@ def observe_redirects(context: SignalContext, before: Signals) -> Iterator[Signa
     broken_hosts = {endpoints[name].name for name, (state, _) in results.items() if state == "broken"}
     for name, (state, detail) in results.items():
         host = context.survey.hosts[endpoints[name].name]
+        # If several hosts are broken, name the ingress controller first, as their likely common cause.
         proxies = find_controller_services(context.snapshot, host.routes[0]) if len(broken_hosts) > 1 else ()
         memory = {"host": host.name} if state == "works" else {}
         yield Signal(name, (*proxies, *host.routes), state, detail, memory, rule=REDIRECT_BROKEN)
@@ -62,6 +63,7 @@ def _list_endpoints(context: SignalContext) -> Iterator[tuple[str, Endpoint]]:
 def _check_redirect(
     context: SignalContext, secure: Endpoint, previous: Signal | None
 ) -> tuple[SignalState, str]:
+    """Return "works" if HTTP leads to the website, "broken" at a dead end, and "suspect" if the redirect is gone."""
     survey, plain = context.survey, replace(secure, port=HTTP_PORT, tls=False)
     path = visits.front_page(survey.hosts[secure.name])[1]
     response = exchange.send_request(plain, path)

@@ -64,8 +64,11 @@ def compare_signals(
 ) -> tuple[list[Signal], list[Finding]]:
     """Return the signals to store for the next run, and the regressions.
 
-    Only a signal that was stored earlier can regress. It is then stored as `lost`, and repeated as a warning until it
-    works or `_WARNING_PERIOD` ends. A "suspect" signal is repeated only if a provider changed, and never for a log.
+    * A working signal is stored. For an "unknown" signal, the earlier record is kept.
+    * A "broken" or "suspect" signal is a regression if it has an earlier record. It is stored as `lost`, so that later
+      runs repeat it as a warning until it works or `_WARNING_PERIOD` ends.
+    * A newly "suspect" signal is reported only once if none of its objects changed, or if it is a new log error. It is
+      then forgotten or, if it has a `memory`, stored as the new baseline.
     """
     stored, findings = list[Signal](), list[Finding]()
     for signal in {signal.name: signal for signal in current}.values():
@@ -101,7 +104,7 @@ def _mark_lost(previous: Signal, signal: Signal, subject: Ref, now: datetime) ->
 
 
 def _find_affected(signal: Signal, scope: ChangeScope) -> Ref | None:
-    """Return a provider that has changed or, failing that, one whose dependency has, such as a shared controller."""
+    """Return one of the signal's objects that has changed or else has a changed dependency, such as a controller."""
     changed = {difference.object for difference in scope.differences}
     providers = sorted(signal.objects, key=lambda ref: ref not in changed)
     return next((ref for ref in providers if scope.find_changes(ref)), None)

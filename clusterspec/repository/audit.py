@@ -222,13 +222,13 @@ def _evaluate_rule(
     unsure: list[Undetermined] = []
     outside: list[Undetermined] = []
     notes: list[Violation] = []
-    warns = rule.warns and rule.lenient and repository.earlier is None
+    warns = rule.warns and rule.lenient and repository.earlier is None  # see `Decision.warns`
     waived: list[tuple[Violation | Undetermined, Waiver]] = []
     for finding in sorted(
         set(rule.check(repository)), key=lambda finding: (finding.place, finding.object, str(finding))
     ):
         if isinstance(finding, Violation) and finding.unread is not None and finding.unread not in unread:
-            continue
+            continue  # the unreadable input was waived, which also accepts the violation that causes it
         if isinstance(finding, Violation) and finding.note:
             notes.append(finding)
         elif waiver := matcher.find_waiver(rule.slug, finding):

@@ -114,9 +114,10 @@ class Decision:
     warns: bool = False
 
     def is_hidden_by(self, unread: UnreadFile) -> bool:
-        """Whether unreadable input could hide a violation of this rule."""
+        """Whether unreadable input could hide a violation. Its ``text`` is "" if it cannot, and None if unknown."""
         if unread.kind not in self.reads or unread.text == "":
             return False
+        # For a Flux rule, input that may define a Kustomization always counts; other input only if Flux applies it.
         if self.of_flux and (FLUX_API_PATTERN in unread.text if unread.text else unread.kind == "yaml"):
             return True
         if self.of_flux and (unread.elsewhere or not unread.renderer):

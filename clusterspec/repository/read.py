@@ -1,5 +1,7 @@
 """Parse and render a GitOps checkout into the ``Repository`` model that the repository rules check.
 
+All files are parsed first. Then each Flux cluster is rendered from its root Kustomization, then its Helm releases, and
+last what Flux does not apply: Argo CD Applications, and "unused" manifests that nothing is known to apply.
 Input that cannot be parsed or rendered is recorded as an ``UnreadFile`` instead of raising an error.
 """
 

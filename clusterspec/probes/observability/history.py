@@ -57,7 +57,7 @@ class Flow:
         )
 
     def detect_stop(self) -> Change | None:
-        """Detect an hour at zero after a week of nonzero readings. Suits flows that may pause."""
+        """Detect an hour at zero after a week of nonzero readings. A flow that pauses at weekends never qualifies."""
         change = self._change(lambda before, after: min(before) if min(before) and not any(after) else None)
         if change and change.age >= HOUR and self.amounts[0][0] - change.age >= 7 * DAY:
             return change
@@ -123,6 +123,7 @@ class HistoryCache:
     def history(self, read: Callable[[float], VolumeReading], now: float) -> History:
         """Return the earlier and current readings. `read` returns the reading at a Unix time."""
         if self._readings is None:
+            # First call: sample the last 17 hours in the store, and merge them with the readings of earlier runs.
             new = {f"{now - age:.0f}": read(now - age) for age in _LOOK_BACK_SECONDS}
             stored_readings = self._remember(lambda before: _downsample(before | new, now))
             self._readings = {

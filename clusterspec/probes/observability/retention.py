@@ -95,7 +95,7 @@ class Usage:
 
 
 def expected_data_time(server: Server, age: float, now: float) -> float:
-    """Return the Unix time at which to expect data of this age. A new store gets an hour's grace."""
+    """Return the Unix time `age` seconds ago, up to an hour later as a margin, and not in the store's first hour."""
     return min(now, max(now - age + min(HOUR, age / 2), server.created + HOUR))
 
 
@@ -206,6 +206,8 @@ def check_space(usage: Usage, required_seconds: float) -> Iterator[Finding]:
 
     A store that never deletes needs space for the required period in addition to its current data.
     """
+    # `required_bytes` must fit the size limit. The volume must hold `final_bytes`: the size at which the store's own
+    # retention (`grows_to`) or its size limit stops the growth.
     required_bytes = usage.working + usage.growth * required_seconds
     if usage.kept is None:
         grows_to = usage.held + usage.growth * required_seconds

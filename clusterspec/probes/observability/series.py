@@ -181,7 +181,7 @@ def find_unreadable_series(server: Server) -> Iterator[Finding]:
 
 
 def _keep_predictable_steps(steps: Iterable[JsonObject]) -> list[JsonObject]:
-    """Return the steps, replacing any that depend on unknown sample labels with a no-op."""
+    """Replace each step that reads unknown sample labels with a no-op `keep`, which preserves the step numbers."""
     known, predictable = {"__name__", "job", "instance", "node"}, list[JsonObject]()
     for step in steps:
         if relabelling.list_source_labels([step]) <= known:
@@ -200,7 +200,7 @@ def _find_dropped(
     alerts_by_selector: Mapping[Selector, set[str]],
     stored_series: Mapping[str, set[tuple[str, str]]],
 ) -> Iterator[Finding]:
-    """A metric counts as dropped if a step drops it, the target offers it, and it is not stored."""
+    """Report each metric that a target exposes but Prometheus lacks, if replaying the relabelling steps drops it."""
     source_labels = sorted(relabelling.list_source_labels(steps))
     groups = defaultdict[tuple[str, ...], list[Target]](list)  # the steps treat all targets of a group alike
     for target in targets:

@@ -154,9 +154,11 @@ def try_foreign_redirects(
 ) -> ForeignRedirect:
     """Repeat a client's request with foreign redirect URIs, six times at most.
 
-    The client's own URI is sent first: a provider may register the first URI it gets. With `prompt=none`, a provider
-    has to redirect at once to a URI that it accepts. One that ignores this shows its form for the client's own URI,
-    and must show something else for the foreign ones. The arguments are the same as for `follow_authorization`.
+    Each of two passes sends the client's own URI first, as a control: a provider may register the first URI it gets.
+    A redirect to a foreign URI fails the test. The first pass uses `prompt=none`, with which a provider has to redirect
+    at once to a URI that it accepts, so a redirect for the control alone passes. If the provider ignores `prompt`, the
+    second pass requires it to reject each foreign URI, with an error or by not showing the control's login form.
+    The arguments are the same as for `follow_authorization`.
 
     Raises:
         CannotObserve: a request was blocked or unanswered, or the valid request fails too, so rejections prove nothing.

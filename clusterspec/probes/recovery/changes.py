@@ -39,6 +39,8 @@ CHANGED_SINCE_START = Rule(
 _RELOADED_CONTENT = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
 """Matches files that programs reload at runtime: certificates, keys, and a Corefile with the `reload` plugin."""
 _RELOADER_HINT = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
+# Arguments: container ID, `Reading.how`, mount path, key. Prints the process's environment in base64, or the file's
+# SHA-256 digest, preceded for a directory mount by the name of its `_TIMESTAMPED_DIRECTORY`.
 _INSPECT_PROCESS_SCRIPT = r"""
 pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
 [ -n "$pid" ] || exit 0
@@ -168,6 +170,7 @@ def find_untested_changes(
 
 
 def _has_changed_on_node(value: Value, inspect_process: Callable[..., str]) -> bool:
+    """Whether the process has another value than the API, or the kubelet updated its volume after the start."""
     if value.reading.how == "variable":
         name = value.reading.target + ("" if value.reading.key else value.key)
         pairs = (entry.partition(b"=") for entry in b64decode(inspect_process(value)).split(b"\0"))

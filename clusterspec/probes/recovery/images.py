@@ -114,7 +114,7 @@ class Registries:
     roots: Callable[[str], Path | None]
 
     def answer(self, pull: Pull) -> http.Response | NetworkFailure:
-        """Request an image's manifest and return the response. Raises CannotObserve like `Vantage.dial`."""
+        """Try each login, then none. Return the success, or else the first HTTP response. Raises CannotObserve."""
         replies: list[http.Response | NetworkFailure] = []
         for vantage in self.places:
             for login in (*pull.logins, ""):
@@ -146,6 +146,7 @@ class Registries:
         url, reply = last.url, last.answer
         if reply.status != HTTPStatus.UNAUTHORIZED:
             return reply
+        # The 401 may name a token service (`realm`), which exchanges the login for a bearer token. Otherwise use Basic.
         challenge = dict(re.findall(r'(\w+)="([^"]*)"', reply.headers.get("www-authenticate", "")))
         basic = login and f"Basic {login}"
         if not challenge.get("realm", "").startswith("https://"):

@@ -1,7 +1,9 @@
 """Detect deleted objects and lost settings that no other object's status would reveal.
 
 `clusterspec drift --accept` records a few fields of each object, and later runs report what has disappeared since
-then. A route is recorded as HOST/PATH, with its guards, such as a required login or a source IP allowlist.
+then. A record maps field names to comma-separated values. An Ingress with a login has, for example, "routes":
+"wiki.example/", "guards": "auth-url" (its annotations) and "guarded": "login at wiki.example/" (their effect, which
+any other route may take over). A source IP allowlist is recorded in the same way.
 """
 
 from __future__ import annotations

@@ -165,12 +165,14 @@ def read_authentik_settings(listed: AuthentikLister) -> Settings:
             if resource.get("type") != "internal_service_account":
                 name = f"authentik {label} {resource[key]}"
                 objects[name] = {**objects.get(name, {}), **resource}
+    # References are IDs, which change in a rebuild, so map each ID to the name of its object.
     names = {
         resource[key]: name.removeprefix("authentik ")
         for name, resource in objects.items()
         for key in ("pk", "policybindingmodel_ptr_id")
         if isinstance(resource.get(key), str)
     }
+    # Bindings have no name, so name each after the objects that it connects.
     for resource in listed("/flows/bindings/"):
         name = (
             f"{names.get(resource['target'], 'a flow')}: {resource['order']} {names.get(resource['stage'])}"

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 _WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
 """Word boundaries apply only to Latin, Greek and Cyrillic, as Chinese and Japanese do not separate words."""
+# A match starts a word or follows an escaped `\n` or `\t`. "not " must not precede it, nor `": false` follow it.
 _WORD_START = rf"(?:(?<!{_WORD_CHARACTER})|(?<=\\[nt]))(?<!\b(?i:not)[ _-])"
 _WORD_END = rf'(?!{_WORD_CHARACTER}|"\s*:\s*false\b)'
 _COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
@@ -119,7 +120,7 @@ def list_decodings(response: Response, wanted: str) -> Iterator[str]:
 
 
 def require_complete(response: Response) -> None:
-    """Raise CannotObserve if only a part of the body was read."""
+    """Raise CannotObserve if only a part of the body was read, as accessing a truncated `body` does."""
     _ = response.body
 
 
@@ -163,6 +164,7 @@ def body_has_words(response: Response, text: str) -> bool:
         source = _COMMENT.sub("", source)
     if "<" not in text and _is_markup(response):
         source = _NEGATION.sub(r"\1 ", source)
+    # Simplifying would erase a text that consists only of invisible characters and spaces.
     simplify = simplify_typography if simplify_typography(text).strip() else str
     wanted = simplify(text)
     start = _WORD_START if re.match(_WORD_CHARACTER, wanted) else ""

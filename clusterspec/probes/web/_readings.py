@@ -1,10 +1,14 @@
 """Compare texts regardless of their escapes, markup and typography.
 
-A "reading" is a text after some of its escapes or markup have been decoded. A negative check must find its text in
-no reading, so `has_reading`, `equals_reading` and `search_readings` try all of them. A positive check only uses
-`simplify_typography` and the one decoding that its format prescribes.
+A negative check ("the page does not contain `R&D`") must not pass merely because the page has `R&amp;D` or `R%26D`.
+`has_reading`, `equals_reading` and `search_readings` therefore compare in two steps:
 
-The number of readings is bounded, each takes linear time, and they are generated one at a time.
+* `list_readings` yields the "readings" of the text: the text itself, and the result of each step that decodes escapes
+  or removes markup.
+* Each reading is compared as it is, and again after `fold` has normalized its white space and Unicode.
+
+A positive check only uses `simplify_typography` and the one decoding that its format prescribes. The number of readings
+is bounded, each takes linear time, and they are generated one at a time.
 """
 
 from __future__ import annotations
@@ -78,6 +82,36 @@ _INLINE_TAG = re.compile(
 _OTHER_TAG = re.compile(r"body|button|head|html|img|input|label|link|meta|su[bp]")
 _PATTERN_TOKEN = re.compile(r"\[\^?\]?(?:\\.|[^\]\\])*\]|\\?([^\x00-\x1f!-\x7f])|\\.", re.DOTALL)
 """A character class, a literal space or non-ASCII character (the group), or another escape."""
+
+
+def has_reading(text: str, wanted: str) -> bool:
+    """Return whether any reading of a text contains `wanted`."""
+    folded = _fold_wanted(wanted)
+    return any(
+        wanted in reading or (folded and folded in fold(reading)) for reading in list_readings(text, wanted)
+    )
+
+
+def equals_reading(text: str, wanted: str) -> bool:
+    """Return whether any reading of a text equals `wanted`, apart from the white space around it."""
+    if not wanted:  # A value such as `<none>` looks like markup without text, but is not empty.
+        return not text
+    folded = _fold_wanted(wanted).strip()
+    return any(
+        wanted == reading or (folded and folded == fold(reading).strip())
+        for reading in list_readings(text, wanted)
+    )
+
+
+def search_readings(text: str, pattern: str) -> Iterator[re.Match[str]]:
+    """Yield the first match of a regular expression in each reading of a text."""
+    exact, folded = re.compile(pattern), _fold_pattern(pattern)
+    for reading in list_readings(text, pattern):
+        # Line breaks are kept, so that `error.*fatal` still needs both words on one line.
+        match = exact.search(reading) or folded.search(fold(reading, "\n"))
+        # `^$` must not match a reading from which markup such as `<none>` was removed.
+        if match and (match.string or not text):
+            yield match
 
 
 def _substitute(pattern: re.Pattern[str], replace: Callable[[re.Match[str]], str], text: str) -> str:
@@ -241,6 +275,7 @@ def list_readings(text: str, wanted: str) -> Iterator[str]:
 
 
 def _list_unescaped_readings(text: str, wanted: str) -> Iterator[str]:
+    """Decode with all relevant decoders, then again with only those that leave `wanted` unchanged (`harmless`)."""
     has_quotes = not {"'", '"'}.isdisjoint(fold(wanted))
     relevant = (*_DECODERS, _decode_doubled_quotes) if has_quotes else _DECODERS
     # In `C:\new &amp; old`, decoding the backslash would destroy the wanted text before its entity is decoded.
@@ -261,36 +296,6 @@ def _fold_wanted(wanted: str) -> str:
     folded = fold(wanted)
     is_typography = folded != wanted and folded.isascii() and not any(map(str.isalnum, folded))
     return "" if is_typography or folded.isspace() else folded
-
-
-def has_reading(text: str, wanted: str) -> bool:
-    """Return whether any reading of a text contains `wanted`."""
-    folded = _fold_wanted(wanted)
-    return any(
-        wanted in reading or (folded and folded in fold(reading)) for reading in list_readings(text, wanted)
-    )
-
-
-def equals_reading(text: str, wanted: str) -> bool:
-    """Return whether any reading of a text equals `wanted`, apart from the white space around it."""
-    if not wanted:  # A value such as `<none>` looks like markup without text, but is not empty.
-        return not text
-    folded = _fold_wanted(wanted).strip()
-    return any(
-        wanted == reading or (folded and folded == fold(reading).strip())
-        for reading in list_readings(text, wanted)
-    )
-
-
-def search_readings(text: str, pattern: str) -> Iterator[re.Match[str]]:
-    """Yield the first match of a regular expression in each reading of a text."""
-    exact, folded = re.compile(pattern), _fold_pattern(pattern)
-    for reading in list_readings(text, pattern):
-        # Line breaks are kept, so that `error.*fatal` still needs both words on one line.
-        match = exact.search(reading) or folded.search(fold(reading, "\n"))
-        # `^$` must not match a reading from which markup such as `<none>` was removed.
-        if match and (match.string or not text):
-            yield match
 
 
 def _fold_pattern(pattern: str) -> re.Pattern[str]:

@@ -1,8 +1,9 @@
-"""Render a Flux Kustomization using only the files in its source artifact.
+"""Render a Flux Kustomization using only the files in its source artifact (the "delivery").
 
-If the artifact copies no files, they keep their repository paths and are rendered in place; otherwise the artifact's
-layout is recreated in a staging folder. A render that fails is recorded as an ``UnreadFile``, and also as a
-``MissingSourcePath`` if the artifact certainly lacks a required path.
+``start_build`` resolves the source and starts Kustomize in the background; ``wait_for_build`` collects the output.
+Files that keep their repository paths are rendered in place. If the artifact copies files to other paths, its layout is
+recreated in a staging folder. Every failure is recorded as an ``UnreadFile``. It is "external" if the input is in
+another repository, and "undelivered" (also a ``MissingSourcePath``) if the artifact certainly lacks a required path.
 """
 
 from __future__ import annotations

@@ -66,6 +66,8 @@ class ClusterBuilder:
         variable_sources: Settings = {}
         pending_builds = [(root_kustomization, builds.start_root_build(root_kustomization))]
         unstarted: list[RenderedObject] = []  # Kustomizations whose source may appear in a later render
+        # Each round finishes one render, adds the Kustomizations in its output to `unstarted`, and starts those whose
+        # source is known. `discovered` has every Kustomization seen, so that none is rendered twice.
         while pending_builds:
             current, build = pending_builds.pop(_choose_next_build(pending_builds, variable_sources))
             rendered = self._collect_objects(current, build, builds, variable_sources) if build else ()
@@ -133,7 +135,7 @@ class ClusterBuilder:
     ) -> str:
         if "$" not in text or _SUBSTITUTION_DISABLED.search(text):
             return text
-        variables.unset.clear()
+        variables.unset.clear()  # `substitute` refills it with this document's undefined variables
         try:
             substituted = variables.substitute(text, strict=True)
         except BadSubstitution as error:

@@ -1,6 +1,9 @@
 """Determine which files of the checkout each Flux source artifact contains, and at which paths.
 
-A source "delivers" the files in its artifact. A parameter named ``by`` is the object that has the ``sourceRef``.
+A source "delivers" the files in its artifact. A GitRepository delivers the checkout without the ignored files, limited
+by ``sparseCheckout`` and extended by ``include``. An ExternalArtifact delivers what its ArtifactGenerator copies, such
+as ``apps/prod/**`` to the artifact's root. Content that cannot be known is marked ``open`` or not ``sure``, so that no
+file is wrongly reported as missing. A parameter named ``by`` is the object that has the ``sourceRef``.
 
 The behaviour follows fluxcd/source-controller (internal/controller/gitrepository_controller.go, 39b711b1). Sparse
 checkouts follow Index.SkipUnless of go-git 5.19.1, which compares name prefixes.
@@ -145,6 +148,8 @@ class ArtifactResolver:
         name = str(get(reference, "name", default=FLUX_SYSTEM))
         if kind == ARTIFACT_KIND:
             return self._resolve_artifact(name, reference, by)
+        # The source's manifest in Git tells whether it is this repository. Its rendered version, if any, has the
+        # patches and variables applied, and so determines the content.
         rendered = [obj for obj in self._rendered if (obj.kind, obj.name) == (kind, name)]
         namespace = get(reference, "namespace") or by.namespace
         source = self._sources.find_source({"kind": kind, "name": name, "namespace": namespace}, by)

@@ -213,6 +213,7 @@ class KustomizationIndex:
                 parsed = self.own.get(path, ParsedKustomization())
                 stack += reversed(parsed.entries)
                 inputs.unread += parsed.unread
+                # Continue with the folder's kustomization file, which is an input but, like a patch, not a resource.
                 entry = Entry(self.names[path], PATCH_ENTRY, entry.place)
                 path = self.files.real(entry.path)
             missing_reason = self._explain_undelivered(entry, path, ignored)

@@ -2,7 +2,11 @@
 
 The inputs are staged as symlinks in a temporary folder, with sanitized kustomization files. Each folder is rendered
 through a wrapper kustomization that enables origin annotations. Like Flux, the renderer merges a Flux Kustomization's
-overrides into the folder's own kustomization; it does so in a sibling copy of the folder (the "twin").
+overrides into the folder's own kustomization; it does so in a sibling copy of the folder (the "twin")::
+
+    around-0/kustomization.yaml     the wrapper, with the resource ../repository/apps.flux-HASH
+    repository/apps/                the staged folder
+    repository/apps.flux-HASH/      its twin: links to the same files, and the kustomization with the overrides
 
 In this module, ``known`` is the index of the repository's kustomization files, and ``spec`` is the spec of a Flux
 Kustomization.
@@ -240,6 +244,7 @@ class Renderer:
     def _stage_with_overrides(self, folder: str, spec: Mapping[str, Any]) -> str:
         """Stage a folder with the Flux overrides applied, and return its path relative to the scratch folder."""
         staged = f"{STAGED_FOLDER}/{folder}".rstrip("/")
+        # Make the components relative to the twin. The twin of the repository's root is beside the staged repository.
         up = "../" * staged.count("/")
         components = [f"{up or f'../{STAGED_FOLDER}/'}{entry}" for entry in self._components(folder, spec)]
         if folder not in self.known.documents or not _apply_overrides({}, spec, components):

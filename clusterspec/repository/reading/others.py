@@ -57,7 +57,7 @@ class NonFluxReader:
 
     @property
     def unused(self) -> list[RenderedObject]:
-        """The objects that neither Flux nor an Application is known to apply."""
+        """The objects that neither Flux nor an Application is known to apply so far. Final only after ``read``."""
         rendered = (
             obj
             for folder, objects in self._top_level_objects.items()
@@ -146,6 +146,7 @@ class NonFluxReader:
                 yield source
 
     def _collect_output(self, source: Source) -> SourceOutput:
+        """Read a source. Its output is what ``_read_source`` appends to ``applied`` and to the unreadable inputs."""
         objects_before, unread_before = len(self.applied), len(self._rendering.unread)
         release = self._read_source(source)
         is_complete = all(unread.cause == "chart" for unread in self._rendering.unread[unread_before:])

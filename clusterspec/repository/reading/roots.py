@@ -1,6 +1,8 @@
 """Find the root Flux Kustomization of each cluster, which directly or indirectly applies all the others.
 
-Roots come from Terraform, KSail or Flux Operator, else from gotk-sync.yaml, else from references between objects.
+Roots that Terraform, KSail or Flux Operator declare come first. If none has an existing folder, the gotk-sync.yaml
+files are used. Without either, roots are inferred from the Kustomizations that apply themselves or that no other one
+applies. Beside a configured root in ``clusters/``, the inferred roots in sibling folders are added too.
 
 In this module, ``written`` holds the Kubernetes objects before rendering, ``blocks`` holds the Terraform blocks,
 and ``known`` is the index of kustomization files.

@@ -41,6 +41,8 @@ _APPLICATION_HEALTH = re.compile(r"health\.argoproj\.io_Application\b|argoproj\.
 
 @dataclass(slots=True)
 class _Application:
+    """An Application with its waves in order, and the steps at which its sync starts and it becomes healthy."""
+
     source: Source
     sync: Step
     healthy: Step
@@ -184,6 +186,7 @@ def _connect_health(application: _Application, settings: str) -> None:
     name, needs = application.healthy.subject, application.healthy.needs
     needs.append(after(waves[0].started))
     for member in (member for stage in waves for member in stage.members):
+        # A separate step has only what the object needs from others; the last need below covers its creation.
         earlier = (member.exists, member.installed)
         object_needs = [
             need for need in (*member.installed.needs, *member.ready.needs) if need.options[0] not in earlier
@@ -225,7 +228,8 @@ def _connect_objects(application: _Application, providers: Providers, settings: 
                 providers.connect_chart(member, waits=True)
             else:
                 providers.connect_object(member)
-                # A Service whose creator is only guessed from its name proves nothing.
+                # A Service whose creator is only guessed from its name proves nothing, and a route whose kind has a
+                # custom health check (`settings`) may be healthy without its Services.
                 backends = (
                     entry for entry in list_backend_references(obj) if providers.list_steps(entry.target)
                 )

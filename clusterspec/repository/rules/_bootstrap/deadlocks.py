@@ -50,11 +50,13 @@ def find_deadlocks(graph: Needs) -> Iterator[Deadlock]:
         return
     cut_needs = {need for _, needs in cuts for need in needs}
     acyclic = omit_needs(graph, cut_needs | uncertain)
-    edited: Needs = acyclic
+    edited: Needs = acyclic  # with the cycles handled so far restored, and their edits applied
     graphs_after_edits: list[tuple[str, Needs]] = []
     reported: set[Need] = set()
     for step, needs in cuts:
         need = needs[0]
+        # `isolated` has only this cycle, and gives the chain to report. `trial` also has the earlier edits, and is the
+        # graph that this cycle's edit must unblock.
         if need.certain:
             isolated, trial = _restore_needs(acyclic, step, needs), _restore_needs(edited, step, needs)
         else:

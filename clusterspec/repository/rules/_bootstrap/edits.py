@@ -1,4 +1,9 @@
-"""Propose the smallest edit that breaks a cycle. Each candidate is simulated, so advice never adds a deadlock."""
+"""Propose the smallest edit that breaks a cycle. Each candidate is simulated, so advice never adds a deadlock.
+
+Suppose that a Deployment (the "user") waits for a Secret (the "provider") that a later stage applies. The candidates
+remove a link such as ``dependsOn``, move the Secret to the Deployment's stage, move the Deployment to the Secret's
+stage, or move the Deployment to a new Kustomization (a "split"). Each lists the needs that the graph would then have.
+"""
 
 from __future__ import annotations
 
@@ -34,8 +39,8 @@ _INHERITED_SETTINGS = ("decryption", "postBuild", "targetNamespace")
 class Edit:
     """A change to the repository.
 
-    ``text`` describes the result as a noun phrase, ``size`` counts the objects whose order changes, and ``changes``
-    has the new needs of the affected steps.
+    ``text`` describes the result as a noun phrase, and ``changes`` has the new needs of the affected steps. ``size``
+    ranks the edits: the number of objects whose order changes, plus penalties for risky or elaborate edits.
     """
 
     text: str
@@ -126,6 +131,7 @@ def _propose_move(graph: Needs, members: list[Member], stage: Stage, description
         for member in members
     ):
         return
+    # The destination takes over the objects' CRD and Namespace needs, applies them, and perhaps waits for them.
     changes = {step: graph[step] for step in (stage.applied, stage.ready)}
     for step in (source.applied, source.ready):
         changes[step] = tuple(need for need in graph[step] if need.member not in members)

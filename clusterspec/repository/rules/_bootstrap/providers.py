@@ -1,7 +1,11 @@
-"""Connect each reference to the steps that create its target.
+"""Connect each reference, such as a pod's Secret, to the steps that create its target, such as an ExternalSecret.
 
-A reference counts only if a known object provides the target. Any other possible provider, such as unread input
-that mentions it, is an additional option. Other unread input changes nothing, so it cannot hide a deadlock.
+``Providers`` first indexes what each object and chart creates, and at which step the result is usable: most objects
+once they exist, an issuer or a generated Secret once its resource is ready, and a chart's objects once it is installed.
+The ``connect_*`` methods then turn each reference into a need, through ``build_need``.
+
+A reference counts only if a known object provides the target. Any other possible provider, such as unread input that
+mentions it, is an additional option. Other unread input changes nothing, so it cannot hide a deadlock.
 """
 
 from __future__ import annotations
@@ -146,6 +150,7 @@ class Providers:
         return known
 
     def _find_possible(self, target: Target) -> Iterator[Step]:
+        """Yield the steps that may create a target: Secret replication, an unknown chart, or unread input."""
         if target.kind in ("ConfigMap", "Secret"):
             yield from self._copied.get(target.name, ())
         for release, member in self.charts if target.kind == CRD else ():

@@ -2,6 +2,9 @@
 
 The steps of a ``Stage`` are ``started``, ``applied`` and ``ready``. Those of each object in it (a ``Member``) are
 ``exists``, ``installed`` and ``ready``. Steps that can never happen indicate a deadlock.
+
+For example, ``apps`` has ``dependsOn: [infra]``, so its ``started`` step needs the ``ready`` step of ``infra``. If
+``infra`` waits for a Deployment whose Secret is applied by ``apps``, neither step ever happens.
 """
 
 from __future__ import annotations
