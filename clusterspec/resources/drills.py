@@ -1,7 +1,8 @@
 """Restore tests for etcd and Vault: take a snapshot, and restore it into a separate server.
 
-Everything runs in the namespace of the backup CronJob, which has the snapshot volume. The pods run as Jobs, so
-Kubernetes removes them even if the run is killed.
+A scenario calls `take` to run the backup, `begin` to start a pod that mounts the snapshots, `place` to get a shell in
+that pod, and then `restore`. Everything runs in the namespace of the backup CronJob, which has the snapshot volume.
+The pods run as Jobs, so Kubernetes removes them even if the run is killed.
 """
 
 from __future__ import annotations
@@ -63,7 +64,7 @@ _SHAMIR = "shamir"
 
 
 class SnapshotRestoreTest(NamedResourceFactory[str]):
-    """Creates Jobs from the platform's CronJobs. Their snapshots are not removed."""
+    """Base class that creates Jobs from the backup CronJob `cron_job`. Cleanup keeps their snapshots."""
 
     gone = "the API accepts the deletion of the restore test Jobs"
     cron_job: str

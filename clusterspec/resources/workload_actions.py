@@ -69,9 +69,11 @@ def run_command(pod: ExecVantage, argv: Sequence[str], timeout: float) -> Comple
     # `exec` bypasses the shell's built-in commands, such as `echo` and `test`.
     wrapped = frame.wrap(pod.prefix, ("sh", "-c", 'exec "$@"', _LAUNCHER, *argv), joined=pod.joined)
     process = vantage.run(pod.name, wrapped, timeout=timeout, called=argv)
+    # The wrapper prints `frame.token` around the output, so a missing token means that no shell started.
     if frame.token not in process.stdout and _NO_SHELL.search(process.stderr):
         raise CannotObserve(description, pod.name, _NO_SHELL_OR_WEBSOCKET)
     process = frame.unwrap(process, pod.name)
+    # The shell started, but could not find or execute the program.
     if process.returncode in _framing.NOT_STARTED_STATUSES and process.stderr.startswith(f"{_LAUNCHER}: "):
         raise CannotObserve(description, pod.name, process.stderr.removeprefix(f"{_LAUNCHER}: ").strip())
     return process

@@ -52,7 +52,7 @@ class Capture:
     markup: str = field(repr=False)
 
     def release(self, redactor: Redactor) -> bytes | str:
-        """Return the image, or the reason why it is withheld."""
+        """Return the image, or why it is withheld: a secret in the text, or a TOTP seed (QR code) in the markup."""
         leaks = (
             redactor.leaks(self.text.encode("utf-8", "backslashreplace"))
             or redactor.leaks(self.markup.encode("utf-8", "backslashreplace"), recurs=False, seeds_only=True)
@@ -72,12 +72,14 @@ def capture_page(page: Page, *, is_small: bool = False) -> Capture | str:
             frame.locator(_FIELDS).and_(frame.locator(SECRET_FIELDS)) for frame in list_loaded_frames(page)
         ]
         if is_small:
+            # Masking modifies the page, so mask only if a secret field is filled.
             mask = fields if any(needs_mask for _, _, needs_mask in contents) else []
             image = page.screenshot(
                 timeout=_TIMEOUT_MS, type="jpeg", quality=_JPEG_QUALITY, caret="initial", mask=mask
             )
         else:
             mask, image = fields, page.screenshot(timeout=_TIMEOUT_MS, animations="disabled", mask=fields)
+        # The image may show the page from before or after a change, so keep the text of both.
         if has_changed(page, started_at):
             contents += _read_frames(page)
     except BrowserError as error:

@@ -38,7 +38,11 @@ class ChangeScope:
         return any(not affected.isdisjoint(self._find_reachable(start)) for start in starts)
 
     def affects_website_check(self, scenario: Scenario) -> bool:
-        """Whether the change matters to a scenario that checks all websites."""
+        """Whether the change matters to a scenario that checks all websites.
+
+        A change to a route, proxy or certificate (the edge) always matters. A change only to the applications behind
+        them (the backends) matters to the user's own scenarios, and to built-in ones that test more than the edge.
+        """
         if not (changed := self._changed & self._website_objects):
             return False
         tests_backends = scenario.chapter == "identity" or (

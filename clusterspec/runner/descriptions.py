@@ -95,6 +95,7 @@ def guess_keyword(text: str) -> str:
         f"{name}:" for name in (*dialect.examples_keywords[:1], *dialect.feature_keywords[:1], "Rule")
     )
     intended = keywords.heading(line, other_headings) or keywords.step(line) or keywords.mistyped_step(line)
+    # If the keyword is already spelled correctly, the line has another error.
     return "" if text.strip().startswith(intended if intended.endswith(":") else f"{intended} ") else intended
 
 
@@ -159,7 +160,11 @@ class _Keywords:
 
 
 def _guess_step_keyword(texts: Sequence[str], index: int, keywords: _Keywords, *, takes_steps: bool) -> str:
-    """Return the keyword of the step that a line of a description is meant to be; "" if it is prose."""
+    """Return the keyword of the step that a line of a description is meant to be; "" if it is prose.
+
+    Under a Scenario or Background (`takes_steps`), "given a pod" is a step unless it continues a sentence, and
+    "Givn a pod" unless it ends as one. Elsewhere, a full stop, a comma or a continued sentence marks prose.
+    """
     text, previous_line = texts[index], texts[index - 1] if index else ""
     is_sentence = _ends_as_sentence(texts, index, keywords)
     continues_previous_line = (

@@ -79,10 +79,10 @@ class Task:
         return self.locks is not None and other.locks is not None and not self.locks & other.locks
 
     def find_prerequisites(self, tasks: Iterable[Task]) -> Iterator[Task]:
-        """Yield the tasks that must finish before this one starts. ``tasks`` must be in run order."""
+        """Yield the earlier tasks that must finish before this one starts. ``tasks`` must be in run order."""
         for other in tasks:
             if other.id == self.id:
-                return
+                return  # all remaining tasks come later
             # A task may overtake others in its phase, unless it locks the whole cluster: it may then power off the
             # nodes, and the overtaken tasks would have to wait for every workload to restart.
             if other.phase == self.phase and self.touches is not None:

@@ -8,6 +8,11 @@ The controller forks the first worker before it has any thread, lock or connecti
 tests and forks the fork server, which forks a new worker whenever the controller sends it a pair of pipes. A new
 worker reports the inherited collection to the controller and then behaves like any other worker.
 
+* Controller: `pytest_cmdline_main` creates `_Forks`, whose `create_io` connects each worker that xdist starts.
+* First worker: `_run_first_worker` serves execnet, which calls `collect_and_work` and so runs pytest.
+* Fork server: forked in `pytest_runtestloop`; stays in `_run_fork_server`.
+* Other workers: return from `_run_fork_server`, call `_become_a_worker`, and continue on the first worker's stack.
+
 Workers start as usual where a fork is not safe: outside Linux, in a process with threads, and with ``--no-forks``.
 """
 
@@ -51,7 +56,8 @@ class _Process:
     """Process state that a fork inherits in addition to pytest's configuration.
 
     ``to_controller`` is the socket that the first worker passes on to the fork server. ``pipes`` connect this process
-    to the controller.
+    to the controller. Only forked workers have a ``gateway`` thread, which serves execnet, passes its channel to the
+    main thread through ``channels``, and keeps that channel open until ``finished`` is set.
     """
 
     to_controller: socket.socket | None = None
@@ -289,7 +295,7 @@ def collect_and_work(channel: Any) -> None:
     finally:
         if _PROCESS.to_controller is not None:
             _PROCESS.to_controller.close()  # no fork server was started, so unblock the controller
-        if _PROCESS.gateway is not None:
+        if _PROCESS.gateway is not None:  # a forked worker must not return to the first worker's gateway
             _PROCESS.finished.set()
             with contextlib.suppress(KeyboardInterrupt):
                 _PROCESS.gateway.join()

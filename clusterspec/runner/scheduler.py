@@ -1,7 +1,8 @@
 """A pytest-xdist scheduler that sends a scenario to an idle worker only when the scenario can start.
 
 The default scheduler queues tests on each worker in advance, where a runnable scenario could be stuck behind a
-blocked one.
+blocked one. Here, the controller dispatches whenever a scenario ends or a CPU becomes idle. Workers use their own
+`pytest_runtestloop`, because xdist's loop does not start a test until it knows the next one.
 """
 
 from __future__ import annotations
@@ -165,6 +166,7 @@ def pytest_runtestloop(session: pytest.Session) -> bool | None:
     if not getattr(session.config, "workerinput", {}).get(_WORKER_INPUT_KEY):
         return None
     worker = forks.get_worker_interactor(session.config)
+    # Treat a closed channel, which delivers the empty end marker, as a shutdown command.
     worker.channel.setcallback(
         lambda command: worker.handle_command(command or ("shutdown", {})), endmarker=()
     )

@@ -51,30 +51,33 @@ def assign_causes(
     if scenario.has_local_error:
         return scenario
     settings = settings or {}
-    slugs = naming.causes(scenario)
-    if not slugs and _must_keep_saved_causes(scenario):
+    matched_slugs = naming.causes(scenario)
+    if not matched_slugs and _must_keep_saved_causes(scenario):
         return scenario
-    diagnosed = [cause_to_finding(cause) for cause in scenario.diagnosis if not cause.blamed]
+    earlier_findings = [cause_to_finding(cause) for cause in scenario.diagnosis if not cause.blamed]
     traced = [
         replace(cause, slug=signatures.find_issue_slug(cause))
-        for cause in diagnosed or get_failing_findings(scenario)
+        for cause in earlier_findings or get_failing_findings(scenario)
         if not _is_bypassed_suspension(cause, scenario)
     ]
-    root = "" if slugs else naming.root(scenario)
-    issues = naming.issues(scenario, [root] if root and traced else slugs, settings)
+    # If no known issue matches, one may still block a host that the scenario could not reach.
+    blocking_slug = "" if matched_slugs else naming.root(scenario)
+    issues = naming.issues(scenario, [blocking_slug] if blocking_slug and traced else matched_slugs, settings)
     issues = [issue for issue in issues if not _is_for_other_host(issue, scenario)]
-    causes = _summarize_violations(scenario, slugs) or [
+    causes = _summarize_violations(scenario, matched_slugs) or [
         finding_to_cause(cause) for cause in merge_causes(traced, issues, settings)
     ]
-    if not root and all(cause.suspect for cause in causes):
+    # Without a confirmed cause, add the cause that the step declares (rule 5 above).
+    if not blocking_slug and all(cause.suspect for cause in causes):
         causes += (step.blamed for step in scenario.steps if step.blamed)
+    # These names become `Scenario.causes`, most certain first.
     names = [name for cause in causes for name in (cause.name, cause.reason)]
     if any(not issue.suspect for issue in issues):
-        names += slugs
+        names += matched_slugs
     return replace(
         scenario,
         causes=tuple(dict.fromkeys(names)),
-        root=names[0] if names else root,
+        root=names[0] if names else blocking_slug,
         diagnosis=tuple(causes),
         tls_failed_at=failed_step.find_tls_failure_hosts(scenario),
     )

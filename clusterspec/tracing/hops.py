@@ -142,6 +142,7 @@ def _check_outside_zone(host: str, way: Way) -> Trace | None:
     """
     queries = ((way.home, way.primary), (way.client, way.public))
     answers = [lookup.resolve_at_server(vantage, host, server) for vantage, server in queries if server]
+    # An empty tuple means "no record". One server must say so, and none may return an address.
     if not way.domain or () not in answers or any(isinstance(answer, tuple) and answer for answer in answers):
         return None
     message = (
@@ -186,7 +187,11 @@ def _find_missing_record(host: str, way: Way) -> Trace:
 
 
 def _trace_through_vps(url: str, way: Way, previous_hops: tuple[Link, ...]) -> Trace:
-    """Request a URL through the VPS. On failure, determine whether the VPS, the tunnel or the VIP is at fault."""
+    """Request a URL through the VPS. On failure, repeat the request at the VIP from the local network.
+
+    If the VIP responds locally but not to the VPS, the tunnel is at fault. Otherwise, if the website works locally,
+    the VPS is at fault. In all other cases, the local trace shows the cause.
+    """
     hop_ref = Ref("VPS", "", way.public)
     if not isinstance(connection := _connect(way.client, way.public, url), Connected):
         return _build_failed_trace(

@@ -115,6 +115,7 @@ def _repeat_request(url: str, failure: Failure, network: Network) -> Trace:
         # The step used its own CA or client certificate, so the repeated request is not comparable.
         return Trace((), works=True)
     if failure.asked == "certificate" and trace.symptom not in {"tls", "dns"} and not trace.cause:
+        # The website responds, but the step rejected its certificate, so search for TLS causes.
         return replace(trace, symptom="tls", works=True)
     # A 4xx status may be intended, so it counts only if the step failed on it: "wiki.example.org: HTTP 403".
     is_client_error = HTTPStatus.BAD_REQUEST <= trace.status < HTTPStatus.INTERNAL_SERVER_ERROR
@@ -148,6 +149,7 @@ def _trace_in_cluster(request: _Request, snapshot: Snapshot) -> tuple[list[Findi
         for finding in answers.ingress_class_findings(snapshot, request.host):
             findings.append(objects.find_deepest_cause(snapshot, finding, request.hops))
     elif request.failing_hosts and trace.symptom not in {"dns", "tls"} and _has_only_suspects(findings):
+        # No object explains the failure, so test the pods directly: first by TCP, then by HTTP.
         findings = _test_pod_connections(request, snapshot, findings, path)
         if _has_only_suspects(findings):
             findings = _test_pod_response(request, snapshot, findings, root_cause.path)

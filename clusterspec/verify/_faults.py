@@ -49,7 +49,7 @@ def _is_unconfirmed(cause: Cause) -> bool:
 
 def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
     """Whether one change explains both problems, judging by the changed objects and commits behind each."""
-    if VOLUME_DELETED.reason in {first.reason, other.reason}:
+    if VOLUME_DELETED.reason in {first.reason, other.reason}:  # data loss is always reported separately
         return False
     if first.objects.isdisjoint(other.objects):
         # A commit can be known without its objects, as when it changes a Secret's value.
@@ -59,6 +59,7 @@ def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
             and first.commits == other.commits
         )
     is_other_uncertain = _is_unconfirmed(other.cause) or not other.is_on_path
+    # Both problems share a changed object. For an uncertain problem, one shared commit is then enough.
     if is_other_uncertain and not set(first.commits).isdisjoint(other.commits):
         return True
     # With several candidate commits, two confirmed problems may each have their own cause.

@@ -1,4 +1,7 @@
-"""Detects reverts and fixes of open problems, and withholds a revert command that would undo such a fix."""
+"""Detects reverts and fixes of open problems, and withholds a revert command that would undo such a fix.
+
+For example, a commit fixes a Service and so uncovers a wrong password. Reverting it would break the Service again.
+"""
 
 from __future__ import annotations
 
@@ -151,7 +154,7 @@ def _iter_repairs(
     explained_objects = {name for entry in problems for name in entry.objects}
     for change in comparison.differences:
         record = comparison.series.records.get(identify(change.object))
-        if record is None or record.profile:
+        if record is None or record.profile:  # with a profile, all of the edit's scenarios have run
             continue
         if record.edits[-1].was_red and record.object not in explained_objects:
             yield change

@@ -137,6 +137,7 @@ class _Branches:
             if not known_commits.isdisjoint(commits)
             or (history and commits and history.contains(change.commit, commits[0]))
         }
+        # Nothing identifies the repository, so keep every source that the checkout cannot rule out.
         if not self._repositories and not self.is_fetched:
             unidentified_sources = (source for source, commits in source_commits if not (history and commits))
             self._repositories = {normalize_repository_url(source.url) for source in unidentified_sources}
@@ -147,7 +148,7 @@ class _Branches:
         }
 
     def has_change(self, url: str, branch: str) -> bool:
-        """Whether the change is in a branch of a repository."""
+        """Whether a source or the checkout shows the change in a branch. Before any fetch, a guess is made."""
         if normalize_repository_url(url) not in self._repositories:
             return False
         tips = self._get_remote_tips(branch)

@@ -2,6 +2,10 @@
 
 The search begins with the objects that the failing object depends on (its "path"). It then widens to the paths of the
 affected websites and scenarios, then to all changed objects, and finally to the commits that the cluster has applied.
+
+``baseline`` is the cluster's state before this change. ``before`` also undoes the earlier edits that no result has
+ruled out, so that those edits are candidates too. A "repair" is an edit to an object that is blamed for an open
+problem; it may only have uncovered the new problem. A `FindingOrigin` is false if nothing was found.
 """
 
 from __future__ import annotations
@@ -75,6 +79,7 @@ class Attribution:
         baseline: Fingerprint,
     ) -> DigestEntry:
         """Treat all changed objects as candidates, because the problem's path has no change, or only a repair."""
+        # An edit that reverts an earlier one is invisible from `before`, so also trace from `baseline`.
         repair = on_path or (origin.FindingOrigin() if before is baseline else self._trace(baseline, entry))
         if not (repair or self._was_checked_before(entry)):
             return entry
@@ -181,6 +186,7 @@ class Attribution:
             # The edit of the failing object is a better explanation than one that already explains another problem.
             explained = self._list_blamed_objects() - {cause.object}
             changes = tuple(change for change in changes if identify(change.object) not in explained)
+        # Search for the commit again only if the direct trace has none, or its changes were replaced.
         if not changes or (direct.blame.commit and changes == direct.changes):
             return direct
         return origin.FindingOrigin(changes, self._find_commit(changes))

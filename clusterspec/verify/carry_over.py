@@ -71,7 +71,11 @@ class CarryOver:
     accepts_changes: bool = False
 
     def complete(self, verification: Verification, redactor: Redactor) -> Verification:
-        """Return the final verdict, and update the state file."""
+        """Return the final verdict, and update the state file.
+
+        Problems, then warnings, are matched with the open ones. The results decide which changed objects stay open.
+        After the state is saved, revert commands that would undo a fix are removed.
+        """
         snapshot, comparison = self.observation.snapshot, self.observation.comparison
         newest_run = next((folder.name for folder in store.list_run_folders(self.out)), "")
         data = data_changes.review_data(self.observation, self.checkout, self.accepted, self.allowed_losses)
@@ -180,6 +184,7 @@ class CarryOver:
         return earlier.run.id if earlier else ""
 
     def _is_open_regression(self, entry: DigestEntry) -> bool:
+        """Whether a "URL stopped working" warning belongs to an unresolved change, and so counts as a problem."""
         comparison = self.observation.comparison
         return promises.STILL_SERVED in entry.scenarios and comparison.is_unresolved(
             promises.STILL_SERVED, entry.cause
@@ -192,6 +197,7 @@ class CarryOver:
         return data_changes.is_suppressed(self.observation.snapshot, cause, self.accepted)
 
     def _iter_problems(self, observed: Sequence[AttributedEntry], newest_run: str) -> Iterator[_TrackedEntry]:
+        """Yield the observed problems (new, caused again or still open), then the open ones that were not observed."""
         stored = self.observation.comparison.state.problems
         for entry in observed:
             open_problem = next((problem for problem in stored if _is_reported(problem, entry)), None)
@@ -242,6 +248,7 @@ class CarryOver:
         if comparison.earlier is None:
             return entry, None
         if self._is_introduced(entry):
+            # Store the problem only if an earlier run checked for it, or a significant change can explain it.
             is_known_to_be_new = (
                 comparison.has_snapshot_check(entry.scenarios)
                 or any(map(comparison.earlier.last_result, entry.scenarios))
@@ -276,6 +283,7 @@ class CarryOver:
         comparison, original_cause = self.observation.comparison, open_problem.cause
         is_same_change = open_problem.baseline == self._baseline_id
         change, revert = original_cause.change, original_cause.revert
+        # The problem predates this change: say so, and drop a revert command that no longer applies.
         if not is_same_change or (open_problem.is_older and not change.startswith(_EDITED)):
             is_reverted = self._is_reverted(open_problem)
             parts = [_NOT_FIXED_BY_REVERT if is_reverted else _FROM_EARLIER_CHANGE, change]
@@ -345,9 +353,11 @@ class CarryOver:
         observation, cause = self.observation, problem.cause
         subject, now = origin.parse_finding_object(cause.object), observation.comparison.now
         if observation.pending or observation.snapshot.namespace not in {"", subject.namespace}:
-            return True, None
+            return True, None  # this verification cannot tell
+        # Every verification repeats the data checks, so a data problem that was not observed is gone.
         if cause.reason == VOLUME_DELETED.reason or not problem.scenarios:
             return False, None
+        # The newest conclusive result decides, unless it is a failure from before a revert.
         for run in self._iter_runs_after(problem.last_seen):
             results = [result for result in run.scenarios if _is_conclusive(result, problem)]
             if results and unresolved.is_in_run_scope(run, cause):

@@ -116,20 +116,20 @@ class Change:
         self, artifact: Artifact, artifact_paths: tuple[str, ...], route_count: int, *, whole: bool
     ) -> BuildInputs:
         files_by_route, generated = [set[str]() for _ in range(route_count)], dict[str, set[str]]()
-        present = set[str]()
+        used_now = set[str]()
         for commit in (self.since, self.commit):
             tree = artifact.tree(commit)
-            present.clear()
+            used_now.clear()  # after the loop, it holds only the inputs of the new commit
             for inputs in (KustomizeInputs(artifact, location, (commit,)) for location in artifact_paths):
                 for path in tree if whole else inputs.read:
                     for route, file in tree[path]:
                         files_by_route[route].add(file)
-                        present.add(file)
+                        used_now.add(file)
                         if path in inputs.generated:
                             generated.setdefault(file, set()).update(inputs.generated[path])
         changed = tuple(frozenset(files.intersection(self.files or ())) for files in files_by_route)
         all_files = NO_FILES.union(*files_by_route)
-        return BuildInputs(all_files, changed, generated, all_files - present)
+        return BuildInputs(all_files, changed, generated, all_files - used_now)
 
     def find_variable_users(self, variables: Iterable[str]) -> set[str]:
         """Return the files that refer to any of these variables as ${NAME}, with or without a default."""

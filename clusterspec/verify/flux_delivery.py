@@ -1,4 +1,8 @@
-"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why."""
+"""Determines whether each Flux Kustomization and HelmRelease has applied a change, and if not, why.
+
+A Kustomization's reported `SyncStage` is corrected three times: for dependencies that cannot become ready, for sources
+and variables that it has not read yet, and for files or objects that Flux has ignored.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +41,7 @@ def list_flux_sync_states(
         for ref in reported_states
     ]
     deliveries += flux_releases.iter_release_states(inputs)
-    # An object pinned to a tag or another branch is expected to lag behind those that track this branch.
+    # An object pinned to a tag or another branch is expected to lag, so it keeps only the files that no other uses.
     pinned = {ref for ref, content in inputs.contents.items() if _is_pinned(inputs, content)}
     tracked_files = _collect_files([delivery for delivery in deliveries if delivery.object not in pinned])
     for index, delivery in enumerate(deliveries):

@@ -84,7 +84,7 @@ class ChangedInputs:
             chain for chain in all_chains if self.progress.classify_source(chain.links[0]) != "foreign"
         ]
         if not own_chains:
-            return SourceFiles()
+            return SourceFiles()  # all sources track other repositories
         routes = tuple(chain.route for chain in own_chains)
         build_inputs = self.change.find_inputs(tuple(places), routes)
         if build_inputs and not build_inputs.files and len(own_chains) < len(all_chains):
@@ -93,6 +93,7 @@ class ChangedInputs:
         # An OCI artifact does not record which folder of the repository it was built from.
         is_packed = any(chain.links[0].kind != "GitRepository" for chain in own_chains)
         if build_inputs is None or (is_packed and not (build_inputs.files and places[0].strip("./"))):
+            # The files are unknown (None), so assume that every source on the commit's branch is affected.
             candidate_chains = (
                 chain for chain in own_chains if self.progress.classify_source(chain.links[0]) != "elsewhere"
             )

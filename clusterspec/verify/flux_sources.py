@@ -105,8 +105,9 @@ class SourceProgress:
             return "foreign"
         if source in self._sources_with_commit:
             return "has it"
+        # Identify the source's repository first, then its branch. In doubt, assume "follows", so that verify waits.
         url = source.address.partition(" ")[0]
-        same_repository = [
+        peers_with_commit = [
             other
             for other in self._sources_with_commit
             if other.address.partition(" ")[0] == url or not set(other.commits).isdisjoint(source.commits)
@@ -114,15 +115,15 @@ class SourceProgress:
         # Shared commits identify a repository better than its URL, which differs for a mirror or a Service.
         has_change_in_checkout = self._change.files is not None
         if history and has_change_in_checkout and any(map(history.resolve_commit, source.commits[:1])):
-            same_repository = self._sources_with_commit
-        elif not same_repository and (self._sources_with_commit or has_change_in_checkout):
+            peers_with_commit = self._sources_with_commit
+        elif not peers_with_commit and (self._sources_with_commit or has_change_in_checkout):
             return "foreign"
         remote_tips = history.list_remote_tips(source.branch) if history and source.branch else ()
         is_on_its_branch = any(map(self._wanted, remote_tips)) or any(
             other.address == source.address or (source.branch and other.branch in {source.branch, "HEAD"})
-            for other in same_repository
+            for other in peers_with_commit
         )
-        if is_on_its_branch or not same_repository or root.kind != "GitRepository":
+        if is_on_its_branch or not peers_with_commit or root.kind != "GitRepository":
             return "follows"
         return "elsewhere"
 

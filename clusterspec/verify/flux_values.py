@@ -70,6 +70,7 @@ def find_unreleased(
         if values.earliest is None or (requested and requested >= (values.latest or values.earliest)):
             continue
         if last_attempt and last_attempt >= values.earliest:
+            # A release inside the span counts unless its values are known to be the old ones (None is unknown).
             is_released = has_new_digest is not False or bool(values.latest and last_attempt >= values.latest)
         else:
             # A later commit to the same Kustomization moves the span past the release.

@@ -2,6 +2,9 @@
 
 Findings are compared with the baseline. Only a new problem or a failed command makes the result red. Green requires
 that the cluster has settled: all syncs and rollouts have finished.
+
+`compare` sorts the findings into new problems (red), undecided ones (unknown), and old or unrelated ones (only listed).
+`decide` calls it, and adds the responsible commits, the pending syncs and the coverage.
 """
 
 from __future__ import annotations

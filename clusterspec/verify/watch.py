@@ -2,6 +2,10 @@
 
 This is the waiting loop of ``clusterspec verify``. The cluster has settled when no GitOps sync (a "delivery") or
 rollout is in progress. A cheap poll runs every second, and a full snapshot (an "observation") decides the outcome.
+
+`SettleWatcher._observe` first waits for a source to fetch the commit. It then takes a snapshot every 10 to 15 seconds,
+or sooner once nothing has changed for `HOLD_SECONDS`. The wait ends if the snapshot has a permanent new problem, or
+nothing is pending. A failed ("stuck") object is not waited for, except for a short time in which it may recover.
 """
 
 from __future__ import annotations
@@ -129,12 +133,12 @@ class SettleWatcher:
         self._any_start, self._clock = any_start, clock
         self._observation: ClusterObservation | None = None
         self._history, self._change, self._deadline = history, Change(), 0.0
-        self._observed_at = 0.0
-        self._progress: object = None
-        self._quiet_since = 0.0
-        self._fetched_at: float | None = None
+        self._observed_at = 0.0  # when the last full snapshot was taken
+        self._progress: object = None  # the last poll's summary, to detect activity
+        self._quiet_since = 0.0  # when that summary last changed
+        self._fetched_at: float | None = None  # when a source first had the commit
         self._last_in_progress_at: dict[str, float] = {}
-        self._failed_at: dict[str, float] = {}
+        self._failed_at: dict[str, float] = {}  # when each failure was first seen, by object or kind
 
     def settle(
         self, seconds: float, progress: Progress = NO_PROGRESS, meanwhile: Callable[[], object] | None = None
@@ -174,8 +178,8 @@ class SettleWatcher:
         stuck = observation.stuck if observation else ()
         in_progress = self._find_in_progress(polled, stuck)
         self._last_in_progress_at.update(dict.fromkeys(in_progress, now))
-        if (progress := self._summarize_progress(polled)) != self._progress:
-            self._progress, self._quiet_since = progress, now
+        if (summary := self._summarize_progress(polled)) != self._progress:
+            self._progress, self._quiet_since = summary, now
         is_quiet = now - self._quiet_since >= HOLD_SECONDS
         snapshot_age = now - (self._observed_at if observation else self._fetched_at)
         was_final = bool(observation and observation.is_final)
@@ -351,6 +355,7 @@ class SettleWatcher:
         )
         if others_finished_at is not None:
             waiting_since = self._fetched_at or others_finished_at
+            # Equivalent to: time since the others finished < time that this object had to wait for them.
             if now < 2 * others_finished_at - waiting_since:
                 return True
         observed_seconds = now - self._failed_at.setdefault(cause.object, now)

@@ -1,7 +1,8 @@
 """Check that internal hosts are not served at a public IP address.
 
 A proxy selects the route by the hostname in the request, regardless of DNS. Each internal host is therefore requested
-at the addresses of the public hosts.
+at the addresses of the public hosts. It is exposed if the response matches its response on the internal network (the
+control). A host with "mixed listeners" also has a non-internal listener, but resolves only to private addresses.
 """
 
 from __future__ import annotations

@@ -113,6 +113,7 @@ class CreatorFinder:
             is_referrer, strings = id(release) in referrer_ids, self._strings_by_id[id(release)]
             # Another release may mention the name only to use the object, but the values do not show which.
             has_name = not is_referrer and target.name in strings
+            # Charts derive names from the release: the release "wiki" suggests the Secret "wiki-postgresql".
             if is_in_scope and (has_name or any(stem in target.name for stem in _name_prefixes(release))):
                 yield Creator(CHART, str(release), named=not is_referrer)
             elif _charts.name_of(release) not in _VALUES_ONLY_CHARTS:
@@ -144,6 +145,7 @@ class CreatorFinder:
                 yield Creator(OPERATOR, f"an annotation of {obj}", named=False)
 
     def _find_operators(self, target: Ref, referrer_ids: set[int]) -> Iterator[Creator]:
+        """Yield the operators that may create the target, as for a database Cluster "db" and its Secret "db-app"."""
         for obj in self._custom_resources:
             is_in_scope = obj.namespace in (target.namespace, "") or not target.namespace
             is_active, strings = not _is_passive(obj), self._strings_by_id[id(obj)]

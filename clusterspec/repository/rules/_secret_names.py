@@ -20,7 +20,7 @@ _LOOKUP = re.compile(
     r"|[a-z]+:[a-z0-9.-]+/[a-z0-9.-]+(?:#[\w.-]+)?"
     r"|arn:aws:\S+|projects/[^/]+/secrets/\S+"
 )
-"""Matches a lookup such as ``vault:path``, or a variable name between delimiters."""
+"""Matches, in this order: ``vault:path``, ``%DB_PASS%``, ``config:DB_PASS``, ``op:team/db``, AWS and GCP secret ids."""
 _SEALED = re.compile(r"A[gQ][A-Za-z0-9+/]{300,}={0,2}")
 """Matches SealedSecret ciphertext, whose first bytes encode the length of its RSA block."""
 _SECRET_NAME_FIELD = re.compile(r"existing\w*secret\w*|\w*secret_?(?:name|ref)|secret", re.IGNORECASE)
@@ -69,6 +69,7 @@ def may_be_name(key: str, value: str) -> bool:
 
 def is_name(key: str, value: str, siblings: Mapping[str, Any]) -> bool:
     """Whether a setting holds a user name, a Secret name or a Secret key name, judging by its sibling fields."""
+    # If both "authSecret" and "authSecretKey" are set, they name a Secret and one of its keys.
     if key.endswith("Secret") and siblings.get(f"{key}Key"):
         return True
     if (

@@ -1,7 +1,11 @@
-"""Classify each unresolved reference as a violation, or as impossible to check from the repository.
+"""Classify each unresolved reference (a "gap") as a violation, or as impossible to check from the repository.
 
-A missing key or port, or a typo in a name, is a ``Violation``. So is any other missing object that the repository
-should define, unless a chart, an operator or a person may create it: then the result is ``Undetermined``.
+`ReferenceChecker.findings` applies the first case that fits:
+
+1. The target lacks the requested key, port or listener, or its name is a typo of a known name: a ``Violation``.
+2. The repository is not expected to define the target, such as a built-in or bootstrap object: no finding.
+3. A chart, an operator or a person may create the target: ``Undetermined``, or no finding if the creator is certain.
+4. Nothing can create the target: a ``Violation``.
 """
 
 from __future__ import annotations
@@ -120,6 +124,7 @@ class ReferenceChecker:
         target, snapshot = gap.target, self._rendered.snapshot
         if not self._is_in_scope(gap) or self._is_created_by_bootstrap(gap):
             return False
+        # An object with this name in another namespace is a mistake, unless the reference may resolve there.
         if same_name_refs := self._rendered.find_same_name(target):
             is_strict = isinstance(gap.user, HelmRelease) or _STRICT_GROUPS.fullmatch(gap.user.group)
             # A manifest without a namespace gets one when it is applied.
@@ -128,7 +133,7 @@ class ReferenceChecker:
         if self._was_defined(target):
             return True
         if gap.reference.role == "certificate":
-            return self._has_certificates
+            return self._has_certificates  # if Git has none, TLS Secrets come from elsewhere
         # If the repository defines no object of some other kind, assume that the cluster provides that kind.
         return target.kind in _NAMESPACED or bool(snapshot.of(target.kind))
 
@@ -291,6 +296,7 @@ class ReferenceChecker:
             return True
         if target.kind == "Namespace" and self._has_only_custom_resources(target.name):
             return True
+        # Git is assumed to manage these kinds if it defines similar objects, and only this one is missing.
         if target.kind in ("Namespace", "Secret"):
             return not (has_same_kind_in_namespace and self._is_at_most_one_missing(target.kind))
         if target.kind == "ConfigMap" and not self._is_at_most_one_missing(target.kind):

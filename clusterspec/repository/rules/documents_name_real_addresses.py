@@ -13,7 +13,7 @@ from clusterspec.repository.values import FileLocation
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Report stale addresses: same host part as a configured address, but a different network.
+    """Report stale addresses, such as 10.1.5.20 in a document when the configuration has only 10.2.5.20.
 
     Other unknown addresses may belong to other networks.
     """
@@ -21,6 +21,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     configured_addresses = sorted(
         {network.network_address for network in networks if network.prefixlen == network.max_prefixlen}
     )
+    # Skip addresses whose third octet is 0, such as 10.96.0.1: unrelated networks have the same host part.
     hosts = {_host_octets(host): host for host in configured_addresses if host.is_private and host.packed[2]}
     for document in _documents.list_current(repo):
         for line in _documents.list_current_lines(document):

@@ -1,7 +1,12 @@
 """Repository rule: manifests contain no literal secrets.
 
-A value is reported if it is in a Secret or its key suggests a secret, unless it looks like a reference, a name or a
-sample. Likely placeholders are only minor violations. `cause` holds hashes of the secrets until `_group_by_file` runs.
+A value is reported if it passes three tests:
+
+1. It is in a Secret (`_find_literals`), or its key suggests a secret and it is not a name (`_is_secret_setting`).
+2. It is plain text, rather than a variable, a ciphertext or a lookup such as ``vault:path`` (`_is_literal`).
+3. It is written in the file, and is not a sample such as ``<password>`` (`_is_hardcoded`).
+
+Likely placeholders are only minor violations. `cause` holds hashes of the secrets until `_group_by_file` runs.
 """
 
 from __future__ import annotations
@@ -141,6 +146,7 @@ def _scan_repository(repo: Repository) -> Iterator[Violation]:
 
 
 def _scan_objects(repo: Repository) -> Iterator[Violation]:
+    """Scan the objects as they are written, then the rendered objects for secrets that were not reported yet."""
     rendered = {obj.at(): obj for obj in reversed(repo.manifests) if obj.source}
     reported: set[tuple[str, str, str]] = set()
     reported_secret_places: set[FileLocation] = set()
@@ -209,7 +215,7 @@ def _scan_charts(repo: Repository) -> Iterator[Violation]:
 
 
 def _is_hardcoded(template: str, value: str, *, is_sample: bool) -> bool:
-    """Whether a real secret is in the file, rather than a sample or a value that a chart template computes."""
+    """Whether a value is neither a sample nor computed by its chart `template`, which is "" for a plain file."""
     text = value.strip()
     if SAMPLE.search(text) or (is_sample and EXAMPLE_SECRET.search(text)):
         return False
