@@ -160,7 +160,11 @@ def format_digest(
 
 
 def _format_headline(run_digest: Digest, style: Style) -> Iterator[str]:
-    """Yield the headline. If it is too long: move the advice below it, omit counts that the last line has, truncate."""
+    """Yield the first line, "CLUSTER: RESULT". Unless the output is verbose, shorten the line until it fits.
+
+    First the advice (`to_pin`) moves to the next line. Then the counts (`unproved`) are omitted, because the last
+    line repeats them. Finally the result is truncated at its end, and the cluster's name in the middle.
+    """
     place, words, shown = run_digest.place, run_digest.headline, run_digest
     if not style.verbose:
         if len(f"{place}: {shown.headline}") > _VERDICT_WIDTH:
@@ -233,7 +237,11 @@ def _has_confirmed_cause(entry: DigestEntry) -> bool:
 
 
 class _Writer:
-    """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation."""
+    """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation.
+
+    An entry has a heading such as "✖ Deployment photos/immich  CrashLoopBackOff  (since 14:02)", and a body with the
+    message, its effects, the preceding change and the next step. `kind` selects the mark before the heading.
+    """
 
     def __init__(self, style: Style, now: datetime, *, scenarios: bool, uncut: bool = False) -> None:
         self.style = style
@@ -294,7 +302,7 @@ class _Writer:
                 title or text.pluralize(len(entry.scenarios), "scenario"), colour, mark
             )
             return
-        remarks = {
+        qualifiers = {
             f"rule {entry.rule_name}": entry.rule_name,
             "new": entry.is_new,
             "warning": kind == "warning" or cause.warning,
@@ -302,7 +310,7 @@ class _Writer:
             "no harm yet": cause.latent and not cause.affects,
             when: when and not entry.outage,
         }
-        remark = ", ".join(label for label, applies in remarks.items() if applies)
+        remark = ", ".join(label for label, applies in qualifiers.items() if applies)
         if entry.outage:
             yield from style.paragraph(", ".join(filter(None, (entry.outage, when))), colour, mark)
             subject = style.colorize(f"  {cause.object}", "")

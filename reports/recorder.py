@@ -4,6 +4,9 @@ There is one recorder for a run, in the process that owns the run (with pytest-x
 process is killed, ``run.json`` is complete up to the last event; scenarios that did not finish are recorded as
 *not run* or *unknown*.
 
+A pytest run calls `run_started`, then `scenario_started` and `scenario_finished` for each scenario, and finally
+`run_finished`. A command that already has all results, such as `clusterspec check`, calls only `whole_run`.
+
 Each scenario and each other field of the run (the "header") is redacted, encoded and scanned for secrets once, and
 then cached. A new secret changes the redactor's ``generation``, and the parts that may contain it are redacted again.
 """

@@ -1,7 +1,13 @@
 """Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
 
-Scenarios are first grouped by their diagnosis. Groups that describe the same failure, such as one broken certificate
-or login, are then merged.
+`group_by_root_cause` makes one group for each diagnosed cause, adds the scenarios without a diagnosis, and sorts the
+groups. Four passes then merge groups that describe the same failure, in this order:
+
+1. TLS errors at a host join the broken certificate that explains them.
+2. The same failure on every node becomes one group.
+3. A "blamed" cause, which is only the object that a failed step named, joins a diagnosed ("traced") cause that
+   covers all its scenarios and more.
+4. An application's login failures join the most informative one.
 """
 
 from __future__ import annotations
@@ -35,7 +41,7 @@ class RootCause:
 
     Attributes:
         title: The cause in one line or, if no cause is known, the scenarios' common failure reason.
-        incident: The description and remediation of the cause, or None if no cause is known.
+        incident: The cause's name ("slug"), description and remediation, or None if no cause is known.
         shown: The scenarios whose own observations show the cause.
         consequences: The scenarios that fail as a consequence of the cause.
         again: The command that reruns the first scenario.
@@ -129,9 +135,9 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
         _build_root(run, key, group, incidents, since, _merge_causes(causes.get(key, [])))
         for key, group in groups.items()
     )
-    merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls)
+    merged = _merge_explained(sorted(root_causes, key=_rank), _explains_tls_errors)
     merged = _merge_node_failures(merged, same_failure.get_node_names(run))
-    merged = _merge_explained(merged, _explains_blame)
+    merged = _merge_explained(merged, _covers_blamed_cause)
     if by_fault:
         merged = _merge_login_failures(merged, _same_login.LoginMatcher(run.settings))
     working_hosts = _working_hosts.list_working_hosts(result.scenario for result in judged.results)
@@ -145,13 +151,13 @@ def _without_working_hosts(root: RootCause, working_hosts: frozenset[str]) -> Ro
     return replace(root, cause=cause)
 
 
-def _explains_tls(root: RootCause, other: RootCause) -> bool:
+def _explains_tls_errors(root: RootCause, other: RootCause) -> bool:
     if root.cause is None or (other.cause is None and other.incident):
         return False
     return same_failure.follows_from_tls(root.cause, other.cause, _list_scenarios(other))
 
 
-def _explains_blame(root: RootCause, other: RootCause) -> bool:
+def _covers_blamed_cause(root: RootCause, other: RootCause) -> bool:
     """Return whether `other` is only blamed by steps, and its scenarios are a strict subset of `root`'s scenarios.
 
     Scenarios that share a possible cause are one problem, whichever object each failed step named.
@@ -363,9 +369,9 @@ def _build_root(
         incident = replace(incident, cause=cause.headline, cure=remediation)
     if incident:
         title = incident.cause or slug
-    elif len(key) == 1:
+    elif len(key) == 1:  # a failure without a cause, or a common reason; see `_Key`
         title = step_failures.describe_failure(first)
-    else:
+    else:  # the key says why no observation was possible
         title = text.ensure_full_stop(key[0])
     return RootCause(
         title=title,

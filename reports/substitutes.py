@@ -1,7 +1,8 @@
 """Determines what a roadmap line was tested against: the product that it names, or a substitute.
 
-The absence of a substitute proves nothing. A product counts as tested only if the run observed it. A line's "basis"
-is the weakest kind of evidence among its products or, if it lists none, among the substitutes for its `parts`.
+A line is one capability in the roadmap checklist. It may list `products`, such as Gitea, and `parts`, the components
+that it involves. The absence of a substitute proves nothing: a product counts as tested only if the run observed it.
+A line's "basis" is the weakest `EvidenceKind` of its products or, if it lists none, of the substitutes for its parts.
 """
 
 from __future__ import annotations
@@ -125,7 +126,8 @@ def trace_line(
         ]
     involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
     bases = [product.basis for product in products]
-    # Listed products decide the basis. Of the substitutes for other parts, only a canned response weakens it.
+    # If the line lists products, they decide the basis, and only a canned response for another part weakens it.
+    # Otherwise every involved substitute counts, except another build of the named product, which weakens nothing.
     weakening_bases = {EvidenceKind.CANNED} if products else set(EvidenceKind) - {EvidenceKind.NAMED}
     bases += weakening_bases.intersection(map(classify, involved))
     product_substitutes = [stand_in for product in products for stand_in in product.substitutes]

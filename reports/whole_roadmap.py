@@ -250,7 +250,11 @@ def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[O
 
 
 def _choose_evaluation(newest: RoadmapLine, place: ClusterResults) -> EvaluatedLine | None:
-    """Evaluate the place's own definition of a line, as its runs may be older. The newest counts only if it is red."""
+    """Evaluate a line in one place, or return None if that place has no result for the line.
+
+    The place's runs may have saved an older roadmap that lists other scenarios for the line. That definition is
+    used, unless only the `newest` definition is red: an outdated roadmap must not hide a failure.
+    """
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def evaluate(written: RoadmapLine) -> EvaluatedLine:
