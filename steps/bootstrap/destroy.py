@@ -1,4 +1,7 @@
-"""Steps that destroy and rebuild the platform, and check that only layer 00 survives."""
+"""Steps that destroy and rebuild the platform, and check that only layer 00 survives.
+
+Layer 00 is the persistent Terraform layer. It holds the key pair with which the new cluster decrypts SealedSecrets.
+"""
 
 from __future__ import annotations
 
@@ -70,7 +73,7 @@ def built_again(provider: Provider) -> Iterator[None]:
     The provider of a user's own cluster refuses to run the procedure twice, and explains how to continue.
     """
     yield
-    if not provider.generation():
+    if not provider.generation():  # the scenario ended while the cluster was destroyed
         with refusals.suspend_and_reset():
             provider.build()
 

@@ -59,7 +59,10 @@ def the_account(inventory: Planned, credential: CredentialFile, request: pytest.
 def _get_or_create_account(
     inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest
 ) -> Account:
-    """Return the inventory's test account, or create one through the provider's admin API."""
+    """Return the account that `sign_in.account` names, or else create one through the provider's admin API.
+
+    The name is a plain username if the credential `test-account` holds a password, and otherwise a key of `[users]`.
+    """
     plain_inventory = to_plain_inventory(inventory)
     provider = signin.provider_of(plain_inventory.sign_in, plain_inventory.identity)
     name = plain_inventory.sign_in.account if plain_inventory.sign_in else None
@@ -95,6 +98,7 @@ def account_signs_in(
 
 
 def _select_websites(logins: Logins) -> list[Website]:
+    """Return the websites in `sign_in.websites`, or else one per host that uses the identity provider."""
     provider_entrances = entrances.list_provider_logins(
         [website.entrance for website in logins.websites], logins.provider
     )
@@ -129,6 +133,7 @@ def _sign_in_everywhere(
         )
         if account.in_doubt:  # the password was not accepted, and another attempt could lock the account
             return
+        # The window of a failed login stays open, so that the report gets its screenshot.
         window_to_close = visitor if isinstance(outcome, Arrived) else None
 
 

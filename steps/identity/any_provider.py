@@ -1,6 +1,8 @@
 """Steps that check, without an account, that logins work and cannot be forged, with any identity provider.
 
-A foreign redirect URI is one that is not registered for the OIDC client.
+Each When step begins with `follow_logins()`, which visits every website anonymously. `website.entrance` is the login
+that the visit led to, and `website.stranger` is the client for further requests. `logins.clients` has one website for
+each OIDC client. A foreign redirect URI is one that is not registered for the OIDC client.
 """
 
 from __future__ import annotations
@@ -85,10 +87,10 @@ def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginR
         lambda website: authorization.follow_authorization(website.stranger, website.entrance.login),
         logins.clients,
     )
-    return _record_logins(LoginReplies(logins, replies), record)
+    return _record_logins_or_stop(LoginReplies(logins, replies), record)
 
 
-def _record_logins(followed: LoginReplies, record: Recorder) -> LoginReplies:
+def _record_logins_or_stop(followed: LoginReplies, record: Recorder) -> LoginReplies:
     has_something_to_check = followed.replies or any(_find_outages(followed)) or any(_check_logins(followed))
     if not has_something_to_check:
         others = sorted({website.entrance.provider for website in followed.logins.websites} - {""})
@@ -143,7 +145,7 @@ def _check_entrance(website: Website, provider: str) -> Iterator[Finding]:
             LOGIN_ADDRESS_INTERNAL, website.object, f"{entrance}, which is not a public HTTPS address"
         )
     elif not website.promised or entrance.outage is not None:
-        return
+        return  # the inventory requires no login here, or `_find_outages` reports the outage
     elif not entrance.login and not entrance.needs_browser:
         yield Finding.of(LOGIN_MISSING, website.object, f"{entrance}, although sign_in.websites lists it")
     elif entrance.request and provider and entrance.provider != provider:
@@ -232,6 +234,7 @@ def _try_foreign_redirect(website: Website) -> ForeignRedirect:
 
 
 def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) -> Redirects:
+    """Record the results, and stop the scenario as unsupported or unknown if all of them are inconclusive."""
     for website, result in redirects:
         record(
             f"foreign redirect URIs in the login of {website.entrance.host}",

@@ -59,7 +59,8 @@ class LoggingPods:
     def __call__(self, nodes: Iterable[str], command: str) -> Printed:
         """Run a shell command in a pod on each of these nodes."""
         pods, dropped = {node: f"printer-{number}" for number, node in enumerate(nodes)}, dict[str, float]()
-        # Save the store's counters of dropped lines as a baseline, retrying until the store responds.
+        # Save the store's counters of dropped lines as a baseline. The lambda returns no findings, so `settles`
+        # repeats it only while the store does not respond.
         self.settles(lambda: dropped.update(self.pipeline().store.dropped()) or (), "the log store answers")
         printed = Printed(self.scratch.namespace, pods, time.time(), dropped)
         self.scratch.apply("printers.yaml", pods=pods, image=self.image, command=command)

@@ -193,7 +193,8 @@ def change(
     """A handle on the database password in Vault: `make()` sets a new password and `remove()` restores the old one."""
     (login, *_) = eventually(database.logins, lambda _: True, expected="the database runs", timeouts="reload")
     key = login.key
-    # Each is (mount, path, property). A source for exactly this key precedes one that copies all keys (key "").
+    # Find where in Vault the Secret's password key comes from, as (mount, path, property).
+    # A source for exactly this key precedes one that copies all keys (key "").
     vault_fields = [
         (*store.place(source.path), source.property or key)
         for store in external_secrets.list_stores(api)
@@ -208,7 +209,10 @@ def change(
 
 @pytest.fixture
 def passwords(change: PasswordChange) -> list[Password]:
-    """The passwords used so far. The first is the current one in Vault, and the database must accept only that."""
+    """The passwords used so far, starting with the one that is now in Vault. The database must accept only that one.
+
+    The When steps reorder this list, so `database_follows` serves before the change, after it, and after the reversal.
+    """
     return [change.current()]
 
 

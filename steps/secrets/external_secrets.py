@@ -164,6 +164,11 @@ def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> 
 
 
 def _compare_with_vault(api: Api, client: VaultClient) -> Comparison:
+    """Compare each Secret with the Vault secrets that its ExternalSecret copies.
+
+    A difference counts only if Vault's value predates the last refresh. Otherwise the Secret may merely be waiting
+    for its next refresh, so it is left out of `compared`.
+    """
     stores = [store for store in external_secrets.list_stores(api) if store.provider == "vault"]
     # Another scenario reports an ExternalSecret that was never synced.
     store_by_secret = {

@@ -1,4 +1,8 @@
-"""Choose which paths of a website to request anonymously, and find those that lack a required login."""
+"""Choose which paths of a website to request anonymously, and find those that lack a required login.
+
+A host's login policy (`Paths.planned`) maps path prefixes to whether they require a login, such as
+`{"/": True, "/api/health": False}`. `Paths.above(path)` is the longest prefix that matches.
+"""
 
 from __future__ import annotations
 

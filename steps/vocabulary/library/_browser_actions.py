@@ -30,9 +30,10 @@ _GOAL = (
 )
 
 
-def _perform(
+def _as_action(
     sessions: BrowserSessions, session: BrowserSession, expected: str
 ) -> AbstractContextManager[None]:
+    """Return a context manager that fails the step with the text `expected` if the action in its block fails."""
     fail = partial(
         sessions.require, session.window, UNEXPECTED_PAGE, session.opened_url, expected, holds=False
     )
@@ -50,7 +51,7 @@ def _perform(
 def press_keys(browser_sessions: BrowserSessions, user: str | None, keys: str) -> None:
     """Press a [key](https://playwright.dev/python/docs/api/class-keyboard#keyboard-press) in the focused element."""
     session = browser_sessions.get_session(user)
-    with _perform(browser_sessions, session, f"{keys} can be pressed"):
+    with _as_action(browser_sessions, session, f"{keys} can be pressed"):
         _interactions.press_keys(session.window.page, keys)
 
 
@@ -68,7 +69,7 @@ def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | N
     has_field = _interactions.wait_briefly(
         window, lambda: _interactions.is_editable(_interactions.get_focused_element(window.page))
     )
-    with _perform(browser_sessions, session, "the focused element takes the text"):
+    with _as_action(browser_sessions, session, "the focused element takes the text"):
         if has_secret(journey, value):
             if not has_field:
                 raise _interactions.ActionFailed("no field has the focus, so the secret was not typed")
@@ -169,7 +170,7 @@ def dismiss_optional_dialog(
     if _interactions.wait_briefly(
         window, lambda: _interactions.find_dialog(window.page, name), _get_seconds(journey, within)
     ):
-        with _perform(browser_sessions, session, f"the dialog {name!r} can be dismissed"):
+        with _as_action(browser_sessions, session, f"the dialog {name!r} can be dismissed"):
             if dialog := _interactions.find_dialog(window.page, name):
                 _interactions.dismiss_dialog(window, dialog)
 

@@ -1,4 +1,8 @@
-"""Distinguish tests of CSRF protection from permission tests, which must not pass on a CSRF rejection."""
+"""Distinguish tests of CSRF protection from permission tests, which must not pass on a CSRF rejection.
+
+Both can expect HTTP 403. `http_responses` lets a CSRF rejection pass only if `is_csrf_scenario` or `is_csrf_check`
+is true; otherwise the result is unknown.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Detect a JMESPath filter that selects nothing only because the document encodes the text differently."""
+"""Detect a JMESPath filter that selects nothing only because the document encodes the text differently.
+
+For example, `[?name=='a&b']` finds nothing in `[{"name": "a&amp;b"}]`, and would wrongly pass `does not exist`.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,9 @@
-"""Apply a comparison to a part of an HTTP response.
+"""Apply a step's comparison to a part of an HTTP response: the body, a header, a JSON field or a regex match.
 
-A "reading" is a text with some of its escapes or markup decoded. A negative comparison must hold for every reading,
-so that `%6fk` does not pass `is not "ok"`. A positive one tolerates differences in typography.
+A negative comparison is strict: it must also hold for every "reading", the text with some of its escapes or markup
+decoded, so that `%6fk` does not pass `is not "ok"`. A positive comparison is lenient: `contains` tolerates differences
+in typography. If unread text could change the result, `require_complete` raises CannotObserve for a truncated body,
+and `require_readable` also for a compressed one.
 """
 
 from __future__ import annotations
@@ -23,6 +25,7 @@ if TYPE_CHECKING:
     from clusterspec.steps.vocabulary.library.comparisons import Comparison
 
 _POSITIVE_VERBS = {"is not": "is", "does not contain": "contains", "does not match": "matches"}
+"""The positive counterpart of each negative verb."""
 
 
 def compare_part(
@@ -41,6 +44,7 @@ def compare_part(
         return not (kind == "field" and selects_other_spelling(selector, response.json, actual, comparison))
     if comparison.is_negative or not isinstance(actual, str):
         return False
+    # A positive comparison has failed on the literal text, so try again leniently.
     text = decode_utf8(actual) if kind == "header" else actual
     expected_text = simplify_typography(comparison.operand or "")
     if comparison.verb == "contains" and any(map(str.isalnum, expected_text)):
@@ -57,6 +61,7 @@ def _compare_body(response: Response, actual: object, comparison: Comparison) ->
         return is_found
     if comparison.verb != "does not contain":
         require_complete(response)
+    # The three negative verbs continue below, and must hold in every character encoding of the body.
     if comparison.verb not in _POSITIVE_VERBS:
         return comparison.holds(actual)
     if not all(map(comparison.holds, list_decodings(response, operand))):
@@ -67,6 +72,7 @@ def _compare_body(response: Response, actual: object, comparison: Comparison) ->
 
 
 def _lacks_pattern(response: Response, pattern: str) -> bool:
+    """Return whether a pattern, or its first group, matches in no encoding and no reading of the body."""
     for text in list_decodings(response, pattern):
         if any(match[1 if match.re.groups else 0] is not None for match in search_readings(text, pattern)):
             return False
@@ -75,7 +81,7 @@ def _lacks_pattern(response: Response, pattern: str) -> bool:
 
 
 def is_only_refuted_by_reading(actual: object, comparison: Comparison) -> bool:
-    """Return whether a failed negative comparison would have passed on the literal value."""
+    """Return whether a negative comparison failed only on decoded text, which the failure message then explains."""
     if verb := _POSITIVE_VERBS.get(comparison.verb):
         return isinstance(actual, str) and not replace(comparison, verb=verb).holds(actual)
     return comparison.is_negative and comparison.holds(actual)

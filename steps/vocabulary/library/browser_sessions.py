@@ -1,4 +1,9 @@
-"""Manage each user's browser session in a scenario, with the polling and reporting that browser steps share."""
+"""Manage each user's browser session in a scenario, with the polling and reporting that browser steps share.
+
+`sign_in` opens a user's window, normally with the session that an earlier scenario saved, and lets the HTTP steps use
+that window's cookies and tokens. Later steps load a page with `open_url`, act on an element with `use_element`, and
+poll the page with `wait_until`.
+"""
 
 from __future__ import annotations
 
@@ -103,7 +108,7 @@ class BrowserSessions:
         self._tokens: dict[Window, PageTokens] = {}
         self._users_by_opened_url: dict[str, set[str]] = {}
         """The users who loaded each URL without an error status, keyed by the URL after redirects."""
-        self._users_by_shown_url: dict[str, set[str]] = {}
+        self._users_who_stayed_by_url: dict[str, set[str]] = {}
         """The users who were still at a URL that they had opened when they opened the next one."""
 
     def select_user(self, user: str | None) -> None:
@@ -217,6 +222,7 @@ class BrowserSessions:
         self, window: Window, rule: Rule, url: str, expected: str, actual: object, *, holds: bool
     ) -> None:
         """Record the result of an action that must not be repeated, and fail unless the expectation `holds`."""
+        # A single poll of the known result gives the report the same entry as any other wait.
         with blaming(rule, Ref("Host", "", host_of(url))):
             self._eventually(
                 lambda: actual,
@@ -229,7 +235,9 @@ class BrowserSessions:
     def open_url(self, session: BrowserSession, url: str) -> None:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
         if _is_at(session, session.opened_url):
-            self._users_by_shown_url.setdefault(session.opened_url, set()).add(self._journey.current.name)
+            self._users_who_stayed_by_url.setdefault(session.opened_url, set()).add(
+                self._journey.current.name
+            )
         window, session.opened_url = session.window, url
         window.activity.begin_action()
         actual = _navigate(window, url)
@@ -248,12 +256,13 @@ class BrowserSessions:
     def was_opened_by_another_user(self, url: str, *, stayed: bool = False) -> bool:
         """Return whether anyone but the current user was able to open a page in this scenario.
 
-        With `stayed`, that user must not have been redirected, not even later by a script.
+        That proves that the page exists, so a 404 or a redirect for the current user is a denial and not a mistyped
+        URL. With `stayed`, the other user must not have been redirected, not even later by a script.
         """
         users = self._users_by_opened_url.get(url, set())
         if stayed:
             still_there = {name for name, session in self._sessions.items() if _is_at(session, url)}
-            users = users & (self._users_by_shown_url.get(url, set()) | still_there)
+            users = users & (self._users_who_stayed_by_url.get(url, set()) | still_there)
         return any(user != self._journey.current.name for user in users)
 
     def wait_until(
@@ -289,7 +298,7 @@ class BrowserSessions:
                 format_url(window.page.url), window.status, problem and (window.failure or problem)
             )
 
-        def explain_missing_data(_check: PageCheck) -> str | None:
+        def give_up_when_quiet(_check: PageCheck) -> str | None:
             nonlocal last_loading_at
             if window.is_awaiting_content:
                 last_loading_at = time.monotonic()
@@ -297,6 +306,8 @@ class BrowserSessions:
             return "the scenario has failed, so the data may never have been created" if is_quiet else None
 
         limit = self._journey.sentence.timeouts(within, _TIMEOUT)
+        # The clean-up of a failed scenario may wait for data that was never created. Unless the step has its own time
+        # limit, give up soon after the page has stopped loading.
         may_lack_data = self._journey.is_cleaning_up and self._journey.has_failed and not within
         with blaming(UNEXPECTED_PAGE, Ref("Host", "", host_of(session.opened_url))):
             try:
@@ -310,7 +321,7 @@ class BrowserSessions:
                         hold=hold,
                     ),
                     vantage=window.visitor.vantage.name,
-                    abort_if=explain_missing_data if may_lack_data else never_give_up,
+                    abort_if=give_up_when_quiet if may_lack_data else never_give_up,
                 )
             except NeverHappened as error:  # the page may have changed during the wait
                 error.expected = f"{expected} at {_format_location(session)}"

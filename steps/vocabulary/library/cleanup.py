@@ -1,4 +1,9 @@
-"""Runs a scenario's clean-up after the evidence of a failure is collected, and before its fixtures end."""
+"""Implements the `afterwards` step, which defers another library step until the scenario has ended.
+
+While the scenario runs, `defer_step` collects consecutive `afterwards` steps in a `CleanupBlock`, and adds that block
+to `journey.cleanups`. Any other step closes the block. At pytest's teardown, or after Ctrl-C, `_run_cleanups` runs
+the blocks, last one first. This is after the evidence of a failure is collected, and before the fixtures end.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ from clusterspec.steps.vocabulary.library.journey import JOURNEY, Journey, Journ
 from clusterspec.text import ensure_full_stop
 
 ON_PROGRESS = pytest.StashKey[Callable[[], None]]()
-"""Called when a clean-up action is about to begin, and after the last one."""
+"""Updates the clean-up journal, for the next run if this one is killed. Called before each action, and at the end."""
 _OPEN_BLOCK = pytest.StashKey["CleanupBlock | None"]()
 
 
@@ -128,7 +133,10 @@ class CleanupBlock:
             raise CleanupFailed("\n".join(failures))
 
     def _run_step(self, step: DeferredStep, record: _StepRecord | None, failures: list[str]) -> bool:
-        """Return whether a step has succeeded. A step whose value was never saved is skipped without a failure."""
+        """Run one step, and return whether it has succeeded. Append the message of an error to `failures`.
+
+        A step that needs a value that was never saved has nothing to remove: it returns False without a message.
+        """
         if record:
             record.begin()
         has_succeeded = True

@@ -70,12 +70,13 @@ class Comparison:
 
         None is a missing value. It only meets `does not exist`, so that a mistyped field does not pass `is not`.
         In a list, one element must meet `matches`, but all must meet a bound, or `is` with a single value.
-        A negative comparison of texts must also hold for every decoded form (reading) of the value.
+        A negative comparison of texts must also hold for every decoded form (reading): `%6fk` fails `is not "ok"`.
         """
         if actual is None or self.verb in {"exists", "does not exist"}:
             is_missing = actual is None or (isinstance(actual, _Selection) and not actual)
             return is_missing == (self.verb == "does not exist")
         if (elements := self._list_compared_elements(actual)) is not None:
+            # "All elements" would be trivially true for an empty list, so only `does not match` passes.
             if not elements:
                 return self.verb == "does not match"
             results = map(self.holds, elements)

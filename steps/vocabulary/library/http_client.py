@@ -1,4 +1,13 @@
-"""Sends a scenario's HTTP requests, and decides for each redirect which credentials it may carry."""
+"""Sends a scenario's HTTP requests, and decides for each redirect which credentials it may carry.
+
+`HttpClient.send` follows redirects itself, one request ("hop") at a time, and builds each hop's headers again:
+
+* A password or a secret header goes only to the hosts that may receive it. Any other host is an error on the first
+  hop, and gets a redirected request without the secret.
+* Cookies come from the user's browser and from earlier responses. A user with basic authentication or a token header
+  normally sends none.
+* Tokens captured from the user's browser go with the cookies, but only to the origin of the first hop.
+"""
 
 from __future__ import annotations
 
@@ -89,8 +98,9 @@ class Exchange:
     is_status_checked: bool = False
     """Whether a step has accepted this status, which permits negative checks on an error response."""
     can_write: bool = False
+    """Whether the request may change data, so that a `within` clause must not repeat it."""
     lacks_login: bool = False
-    """Whether a named user sent the request with nothing that could identify them."""
+    """Whether a named user sent the request with nothing that could identify them, so a denial proves nothing."""
 
 
 class HttpClient:

@@ -1,4 +1,8 @@
-"""Library steps that check the last HTTP response, or save a part of it."""
+"""Library steps that check the last HTTP response, or save a part of it.
+
+A server error, an error page or a CSRF rejection must not pass a check by accident. A scenario that expects an error
+checks the status first. That sets `Exchange.is_status_checked`, which permits negative checks of the content.
+"""
 
 from __future__ import annotations
 

@@ -23,9 +23,11 @@ from clusterspec.steps.vocabulary.monitoring import Monitoring
 from clusterspec.steps.vocabulary.sentences import WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
+# Matches a PromQL string, with its operator if that is =~ or !~, or else a placeholder outside any string.
 _STRING_OR_PLACEHOLDER = re.compile(
     rf"""(?P<regex>[=!]~\s*)?(?P<string>"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')|{placeholders.PLACEHOLDER.pattern}"""
 )
+# Matches a plain selector such as up{job="wiki"}, without a function or an operator.
 _SELECTOR = re.compile(r"""\s*[\w:]*\s*(?:\{(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^}"'])*\}\s*)?""")
 _MAX_SHOWN_SERIES = 10
 

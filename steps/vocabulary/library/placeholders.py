@@ -56,9 +56,9 @@ def expand_url(written: str, lookup: Lookup) -> str:
         value = format_value(lookup(match["name"]))
         if match.start() == 0:
             return value.rstrip("/") if written[match.end() :].startswith("/") else value
-        if "?" in written[: match.start()]:
+        if "?" in written[: match.start()]:  # in the query string
             return quote(value, safe="")
-        if "." in match["name"]:
+        if "." in match["name"]:  # an inventory key, such as {cluster.domain}
             return quote(value, safe="/:[]")
         if value in {"", ".", ".."}:  # Encoding does not help: the URL would address the parent resource.
             raise ValueError(f'{match[0]} is "{value}", which would change the path of {written}')
@@ -109,6 +109,7 @@ def expand_argv(written: str, lookup: Lookup) -> list[str]:
     words = shlex.split(written)
     if not words:
         raise ValueError("the command is empty")
+    # The script is the first word that is not an option, after a shell and an option such as -c or -ec.
     follows_shell = expects_script = False
     for word in words:
         if expects_script and not word.startswith("-"):
