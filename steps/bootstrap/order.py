@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import UTC, datetime
 from itertools import pairwise
 
@@ -33,12 +34,15 @@ def needs_came_first(bootstrap: Bootstrap, record: Recorder) -> None:
     pairs = [(need, unit) for unit, needs in bootstrap.needs.items() for need in needs]
     with blaming(UNIT_OUT_OF_ORDER, BOOTSTRAP):
         assert pairs, "the bootstrap plan has no dependencies between units"
-    _require_order(bootstrap, pairs, record)
+    with blaming(UNIT_OUT_OF_ORDER, _get_first_unit(early := _find_early_starts(bootstrap, pairs, record))):
+        assert early == [], _describe_early_starts(early)
 
 
 @then(parsers.parse("these units started in order: {units}"))
 def started_in_order(bootstrap: Bootstrap, record: Recorder, units: str) -> None:
-    _require_order(bootstrap, list(pairwise(units.split(", "))), record)
+    early = _find_early_starts(bootstrap, list(pairwise(units.split(", "))), record)
+    with blaming(UNIT_OUT_OF_ORDER, _get_first_unit(early)):
+        assert early == [], _describe_early_starts(early)
 
 
 @then(parsers.parse("the unit of every application with single sign-on started after {earlier}"))
@@ -53,20 +57,34 @@ def applications_started_after(
             f"the units that depend on {earlier} are {format_value(units)}; expected one for each of "
             f"the {len(inventory.relying_parties)} relying parties"
         )
-    _require_order(bootstrap, [(earlier, unit) for unit in units], record)
+    with blaming(
+        UNIT_OUT_OF_ORDER,
+        _get_first_unit(early := _find_early_starts(bootstrap, [(earlier, unit) for unit in units], record)),
+    ):
+        assert early == [], _describe_early_starts(early)
 
 
-def _require_order(bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder) -> None:
-    """Fail if the unit of a (dependency, unit) pair started too early, or one of the two never ran."""
+def _find_early_starts(
+    bootstrap: Bootstrap, pairs: list[tuple[str, str]], record: Recorder
+) -> list[tuple[str, str]]:
+    """Return the (dependency, unit) pairs in which the unit started too early, or one of the two never ran."""
     phases = {phase.unit: phase for phase in bootstrap.phases}
-    gaps = {(need, unit): _measure_gap(phases.get(need), phases.get(unit)) for need, unit in pairs}
-    early = [
-        pair for pair, seconds in record("seconds between", gaps).items() if seconds < -TOLERANCE_SECONDS
+    gap_seconds: Mapping[tuple[str, str], float] = {
+        pair: _measure_gap(phases.get(pair[0]), phases.get(pair[1])) for pair in pairs
+    }
+    return [
+        pair
+        for pair, seconds in record("seconds between", gap_seconds).items()
+        if seconds < -TOLERANCE_SECONDS
     ]
-    with blaming(UNIT_OUT_OF_ORDER, next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)):
-        assert early == [], "; ".join(
-            f"unit {unit} did not start after {need} was ready" for need, unit in early
-        )
+
+
+def _describe_early_starts(early: list[tuple[str, str]]) -> str:
+    return "; ".join(f"unit {unit} did not start after {dependency} was ready" for dependency, unit in early)
+
+
+def _get_first_unit(early: list[tuple[str, str]]) -> Ref:
+    return next((Ref("Unit", "", unit) for _, unit in early), BOOTSTRAP)
 
 
 def _measure_gap(earlier: Phase | None, later: Phase | None) -> float:

@@ -250,22 +250,27 @@ def findings_are_known(
     report = zonemaster.check_delegation(
         having(internet, "zonemaster-cli"), names.domain, root=_find_root_server(internet, parent)
     )
-    findings = record("Zonemaster's findings", report, internet).findings
-    _require_exact_findings(findings, _select_expected_findings(names, datatable), names)
-
-
-def _require_exact_findings(
-    findings: Sequence[Message], rows: Sequence[tuple[str, str]], names: NameServers
-) -> None:
-    unexpected = [
-        str(found) for found in findings if not any(_is_matching_finding(found, *row) for row in rows)
-    ]
-    missing = [row for row in rows if not any(_is_matching_finding(found, *row) for found in findings)]
-    differences = (unexpected, missing)
+    findings, expected_rows = (
+        record("Zonemaster's findings", report, internet).findings,
+        _select_expected_findings(names, datatable),
+    )
     with blaming(ZONEMASTER_DIFFERS, names.zone):
-        assert differences == ([], []), (
-            f"unexpected Zonemaster findings: {format_value(unexpected)}; listed findings that were "
-            f"not reported: {format_value(missing)}"
+        assert (
+            differences := (
+                [
+                    str(finding)
+                    for finding in findings
+                    if not any(_is_matching_finding(finding, *row) for row in expected_rows)
+                ],
+                [
+                    row
+                    for row in expected_rows
+                    if not any(_is_matching_finding(finding, *row) for finding in findings)
+                ],
+            )
+        ) == ([], []), (
+            f"unexpected Zonemaster findings: {format_value(differences[0])}; listed findings that were "
+            f"not reported: {format_value(differences[1])}"
         )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from pytest_bdd import parsers, scenarios, then, when
 
@@ -195,20 +195,31 @@ def services_run(inventory: Planned, services_on: ListNodeServices, record: Reco
     services = record(
         "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
     )
-    _require_healthy_services(services, inventory.node.services)
-
-
-def _require_healthy_services(services: Mapping[str, tuple[NodeService, ...]], init_system: str) -> None:
-    stopped = {name: _find_stopped_services(services[name], init_system) for name in services}
-    unhealthy = [f"{name}: {service}" for name in services for service in services[name] if not service.well]
-    failing_nodes = [
-        name for name in services if stopped[name] or not all(service.well for service in services[name])
-    ]
-    with blaming(NODE_SERVICE_DOWN, first_name_ref("Node", failing_nodes)):
-        assert stopped == dict.fromkeys(services, frozenset()), describe_mismatch(
+    with blaming(
+        NODE_SERVICE_DOWN, first_name_ref("Node", _find_unhealthy_nodes(services, inventory.node.services))
+    ):
+        assert (
+            stopped := {
+                name: _find_stopped_services(node_services, inventory.node.services)
+                for name, node_services in services.items()
+            }
+        ) == dict.fromkeys(services, frozenset()), describe_mismatch(
             "essential services that are not running, by node", stopped, dict.fromkeys(services, frozenset())
         )
-        assert unhealthy == [], f"node services are unhealthy: {format_value(unhealthy)}"
+        assert (
+            unhealthy := [
+                f"{name}: {service}" for name in services for service in services[name] if not service.well
+            ]
+        ) == [], f"node services are unhealthy: {format_value(unhealthy)}"
+
+
+def _find_unhealthy_nodes(services: Mapping[str, tuple[NodeService, ...]], init_system: str) -> Iterator[str]:
+    """Yield the nodes on which an essential service is not running or any service is unhealthy."""
+    for name, node_services in services.items():
+        if _find_stopped_services(node_services, init_system) or not all(
+            service.well for service in node_services
+        ):
+            yield name
 
 
 def _find_stopped_services(services: tuple[NodeService, ...], init_system: str) -> frozenset[str]:
