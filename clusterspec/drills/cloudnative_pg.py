@@ -210,8 +210,8 @@ def _measure_source_bytes(site: RestoreNamespace, origin: RestoreSource, source:
 
 
 def _get_storage_size(storage: JsonObject) -> str:
-    requests = get_mapping(storage, "pvcTemplate", "resources", "requests")
-    return storage.get("size") or requests.get("storage", "")
+    requested = get_mapping(storage, "pvcTemplate", "resources", "requests")
+    return storage.get("size") or requested.get("storage", "")
 
 
 def _get_database_and_owner(source: JsonObject) -> JsonObject:

@@ -147,7 +147,7 @@ def test_a_known_issue_selects_the_faults_of_its_scenarios(placing):
     ],
     ids=lambda change: change.path,
 )
-def test_a_variant_selects_its_tests(placing, change):
+def test_a_changed_variant_file_selects_the_end_to_end_tests_of_that_variant(placing, change):
     found = select([change], placing)
     assert (found.is_all, found.faults, _variants(found)) == (False, [], {"cilium"})
 

@@ -251,7 +251,7 @@ def test_grafana_administrators_are_server_or_organization_admins(
         assert grafana.is_administrator(visitor.page, SITE) is expected
 
 
-def test_a_grafana_role_is_inconclusive_without_the_profile(window: Window) -> None:
+def test_a_grafana_role_is_inconclusive_if_the_user_endpoint_fails(window: Window) -> None:
     replies = {"/api/user": json_reply(503), "/api/user/orgs": json_reply(200, [{"role": "Viewer"}])}
     with app(window, replies) as visitor:
         assert isinstance(grafana.is_administrator(visitor.page, SITE), Stuck)
