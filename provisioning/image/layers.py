@@ -66,16 +66,9 @@ _EXCLUDED_PYTHON_PACKAGES = frozenset(
         # the server for coding agents
         *("anyio", "mcp"),
         # tests and linters
-        *(
-            "codespell",
-            "hatchling",
-            "hypothesis",
-            "import-linter",
-            "jsonschema",
-            "kubernetes-stubs-elephant-fork",
-            "pyright",
-        ),
-        *("ruff", "types-pyyaml", "types-requests", "vulture"),
+        *("authentik-client", "coverage", "hatchling", "hypothesis", "jsonschema", "mutmut"),
+        *("codespell", "grimp", "import-linter", "pyright", "ruff", "vulture"),
+        *("kubernetes-stubs-elephant-fork", "types-jmespath", "types-pyyaml", "types-requests"),
     }
 )
 _EXCLUDED_CHECKOUT_PATHS = ("bench", "docs", "examples", "tests", ".*")

@@ -6,12 +6,14 @@ import json
 import re
 import subprocess
 import sys
+import tomllib
 from collections.abc import Mapping
 from dataclasses import replace
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
 import pytest
+from packaging.requirements import Requirement
 
 from clusterspec import extras
 from clusterspec.inventory.problem import UserError
@@ -56,6 +58,23 @@ def test_dependencies_of_only_an_omitted_package_are_omitted_too() -> None:
 def test_a_package_that_is_not_locked_cannot_be_omitted() -> None:
     with pytest.raises(UserError, match=r"requirements\.lock has no lynter"):
         layers.remove_from_lock(LOCK, {"lynter"})
+
+
+def test_no_development_tool_is_in_the_image() -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())
+    extras_of_users = project["project"]["optional-dependencies"].values()
+    for_users = {Requirement(entry).name for extra in extras_of_users for entry in extra}
+    entries = (entry for group in project["dependency-groups"].values() for entry in group)
+    tools = {Requirement(entry).name for entry in entries if isinstance(entry, str)} - for_users
+    lock = layers.make_packages_layer((ROOT / "requirements.lock").read_text()).inputs["lock"].decode()
+    assert "ruff" in tools
+    assert tools & set(names(lock)) == set()
+
+
+def test_no_package_of_the_image_depends_on_the_python_version() -> None:
+    # pip would evaluate the marker for the Python that builds the image, not for the image's Python.
+    lock = layers.make_packages_layer((ROOT / "requirements.lock").read_text()).inputs["lock"].decode()
+    assert re.findall(r"(?m)^.*python_(?:full_)?version.*", lock) == []
 
 
 def test_every_package_that_a_run_imports_is_in_the_image() -> None:
