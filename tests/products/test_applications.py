@@ -1,6 +1,7 @@
 """The examples with a canary pass against the real applications, and quote their errors under a fault. Needs root.
 
-No cluster is involved. Each application runs in a network namespace that has only loopback.
+No cluster is involved. Each application runs in a network namespace that has only loopback. Installing Home Assistant
+needs g++ on this machine.
 """
 
 from __future__ import annotations

@@ -12,8 +12,11 @@ Feature: changedetection.io watches pages
     Then she sees "Watch added"
     When she sends GET to "/api/v1/search?q={unique}&partial=true"
     Then the response field "keys(@) | [0]" is saved as "id"
+    When she sends GET to "/api/v1/watch/{id}"
+    # The number of saved versions, or else the reason why the page could not be fetched.
+    Then the response field "last_error || history_n" is 1 within 30 seconds
     When she sends GET to "/api/v1/watch/{id}/history/latest"
-    Then the response body contains "{extra.changedetection.text}" within 30 seconds
+    Then the response body contains "{extra.changedetection.text}"
 
   @id:changedetection-canary @canary
   Scenario: An old watch still exists
