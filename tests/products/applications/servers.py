@@ -33,8 +33,10 @@ store.commit()
 os._exit(0)
 """
 # Unconfirmed HTTP settings would be reverted after 5 minutes, which a slow machine may exceed.
+# Home Assistant starts only in a container or a virtual environment, which it recognizes by `real_prefix`.
 _RUN_HOMEASSISTANT = """
-import datetime
+import datetime, sys
+sys.real_prefix = sys.prefix
 import homeassistant.__main__, homeassistant.bootstrap, homeassistant.components.http.config as http
 http.AUTO_REVERT_DELAY = datetime.timedelta(days=1)
 homeassistant.__main__.main()
