@@ -15,7 +15,7 @@ from pathlib import Path
 from clusterspec import paths
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.artifacts import conda, pins
+from clusterspec.provisioning.lab.artifacts import conda, pins, tools
 from tests.products import built
 from tests.products.throwaway import debian
 from tests.products.throwaway.production import RESOLVER, Production, start_production
@@ -46,7 +46,8 @@ class Engine:
     def build_command(self, *argv: object, **environment: object) -> list[str]:
         """Return the command that runs a program in the engine's network, with the production's DNS server."""
         variables = {
-            "PATH": f"{self.folder / 'bin'}:{Path(sys.executable).parent}:/usr/sbin:/usr/bin",
+            # The lab's programs provide Chromium on a machine that has none.
+            "PATH": f"{self.folder / 'bin'}:{Path(sys.executable).parent}:/usr/sbin:/usr/bin:{tools.folder()}",
             "HOME": self.folder / "home",
             "LANG": "C.UTF-8",
             "PYTHONPATH": paths.ROOT,
