@@ -18,15 +18,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from clusterspec._throwaway import installing, serving, states, watching
+from clusterspec._throwaway import installing, serving, states
 from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
 from clusterspec._throwaway.routing import IngressVantage
-from clusterspec._throwaway.states import Observation
 from clusterspec._throwaway.surroundings import Surroundings
+from clusterspec._throwaway.timeline import Timeline
 from clusterspec._throwaway.workspace import Workspace
-from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Inventory, Strict
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import Refusal, UserError
@@ -34,20 +33,15 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.provisioning import vantages
-from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
-from clusterspec.text import parse_utc_time, pluralize, shorten_error
+from clusterspec.text import parse_utc_time
 
 PROVIDER = "throwaway"
-CLUSTER_LAYER = "01-cluster"
 _CLOCK_TOLERANCE_SECONDS = 120.0
 """The virtual machine of a container engine has its own clock."""
-_WAIT_EVENT_SECONDS = 10.0
-_MAX_DETAIL_LENGTH = 400
 _WORKSTATION = vantages.DISPLAY_NAMES["workstation"]
 
 
@@ -87,13 +81,11 @@ class ThrowawayProvider:
         self.inventory, self._options, self._session = inventory, options, session
         self._settings, self._workspace = inventory.throwaway or Throwaway(), session.workspace
         self._engine = Engine(self._workspace, self._settings)
-        self._finished: dict[str, None] = {}
-        self._first_seen: dict[Ref, float] = {}
-        self._started, self._reported = time.time(), 0.0
+        self._timeline, self._started = Timeline(options, self._settings), time.time()
 
     def units(self) -> list[Unit]:
         """Return the phases so far: only the cluster knows which objects the repository creates."""
-        return [*map(Unit, self._finished)]
+        return [*map(Unit, self._timeline.finished)]
 
     def generation(self) -> str:
         """Return the cluster's identity, or "" before it exists."""
@@ -126,7 +118,7 @@ class ThrowawayProvider:
         """Create and bootstrap the cluster, or apply the repository again if the cluster exists."""
         try:
             if self.generation():
-                self._apply_again()
+                self._timeline.apply_again(self._open_api())
             else:
                 self.check()
                 self._bootstrap(self._session.plan)
@@ -180,27 +172,20 @@ class ThrowawayProvider:
             raise UserError("the copy of the repository was not prepared", "")
         controller, workspace = plan.deployment.controller, self._workspace
         layer = f"02-{controller}"
-        with self._record_phase("creation"):
+        with self._timeline.record_phase("creation"):
             self._engine.create()
             api = self._open_api()
             identity = self._identify_new_cluster(api)
         surroundings = Surroundings(api, plan, self._settings.ingress)
-        with self._record_phase("isolation"):
+        with self._timeline.record_phase("isolation"):
             self._isolate(api, plan, surroundings)
-
-        def on_observation(observation: Observation) -> None:
-            surroundings.update(observation)
-            self._report(layer, observation)
-
-        watcher = watching.Watcher(
-            api, self._settings.quiet, SYSTEM_CLOCK.now() + self._settings.deadline, on_observation
-        )
-        with self._record_phase(f"installation of {controller}"):
+        watcher = self._timeline.create_watcher(api, layer, surroundings.update)
+        with self._timeline.record_phase(f"installation of {controller}"):
             installing.apply_manifests(workspace, self._session.installation)
             # Argo CD uses up its retries while its own components start.
             result = watcher.wait() if controller == "Argo CD" else None
         if result is None or not result.why:  # the installation is not blocked
-            with self._record_phase("root objects"):
+            with self._timeline.record_phase("root objects"):
                 surroundings.update(states.observe(api))
                 installing.apply_manifests(workspace, plan.roots)
             roots = (
@@ -209,7 +194,7 @@ class ThrowawayProvider:
                 if root["kind"] in states.GITOPS_KINDS
             )
             result = watcher.wait([*roots])
-        self._report_blocked(layer, result)
+        self._timeline.report_result(layer, result)
         (workspace.folder / "trusted.crt").write_text("".join(_collect_cas(api, plan)), encoding="ascii")
         (workspace.folder / "identity").write_text(identity, encoding="ascii")
 
@@ -250,67 +235,6 @@ class ThrowawayProvider:
         surroundings.add_storage_classes()
         domains = filter(None, (self.inventory.cluster.domain, *settings.domains))
         surroundings.redirect_dns({*domains, *plan.original.list_hosts()} - {*settings.external_hosts})
-
-    def _apply_again(self) -> None:
-        api, settings = self._open_api(), self._settings
-        with self._record_phase("second apply"):
-            for state in states.observe(api).states:
-                if state.path and not get_mapping(state.item, "spec").get("suspend"):
-                    watching.request_reconciliation(api, state, sync=True)
-            result = watching.Watcher(
-                api, settings.quiet, SYSTEM_CLOCK.now() + settings.deadline, lambda _: None
-            ).wait()
-        self._report_blocked("second apply", result)
-
-    @contextlib.contextmanager
-    def _record_phase(self, unit: str) -> Generator[None]:
-        started = time.time()
-        self._options.listener.waiting(
-            WaitEvent(CLUSTER_LAYER, unit, "it is finished", "", 0.0, self._settings.deadline)
-        )
-        try:
-            yield
-        except (UserError, CannotObserve) as error:
-            self._finish(CLUSTER_LAYER, unit, started, Outcome.FAILED, getattr(error, "says", str(error)))
-            raise
-        self._finish(CLUSTER_LAYER, unit, started, Outcome.READY)
-
-    def _finish(self, layer: str, unit: str, started: float, outcome: Outcome, detail: str = "") -> None:
-        self._finished[unit] = None
-        event = PhaseEvent(
-            self._options.build, layer, str(unit), started, time.time() - started, outcome, detail
-        )
-        self._options.listener.finished(event)
-
-    def _report(self, layer: str, observation: Observation) -> None:
-        """Report each GitOps object that has become ready as a finished phase. Only GitOps objects have a `path`."""
-        now = time.time()
-        for state in observation.states:
-            started = self._first_seen.setdefault(state.ref, now)
-            if state.path and not state.message and state.ref not in self._finished:
-                self._finish(layer, state.ref, started, Outcome.READY)
-        if (pending := observation.pending) and now - self._reported >= _WAIT_EVENT_SECONDS:
-            self._reported, expected = now, f"{pluralize(len(pending), 'more object')} ready"
-            wait = WaitEvent(
-                layer, "bootstrap", expected, str(pending[0]), now - self._started, self._settings.deadline
-            )
-            self._options.listener.waiting(wait)
-
-    def _report_blocked(self, layer: str, result: watching.Result) -> None:
-        if not result.why:
-            return
-        pending = result.observation.pending
-        if not pending:
-            self._finish(
-                layer, "root objects", self._started, Outcome.FAILED, f"they have vanished, and {result.why}"
-            )
-        for state in pending:
-            started = self._first_seen.get(state.ref, time.time())
-            message = shorten_error(" ".join(state.message.split()), _MAX_DETAIL_LENGTH)
-            if state is pending[0]:
-                self._finish(layer, state.ref, started, Outcome.FAILED, f"{message} ({result.why})")
-            elif state.path:
-                self._finish(layer, state.ref, started, Outcome.ABANDONED, message)
 
 
 def _read_pod_networks(api: Api) -> list[str]:
