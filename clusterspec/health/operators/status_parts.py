@@ -42,6 +42,7 @@ _WORKING = re.compile(
     r"(?i)ready|running|healthy|available|active|attached|ok|green|bound|deployed|operational"
 )
 _MAX_DEPTH = 4
+_PLURAL = re.compile(r"(?<![su])s$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,6 +74,18 @@ class Part:
             for key, value in self.fields.items()
             if isinstance(value, str) and _STATE_KEY.search(key) and not _PAST_OR_DESIRED_KEY.search(key)
         }
+
+    def has_standard_conditions(self) -> bool:
+        """Return whether a condition has one of the three statuses that Kubernetes defines."""
+        statuses = {str(condition.get("status")).title() for condition in self.conditions()}
+        return not statuses.isdisjoint({"True", "False", "Unknown"})
+
+    def is_member_name(self, key: str) -> bool:
+        """Return whether a key is a name that a user chose, like that of a disk, and so says nothing by itself."""
+        is_collection = self.path and all(isinstance(value, dict) for value in self.fields.values())
+        return bool(is_collection) and (
+            bool(_PLURAL.search(self.path[-1])) or Part((), self.fields[key]).has_standard_conditions()
+        )
 
     def read_end_time(self) -> str:
         """Return when the task that this part describes finished; "" if unknown."""
@@ -139,7 +152,9 @@ def get_condition_status(condition: JsonObject) -> str:
 def _walk_parts(part: Part) -> Iterator[Part]:
     yield part
     for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
-        if not isinstance(value, dict | list) or _PAST_OR_DESIRED_KEY.search(key):
+        if not isinstance(value, dict | list):
+            continue
+        if _PAST_OR_DESIRED_KEY.search(key) and not part.is_member_name(key):
             continue
         members = filter_mappings(cast("object", value))
         for fields in members or [mapping_or_empty(cast("object", value))]:

@@ -27,6 +27,7 @@ from clusterspec.health.network.addresses import (
     is_address_variable,
     parse_host_ports,
 )
+from clusterspec.health.operators.status_parts import Part
 from clusterspec.health.pods import probe_commands
 from clusterspec.health.references.index import SECRET_ANNOTATION_PATTERN
 from clusterspec.health.secrets.values import FLAWS_FIELD, detect_flaws
@@ -35,7 +36,8 @@ from clusterspec.health.snapshots import free_text, kept_fields, tokens
 from clusterspec.health.snapshots.deduplication import PodFieldDeduplicator
 from clusterspec.health.snapshots.masking import SecretMasker
 from clusterspec.health.storage import data_paths
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
+from clusterspec.kube._status import parse_timestamp
 from clusterspec.probes.capacity import counts
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
@@ -81,6 +83,13 @@ _DROPPED_FIELDS = frozenset(
         "images",
     }
 )
+_SETTING_MAPS = frozenset({"data", "env", "config"})
+_LABEL_MAPS = frozenset({"labels", "matchLabels", "nodeSelector"})
+_POSSIBLE_MEMBER_NAMES = (_DROPPED_FIELDS - {"valuesObject"}).union(
+    _SETTING_MAPS, _LABEL_MAPS, ("annotations", "args", "command")
+)
+"""Fields with a treatment of their own. In a custom status, a user may have given such a name to a disk or a pool."""
+_STATE_WORDS = re.compile(r"[A-Za-z_ -]{1,60}")
 _HEADER_LISTS = frozenset({"headers", "queryParams", "set", "add"})
 """Gateway API route fields that list the names and values of headers or query parameters."""
 _PLAIN = re.compile(r"(?!.*://)[\w./:-]*")
@@ -339,12 +348,34 @@ class Scrubber:
         for key, value in tuple(node.items()):
             if isinstance(value, str):
                 node[key] = self._scrub_string(node, key, section)
+            elif (
+                section is _Section.CUSTOM_STATUS and key in _POSSIBLE_MEMBER_NAMES and _contains_state(value)
+            ):
+                node[key] = self._scrub_around_state(key, value)
             elif key in _DROPPED_FIELDS and not (key == "values" and "operator" in node):
                 del node[key]
             elif isinstance(value, dict):
                 self._scrub_mapping(key, cast("JsonObject", value), section)
             elif isinstance(value, list):
                 node[key] = self._scrub_list(key, cast("list[Any]", value), section)
+
+    def _scrub_around_state(self, name: str, value: Any) -> object:
+        """Keep the conditions and states in a value, with their messages and times. All else counts as a setting."""
+        if not _contains_state(value):
+            return self._scrub_setting(name, str(value))
+        if isinstance(value, list):
+            return [self._scrub_around_state(name, element) for element in cast("list[Any]", value)]
+        if Part((), value).has_standard_conditions():
+            self._scrub_fields(value, _Section.CUSTOM_STATUS)
+            return value
+        states = _list_state_keys(value)
+        kept_keys = {*states, *_MESSAGE_FIELDS, "kind", "name"} if states else set[str]()
+        for key, member in tuple(value.items()):
+            if isinstance(member, str) and (key in kept_keys or parse_timestamp(member)):
+                value[key] = self._scrub_string(value, key, _Section.CUSTOM_STATUS)
+            else:
+                value[key] = self._scrub_around_state(key, member)
+        return value
 
     def _scrub_string(self, node: JsonObject, key: str, section: _Section) -> str:
         """Return the scrubbed `node[key]`. Messages, URLs and custom status text are also queued for `finish`."""
@@ -356,7 +387,7 @@ class Scrubber:
             return self._scrub_setting(key, value)
         is_custom_status = section is _Section.CUSTOM_STATUS
         if is_custom_status and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
-            return REDACTED
+            return value if key in _list_state_keys(node) else REDACTED
         is_word_or_timestamp = value.isalnum() or value.endswith("Z")
         if key in _MESSAGE_FIELDS or "://" in value or (is_custom_status and not is_word_or_timestamp):
             self._message_fields.append((node, key))
@@ -372,9 +403,9 @@ class Scrubber:
                     self._message_fields.append((value, name))
                 else:
                     value[name] = self._scrub_setting(name, str(text))
-        elif key in {"data", "env", "config"} and section is not _Section.BUILT_IN:
+        elif key in _SETTING_MAPS and section is not _Section.BUILT_IN:
             value.update({name: self._scrub_setting(name, str(setting)) for name, setting in value.items()})
-        elif key not in {"labels", "matchLabels", "nodeSelector"}:
+        elif key not in _LABEL_MAPS:
             if key == "httpGet" and value.get("path"):
                 self._scrub_request(value)
             self._scrub_fields(value, section)
@@ -402,6 +433,22 @@ class Scrubber:
                 is_kept = section is _Section.BUILT_IN or key == "values" or _KEPT_FIELD.fullmatch(key)
                 values[number] = self._scrub_kept(element) if is_kept else self._scrub_setting(key, element)
         return values
+
+
+def _list_state_keys(node: JsonObject) -> list[str]:
+    return [key for key, state in Part((), node).states().items() if _STATE_WORDS.fullmatch(state)]
+
+
+def _contains_state(value: object) -> bool:
+    """Whether a value has conditions, a phase or a similar field, at any depth."""
+    if isinstance(value, list):
+        return any(map(_contains_state, cast("list[object]", value)))
+    node = mapping_or_empty(value)
+    return bool(node) and (
+        bool(_list_state_keys(node))
+        or Part((), node).has_standard_conditions()
+        or any(map(_contains_state, node.values()))
+    )
 
 
 def _is_kept_annotation(name: str, text: str) -> bool:
