@@ -10,13 +10,14 @@ from __future__ import annotations
 import importlib
 import sys
 from collections.abc import Iterable
-from functools import partial
 
 import pytest
 
-from clusterspec import _deferred_plugins, paths
+from clusterspec import _deferred_plugins, _plugin_table, paths
 from clusterspec.compat import imports
 from clusterspec.compat import table as former
+
+__all__ = ["CORE_PLUGINS", "SHARED_STEPS", "list_modules", "pytest_addhooks", "register"]
 
 
 def list_modules(*folders: str) -> tuple[str, ...]:
@@ -34,7 +35,12 @@ def list_modules(*folders: str) -> tuple[str, ...]:
 CORE_PLUGINS = list_modules("fixtures", "runner")
 """The modules of the core plugins: the fixtures and the scenario runner."""
 SHARED_STEPS = list_modules("steps/vocabulary", "steps/vocabulary/library")
-_COMPAT_PLUGINS = ("clusterspec.compat.fixtures", "clusterspec.compat.replaced_steps")
+ALL_PLUGINS = (
+    *CORE_PLUGINS,
+    *SHARED_STEPS,
+    "clusterspec.compat.fixtures",
+    "clusterspec.compat.replaced_steps",
+)
 
 
 def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) -> None:
@@ -45,7 +51,7 @@ def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) ->
     if sys.flags.optimize:  # check first, because under -O the imports would recompile every module
         raise pytest.UsageError("PYTHONOPTIMIZE and -O remove every assertion: unset them")
     for name in names:
-        if not pluginmanager.is_blocked(former.stored(name)):
+        if not (pluginmanager.is_blocked(former.stored(name)) or pluginmanager.has_plugin(name)):
             module = importlib.import_module(name)
             if not pluginmanager.is_registered(module):
                 pluginmanager.register(module, name)
@@ -56,11 +62,10 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
     # Shared steps import each other, so their assertions must be rewritten before the first import.
     pytest.register_assert_rewrite("clusterspec.steps")
     imports.install()
-    sources = {
-        name: paths.PACKAGE.joinpath(*name.split(".")[1:]).with_suffix(".py").read_text(encoding="utf-8")
-        for name in (*CORE_PLUGINS, *SHARED_STEPS, *_COMPAT_PLUGINS)
-    }
-    deferred = {name: source for name, source in sources.items() if _deferred_plugins.can_defer(name, source)}
-    register(pluginmanager, (name for name in sources if name not in deferred))
-    plugin = _deferred_plugins.DeferredPlugins(deferred, partial(register, pluginmanager))
-    pluginmanager.register(plugin, _deferred_plugins.NAME)
+    table, deferred = _plugin_table.load_table(), _deferred_plugins.DeferredPlugins(pluginmanager)
+    for name in ALL_PLUGINS:
+        if name not in table:
+            register(pluginmanager, [name])
+        elif not pluginmanager.is_blocked(former.stored(name)):
+            deferred.defer(name, table[name])
+    pluginmanager.register(deferred, _deferred_plugins.NAME)

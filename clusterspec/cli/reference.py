@@ -119,7 +119,9 @@ def _format_row(rule: Rule) -> str:
 
 
 if __name__ == "__main__":
+    from clusterspec import _plugin_table, plugin
     from clusterspec.cli import step_reference
 
+    _plugin_table.FILE.write_text(_plugin_table.render_table(plugin.ALL_PLUGINS), encoding="utf-8")
     step_reference.PAGE.write_text(step_reference.render_page(), encoding="utf-8")
     PAGE.write_text(render_page(), encoding="utf-8")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import copy
 import re
-from collections.abc import Generator
-from functools import partial
 
 import pytest
 from pytest_bdd.parser import Step
@@ -13,40 +11,34 @@ from pytest_bdd.scenario import find_fixturedefs_for_step
 
 from clusterspec._deferred_plugins import NAME, DeferredPlugins
 from clusterspec.runner import definitions, layout, options, scenarios
-from clusterspec.runner._gherkin import ASTERISK
 from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LIBRARY
 
-_LISTING_OPTIONS = ("collectonly", "showfixtures", "show_fixtures_per_test", "generate_missing")
-_MIN_SCORE_OF_DESCRIPTION = 0.5
+_LISTING_OPTIONS = ("collectonly", "needs", "showfixtures", "show_fixtures_per_test", "generate_missing")
 
 
 def _get_deferred(config: pytest.Config) -> DeferredPlugins:
     plugin = config.pluginmanager.getplugin(NAME)
-    return plugin if isinstance(plugin, DeferredPlugins) else DeferredPlugins({}, lambda _names: None)
+    return plugin if isinstance(plugin, DeferredPlugins) else DeferredPlugins(config.pluginmanager)
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_sessionstart(session: pytest.Session) -> Generator[None]:
-    """Load all steps for a listing option. This is done here because ``--fixtures`` skips `pytest_collection`."""
-    yield
-    if any(session.config.getoption(name, default=False) for name in _LISTING_OPTIONS):
-        _get_deferred(session.config).load_all()
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Provide the shared fixtures and steps. pytest's own implementation of this hook reads them afterwards."""
+    _get_deferred(session.config).add_fixtures(import_all=_needs_all_modules(session.config))
 
 
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection(session: pytest.Session) -> None:
-    """Load all steps, unless this process runs only scenarios selected by name, or only the user's own suite."""
-    config = session.config
-    if config.pluginmanager.hasplugin("dsession"):
-        return  # The controller of xdist collects nothing.
+def _needs_all_modules(config: pytest.Config) -> bool:
+    """Return False if this process runs only scenarios selected by name, only the user's own suite, or none."""
+    is_listing = any(config.getoption(name, default=False) for name in _LISTING_OPTIONS)
+    # Forked workers share what the first worker has imported.
+    if is_listing or options.get_settings(config).worker:
+        return True
     user_suite = layout.get_suites(config)[-1]
     is_user_suite_only = user_suite.own and all(
         path.is_relative_to(user_suite.root) for path in options.list_requested_paths(config)
     )
     is_selected_by_name = config.getoption("scenario") and not options.is_full_collection(config)
-    # Forked workers share what the first worker has imported.
-    if options.get_settings(config).worker or not (is_user_suite_only or is_selected_by_name):
-        _get_deferred(config).load_all()
+    is_xdist_controller = config.pluginmanager.hasplugin("dsession")
+    return not (is_user_suite_only or is_selected_by_name or is_xdist_controller)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -56,11 +48,12 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     if not deferred.has_pending or scenarios.template(item) is None:
         return
     for step in scenarios.render_scenario(item).steps:
-        if step.keyword == ASTERISK:  # Its type depends on all definitions.
-            deferred.load_all()
-        deferred.load_step(step.name, partial(_has_definition, item, step))
-        if (inner := unwrap_deferred(step)).name != step.name:
-            deferred.load_step(inner.name, partial(_is_library_step, item, inner))
+        inner = unwrap_deferred(step)
+        deferred.load_step(step.name)
+        deferred.load_step(inner.name)
+        is_library_step = any(parser.is_matching(inner.name) for parser in LIBRARY)
+        if not is_library_step and (inner.name != step.name or not _has_definition(item, step)):
+            deferred.load_all()  # The error message suggests the most similar of all steps.
 
 
 def unwrap_deferred(step: Step) -> Step:
@@ -72,15 +65,9 @@ def unwrap_deferred(step: Step) -> Step:
 
 def is_defined(config: pytest.Config, sentence: str) -> bool:
     """Return whether a line in a feature's description matches a step definition."""
-    has_definition = partial(definitions.is_defined, sentence)
-    _get_deferred(config).load_step(sentence, has_definition, _MIN_SCORE_OF_DESCRIPTION)
-    return has_definition()
+    _get_deferred(config).load_step(re.sub(f"^(?:{AFTERWARDS})+", "", sentence))
+    return definitions.is_defined(sentence)
 
 
 def _has_definition(item: pytest.Item, step: Step) -> bool:
     return any(find_fixturedefs_for_step(step, item.session._fixturemanager, item))  # noqa: SLF001
-
-
-def _is_library_step(item: pytest.Item, step: Step) -> bool:
-    # An import adds a step to the library, but does not register its definition and fixtures.
-    return any(parser.is_matching(step.name) for parser in LIBRARY) and _has_definition(item, step)

@@ -10,6 +10,7 @@ import ast
 import inspect
 import re
 from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -115,14 +116,42 @@ class StepDefinitions:
             for name in inspect.signature(definition.function).parameters
         )
 
-    def _requires(self, item: pytest.Item, step: Step, fixture: str, ignored: frozenset[str]) -> bool:
-        """Like `uses`, but neither the `ignored` fixtures nor the arguments in the step's text count."""
-        return any(
-            self._depends_on(item, name, fixture, ignored)
-            and name not in (definition.context.parser.parse_arguments(step.name) or {})
-            for definition in self.find_matching(item, step)
-            for name in inspect.signature(definition.function).parameters
-        )
+    def _find_requiring_step(
+        self, item: pytest.Item, steps: Iterable[Step], fixture: str, ignored: frozenset[str]
+    ) -> int | None:
+        """Return the index of the first step that runs this fixture of clusterspec, other than through `ignored` ones.
+
+        A parameter does not count if the step's text, an earlier step or a user's fixture provides its value.
+        """
+        provided: set[str] = set()
+        for index, step in enumerate(steps):
+            for definition in self.find_matching(item, step):
+                parsed = definition.context.parser.parse_arguments(step.name) or {}
+                names = inspect.signature(definition.function).parameters.keys() - parsed.keys()
+                if fixture in self._list_builtin_fixtures(item, names, provided, ignored):
+                    return index
+                provided.add(definition.context.target_fixture or "")
+        return None
+
+    def _list_builtin_fixtures(
+        self, item: pytest.Item, names: Iterable[str], provided: AbstractSet[str], ignored: frozenset[str]
+    ) -> set[str]:
+        """Return the fixtures of clusterspec that pytest runs to provide `names`."""
+        pending, seen, builtin = [*names], {*provided}, set[str]()
+        while pending:
+            if (name := pending.pop()) in seen:
+                continue
+            seen.add(name)
+            # The last definition wins. It runs the overridden one only if it requests its own name.
+            for fixture_def in reversed(getfixturedefs(self._manager, name, item) or ()):
+                if fixture_def.func.__module__.startswith("clusterspec."):
+                    if name in ignored:
+                        break
+                    builtin.add(name)
+                pending += fixture_def.argnames
+                if name not in fixture_def.argnames:
+                    break
+        return builtin
 
     def needs(self, item: pytest.Item, steps: Iterable[Step]) -> dict[str, Callable[..., object]]:
         """The step functions of these steps and all fixtures that they use, directly or not, by name."""

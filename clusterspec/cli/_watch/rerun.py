@@ -20,7 +20,6 @@ from typing import Any
 import pytest
 from pytest_bdd.parser import Step
 
-from clusterspec import _deferred_plugins
 from clusterspec.cli._watch import output
 from clusterspec.cli._watch.browsers import TESTS_LOGIN, KeptBrowsers, KeptWindows
 from clusterspec.cli._watch.files import FEATURE_SUFFIX, WatchedFiles
@@ -107,8 +106,6 @@ class Rerun:
         if not target.is_lab(session.config) and (failure := target.check(session.config, ())):
             get_shared_state(session.config).break_target(failure)
         if not triggers.poll():
-            deferred: Any = session.config.pluginmanager.getplugin(_deferred_plugins.NAME)
-            deferred.load_imported()
             # Use the idle time to free the previous session. `gc.freeze` then spares the rerun a scan of the rest.
             gc.unfreeze()
             gc.collect()

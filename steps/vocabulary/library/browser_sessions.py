@@ -8,7 +8,6 @@ poll the page with `wait_until`.
 from __future__ import annotations
 
 import json
-import re
 import time
 import unicodedata
 from collections.abc import Callable, Generator
@@ -20,7 +19,6 @@ from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urljoin, urlsplit
 
 import pytest
-from pytest_bdd.parser import Scenario
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
@@ -41,7 +39,7 @@ from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, never_give_up
-from clusterspec.steps.vocabulary.library.journey import Journey, get_item
+from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.people import UserWindows
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
@@ -60,13 +58,6 @@ _POLL_SECONDS = 0.1
 _CLEANUP_QUIET_SECONDS = 5.0
 """How long the clean-up of a failed scenario waits on a page that has stopped loading."""
 _NO_WAIT = Timeouts(within=0)
-_SIGN_OUT_WORDS = re.compile(r"(?:sign|log)(?:s|g?ed)?[ _-]?(?:out|off)", re.IGNORECASE)
-_MAY_SIGN_OUT = pytest.StashKey[bool]()
-
-
-def pytest_bdd_before_scenario(request: pytest.FixtureRequest, scenario: Scenario) -> None:
-    """Note whether a scenario may sign out, which would end a shared session for other scenarios too."""
-    get_item(request).stash[_MAY_SIGN_OUT] = any(_SIGN_OUT_WORDS.search(step.name) for step in scenario.steps)
 
 
 @dataclass(slots=True)
@@ -393,7 +384,6 @@ class SignedInPage(Protocol):
 
 @pytest.fixture
 def browser_sessions(
-    request: pytest.FixtureRequest,
     journey: Journey,
     user_windows: UserWindows,
     eventually: Wait,
@@ -405,7 +395,7 @@ def browser_sessions(
         user_windows,
         eventually,
         timeouts,
-        may_sign_out=get_item(request).stash.get(_MAY_SIGN_OUT, False),
+        may_sign_out=journey.may_sign_out,
     )
 
 

@@ -109,6 +109,8 @@ class Journey:
         self.is_cleaning_up = False
         self.has_failed = False
         self.is_csrf_scenario = False
+        self.may_sign_out = False
+        """Whether the scenario may sign out, which would end a shared session for other scenarios too."""
         self.headers: dict[tuple[str, str], str] = {}
         """The request headers as written, by user ("" for all users) and lower-case name."""
         self.login_overrides: dict[str, Any] = {}
