@@ -161,7 +161,7 @@ test-all: setup-lab test lint test-integration artifacts ## run the linters, the
 
 ##@ Generated files
 
-reference: setup ## generate the references of the rules, the steps and the inventory, and the inventory's JSON schema
+reference: setup ## generate the references of the rules, the steps and the inventory, its JSON schema, and the table of plugins
 	$(RUN) -m clusterspec.inventory.reference
 	$(RUN) -m clusterspec.cli.reference
 
