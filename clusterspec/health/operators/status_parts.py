@@ -19,6 +19,8 @@ from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empt
 from clusterspec.kube import argocd
 from clusterspec.kube._status import parse_timestamp
 
+__all__ = ["SUMMARY_CONDITIONS", "CurrentStatus", "Part", "get_condition_status", "get_condition_type"]
+
 SUMMARY_CONDITIONS = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider
@@ -74,18 +76,6 @@ class Part:
             for key, value in self.fields.items()
             if isinstance(value, str) and _STATE_KEY.search(key) and not _PAST_OR_DESIRED_KEY.search(key)
         }
-
-    def has_standard_conditions(self) -> bool:
-        """Return whether a condition has one of the three statuses that Kubernetes defines."""
-        statuses = {str(condition.get("status")).title() for condition in self.conditions()}
-        return not statuses.isdisjoint({"True", "False", "Unknown"})
-
-    def is_member_name(self, key: str) -> bool:
-        """Return whether a key is a name that a user chose, like that of a disk, and so says nothing by itself."""
-        is_collection = self.path and all(isinstance(value, dict) for value in self.fields.values())
-        return bool(is_collection) and (
-            bool(_PLURAL.search(self.path[-1])) or Part((), self.fields[key]).has_standard_conditions()
-        )
 
     def read_end_time(self) -> str:
         """Return when the task that this part describes finished; "" if unknown."""
@@ -149,12 +139,26 @@ def get_condition_status(condition: JsonObject) -> str:
     return str(condition.get("status", "True")).title()
 
 
+def has_standard_conditions(fields: JsonObject) -> bool:
+    """Return whether a mapping has a condition with one of the three statuses that Kubernetes defines."""
+    statuses = {str(condition.get("status")).title() for condition in Part((), fields).conditions()}
+    return not statuses.isdisjoint({"True", "False", "Unknown"})
+
+
+def _is_member_name(part: Part, key: str) -> bool:
+    """Return whether a key is a name that a user chose, like that of a disk, and so says nothing by itself."""
+    is_collection = part.path and all(isinstance(value, dict) for value in part.fields.values())
+    return bool(
+        is_collection and (_PLURAL.search(part.path[-1]) or has_standard_conditions(part.fields[key]))
+    )
+
+
 def _walk_parts(part: Part) -> Iterator[Part]:
     yield part
     for key, value in part.fields.items() if len(part.path) < _MAX_DEPTH else ():
         if not isinstance(value, dict | list):
             continue
-        if _PAST_OR_DESIRED_KEY.search(key) and not part.is_member_name(key):
+        if _PAST_OR_DESIRED_KEY.search(key) and not _is_member_name(part, key):
             continue
         members = filter_mappings(cast("object", value))
         for fields in members or [mapping_or_empty(cast("object", value))]:

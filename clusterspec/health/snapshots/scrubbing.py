@@ -27,7 +27,7 @@ from clusterspec.health.network.addresses import (
     is_address_variable,
     parse_host_ports,
 )
-from clusterspec.health.operators.status_parts import Part
+from clusterspec.health.operators.status_parts import Part, has_standard_conditions
 from clusterspec.health.pods import probe_commands
 from clusterspec.health.references.index import SECRET_ANNOTATION_PATTERN
 from clusterspec.health.secrets.values import FLAWS_FIELD, detect_flaws
@@ -365,7 +365,7 @@ class Scrubber:
             return self._scrub_setting(name, str(value))
         if isinstance(value, list):
             return [self._scrub_around_state(name, element) for element in cast("list[Any]", value)]
-        if Part((), value).has_standard_conditions():
+        if has_standard_conditions(value):
             self._scrub_fields(value, _Section.CUSTOM_STATUS)
             return value
         states = _list_state_keys(value)
@@ -446,7 +446,7 @@ def _contains_state(value: object) -> bool:
     node = mapping_or_empty(value)
     return bool(node) and (
         bool(_list_state_keys(node))
-        or Part((), node).has_standard_conditions()
+        or has_standard_conditions(node)
         or any(map(_contains_state, node.values()))
     )
 
