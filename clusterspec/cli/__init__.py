@@ -7,6 +7,8 @@ these modules, so they import the rest of the project lazily, inside their handl
 from __future__ import annotations
 
 import argparse
+import atexit
+import gc
 import importlib
 import os
 import sys
@@ -41,6 +43,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
         import argcomplete
 
         argcomplete.autocomplete(parser(), always_complete_options=False)
+    if arguments is None:
+        # At exit, Python would search everything that is loaded for garbage, which takes a tenth of a short command.
+        atexit.register(gc.freeze)
     argv = sys.argv[1:] if arguments is None else list(arguments)
     # Register only the requested subcommand, because registering all of them would dominate short commands.
     requested_modules = [name for name in COMMANDS if argv[:1] == [name.lstrip("_").replace("_", "-")]]
