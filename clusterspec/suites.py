@@ -17,6 +17,29 @@ from typing import Any, Protocol
 from clusterspec import paths, userfiles
 from clusterspec.compat.scenarios import successors
 
+__all__ = [
+    "FEATURES",
+    "ID_TAG_PATTERN",
+    "INVENTORY",
+    "NO_CACHE",
+    "PLUGIN",
+    "STEPS",
+    "ScenarioName",
+    "Suite",
+    "find_feature_files",
+    "find_inventory_suite",
+    "find_suites",
+    "get_python_command",
+    "is_checkout",
+    "is_own",
+    "list_files",
+    "list_selectors",
+    "matches_selector",
+    "pytest_command",
+    "pytest_options",
+    "resolve_path",
+]
+
 FEATURES, STEPS = "features", "steps"
 INVENTORY = "inventory.toml"
 """The inventory that ``clusterspec init`` writes."""
@@ -106,7 +129,7 @@ def find_suites(explicit_suite: Path | None, inventory: Path | None) -> tuple[Su
     return (Suite(paths.ROOT), *([Suite(user_suite.resolve(), own=True)] if user_suite else []))
 
 
-def _lacks_cluster(inventory: Path) -> bool:  # pyright: ignore[reportUnusedFunction]
+def lacks_cluster(inventory: Path) -> bool:  # pyright: ignore[reportUnusedFunction]
     """Whether an inventory has the provider "none". Loading the inventory reports its errors."""
     with contextlib.suppress(OSError, userfiles.Unreadable, LookupError, TypeError):
         document: dict[str, Any] = userfiles.read_toml(inventory)

@@ -14,6 +14,8 @@ from clusterspec import applications
 if TYPE_CHECKING:
     from clusterspec.applications.application import Application
 
+__all__ = ["APPLICATIONS"]
+
 _LITERAL_COOKIES = re.compile(r'\bcookies=(\((?:\s*"[^"]+",?)+\s*\)),')
 
 
@@ -38,7 +40,7 @@ class _Adapters(Mapping[str, "Application"]):
 APPLICATIONS: Mapping[str, Application] = _Adapters()
 
 
-def _list_session_cookies() -> list[str]:  # pyright: ignore[reportUnusedFunction]
+def list_session_cookies() -> list[str]:  # pyright: ignore[reportUnusedFunction]
     """Return the `cookies` of all adapters. Every run redacts them, so they are read without the slow imports."""
     cookies: list[str] = []
     for name in applications.NAMES:

@@ -105,7 +105,7 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
     file: Path = args.inventory or folder / suites.INVENTORY
     if args.url:
         return _init_application(args, file)
-    if suites._lacks_cluster(file) and not args.print:  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+    if suites.lacks_cluster(file) and not args.print:
         raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
     return _print_inventory(args, file) if args.print else _write_suite(args, folder, file)
 

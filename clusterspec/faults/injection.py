@@ -57,7 +57,7 @@ def get_journal_dir(target: Target) -> Path:
     lab = target_access.find_lab(target)
     if lab is not None:
         return lab.persistent / "faults"
-    return journals._get_user_dir(target.identity)  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
+    return journals.get_user_dir(target.identity)
 
 
 @contextlib.contextmanager

@@ -22,6 +22,8 @@ from clusterspec.faults.fault import SavedState
 from clusterspec.inventory.problem import reject_unreadable_files
 from clusterspec.state.formats import Format
 
+__all__ = ["FORMAT", "Entry", "lock_abandoned_entries", "write_entry"]
+
 FORMAT = Format("fault journal entry")
 _SLUG = re.compile(r"[a-z0-9_]+")
 
@@ -117,7 +119,7 @@ def _read_locked_entry(file: Path, handle: TextIO) -> Entry:
     )
 
 
-def _get_user_dir(identity: str) -> Path:  # pyright: ignore[reportUnusedFunction]
+def get_user_dir(identity: str) -> Path:  # pyright: ignore[reportUnusedFunction]
     """Return the journal folder of a target that is not a lab."""
     state = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local/state")
     return Path(state) / "clusterspec/faults" / identity

@@ -25,6 +25,8 @@ from pytest_bdd.utils import get_required_args
 from clusterspec.runner.step_analysis import can_fail
 from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LibraryParser
 
+__all__ = ["StepDefinition", "StepDefinitions", "is_defined"]
+
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
 
@@ -62,7 +64,7 @@ class StepDefinition:
         if self.is_library_step:  # An action, such as a click or a clean-up, may follow a Then step.
             return True
         code = inspect.unwrap(self.function).__code__
-        body = _parse_functions(code.co_filename).get(code.co_firstlineno)
+        body = parse_functions(code.co_filename).get(code.co_firstlineno)
         return body is not None and can_fail(body)
 
 
@@ -116,43 +118,6 @@ class StepDefinitions:
             for name in inspect.signature(definition.function).parameters
         )
 
-    def _find_requiring_step(
-        self, item: pytest.Item, steps: Iterable[Step], fixture: str, ignored: frozenset[str]
-    ) -> int | None:
-        """Return the index of the first step that runs this fixture of clusterspec, other than through `ignored` ones.
-
-        A parameter does not count if the step's text, an earlier step or a user's fixture provides its value.
-        """
-        provided: set[str] = set()
-        for index, step in enumerate(steps):
-            for definition in self.find_matching(item, step):
-                parsed = definition.context.parser.parse_arguments(step.name) or {}
-                names = inspect.signature(definition.function).parameters.keys() - parsed.keys()
-                if fixture in self._list_builtin_fixtures(item, names, provided, ignored):
-                    return index
-                provided.add(definition.context.target_fixture or "")
-        return None
-
-    def _list_builtin_fixtures(
-        self, item: pytest.Item, names: Iterable[str], provided: AbstractSet[str], ignored: frozenset[str]
-    ) -> set[str]:
-        """Return the fixtures of clusterspec that pytest runs to provide `names`."""
-        pending, seen, builtin = [*names], {*provided}, set[str]()
-        while pending:
-            if (name := pending.pop()) in seen:
-                continue
-            seen.add(name)
-            # The last definition wins. It runs the overridden one only if it requests its own name.
-            for fixture_def in reversed(getfixturedefs(self._manager, name, item) or ()):
-                if fixture_def.func.__module__.startswith("clusterspec."):
-                    if name in ignored:
-                        break
-                    builtin.add(name)
-                pending += fixture_def.argnames
-                if name not in fixture_def.argnames:
-                    break
-        return builtin
-
     def needs(self, item: pytest.Item, steps: Iterable[Step]) -> dict[str, Callable[..., object]]:
         """The step functions of these steps and all fixtures that they use, directly or not, by name."""
         functions: dict[str, Callable[..., object]] = {}
@@ -199,6 +164,50 @@ class StepDefinitions:
         )
 
 
+def find_requiring_step(
+    definitions: StepDefinitions,
+    item: pytest.Item,
+    steps: Iterable[Step],
+    fixture: str,
+    ignored: frozenset[str],
+) -> int | None:
+    """Return the index of the first step that runs this fixture of clusterspec, other than through `ignored` ones.
+
+    A parameter does not count if the step's text, an earlier step or a user's fixture provides its value.
+    """
+    provided: set[str] = set()
+    for index, step in enumerate(steps):
+        for definition in definitions.find_matching(item, step):
+            parsed = definition.context.parser.parse_arguments(step.name) or {}
+            names = inspect.signature(definition.function).parameters.keys() - parsed.keys()
+            if fixture in _list_builtin_fixtures(item, names, provided, ignored):
+                return index
+            provided.add(definition.context.target_fixture or "")
+    return None
+
+
+def _list_builtin_fixtures(
+    item: pytest.Item, names: Iterable[str], provided: AbstractSet[str], ignored: frozenset[str]
+) -> set[str]:
+    """Return the fixtures of clusterspec that pytest runs to provide `names`."""
+    manager = item.session._fixturemanager  # noqa: SLF001 - pytest has no public list of fixtures
+    pending, seen, builtin = [*names], {*provided}, set[str]()
+    while pending:
+        if (name := pending.pop()) in seen:
+            continue
+        seen.add(name)
+        # The last definition wins. It runs the overridden one only if it requests its own name.
+        for fixture_def in reversed(getfixturedefs(manager, name, item) or ()):
+            if fixture_def.func.__module__.startswith("clusterspec."):
+                if name in ignored:
+                    break
+                builtin.add(name)
+            pending += fixture_def.argnames
+            if name not in fixture_def.argnames:
+                break
+    return builtin
+
+
 def is_defined(sentence: str) -> bool:
     """Whether any step definition in the session matches this step text."""
     # The clean-up step matches any text after its prefix, including the prose of a description.
@@ -207,7 +216,7 @@ def is_defined(sentence: str) -> bool:
 
 
 @cache
-def _parse_functions(file: str) -> dict[int, ast.FunctionDef]:
+def parse_functions(file: str) -> dict[int, ast.FunctionDef]:
     """The functions of a file by their first line, decorators included, as in code objects."""
     tree = ast.parse(Path(file).read_text(encoding="utf-8"))
     functions: dict[int, ast.FunctionDef] = {}

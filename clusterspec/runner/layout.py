@@ -27,6 +27,20 @@ from pytest_bdd.scenario import get_python_name_generator
 from clusterspec import paths, suites
 from clusterspec.suites import Suite
 
+__all__ = [
+    "SUITES",
+    "Feature",
+    "find_suite",
+    "get_default_inventory",
+    "get_suites",
+    "pytest_collect_file",
+    "pytest_collectstart",
+    "pytest_configure",
+    "pytest_ignore_collect",
+    "pytest_pycollect_makemodule",
+    "root_of",
+]
+
 SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _ACTIVE_SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}
@@ -43,7 +57,7 @@ def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
     return config.stash[SUITES]
 
 
-def _list_active_suites(config: pytest.Config) -> tuple[Suite, ...]:
+def list_active_suites(config: pytest.Config) -> tuple[Suite, ...]:
     """Return the suites that a full run collects. Without a cluster or a repository, that is only the user's."""
     if _ACTIVE_SUITES not in config.stash:
         all_suites = get_suites(config)
@@ -51,7 +65,7 @@ def _list_active_suites(config: pytest.Config) -> tuple[Suite, ...]:
         is_user_suite_only = (
             all_suites[-1].own
             and not (config.getoption("target") or config.getoption("repository"))
-            and suites._lacks_cluster(inventory)
+            and suites.lacks_cluster(inventory)
         )
         config.stash[_ACTIVE_SUITES] = all_suites[-1:] if is_user_suite_only else all_suites
     return config.stash[_ACTIVE_SUITES]
@@ -107,7 +121,7 @@ def pytest_configure(config: pytest.Config) -> None:
     elif features := _find_selected_features(config):
         config.args = [path for feature in features for path in _resolve_argument(config, str(feature))]
     elif all_suites[-1].own or not _is_in_checkout(config):
-        config.args = [str(path) for suite in _list_active_suites(config) for path in suite.folders]
+        config.args = [str(path) for suite in list_active_suites(config) for path in suite.folders]
     if all_suites[-1].own:
         _load_conftest(config, all_suites[-1].root)
 
@@ -119,7 +133,7 @@ def _find_selected_features(config: pytest.Config) -> list[Path]:
     """
     selectors: list[str] = config.getoption("scenario") or []
     files_per_name = [
-        [file for suite in _list_active_suites(config) for file in suites.find_feature_files(selector, suite)]
+        [file for suite in list_active_suites(config) for file in suites.find_feature_files(selector, suite)]
         for selector in selectors
     ]
     if not all(files_per_name):

@@ -423,7 +423,7 @@ def is_full_collection(config: pytest.Config) -> bool:
 
 
 def _list_suite_folders(config: pytest.Config) -> list[Path]:
-    return [folder.resolve() for suite in layout._list_active_suites(config) for folder in suite.folders]  # noqa: SLF001
+    return [folder.resolve() for suite in layout.list_active_suites(config) for folder in suite.folders]
 
 
 def list_requested_paths(config: pytest.Config) -> list[Path]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from clusterspec.applications.catalogue import _list_session_cookies
+from clusterspec.applications.catalogue import list_session_cookies
 from clusterspec.redaction.redactor import Redactor
 
 REDACTOR = pytest.StashKey[Redactor]()
@@ -13,5 +13,5 @@ REDACTOR = pytest.StashKey[Redactor]()
 def get_redactor(config: pytest.Config) -> Redactor:
     """Return this process's secret redactor. All written or printed text must pass through it."""
     if REDACTOR not in config.stash:
-        config.stash[REDACTOR] = Redactor(cookies=_list_session_cookies())
+        config.stash[REDACTOR] = Redactor(cookies=list_session_cookies())
     return config.stash[REDACTOR]

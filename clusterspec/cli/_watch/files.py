@@ -70,7 +70,7 @@ class WatchedFiles:
             del features[name]
         for name, _ in list(self._list_modules()):
             del sys.modules[name]
-        definitions._parse_functions.cache_clear()  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+        definitions.parse_functions.cache_clear()
         linecache.clearcache()
         importlib.invalidate_caches()
 
