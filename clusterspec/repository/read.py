@@ -14,6 +14,7 @@ from itertools import chain
 from pathlib import Path
 
 from clusterspec.repository.reading import charts, files, flux, hcl, manifests, markdown, roots, shapes, shell
+from clusterspec.repository.reading._pushed_folders import find_pushed_folders
 from clusterspec.repository.reading.clusters import ClusterBuilder
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 from clusterspec.repository.reading.helm import HelmRelease
@@ -50,7 +51,9 @@ def read(
     known_scopes = read_crd_scopes(objects)
     objects = tuple(map(known_scopes.normalize_namespace, objects))
     index = KustomizationIndex(repo_files, documents, unparsed_yaml)
-    sources = FluxSources(objects, repo_files.folders)
+    sources = FluxSources(
+        objects, repo_files.folders, find_pushed_folders(repo_files, scripts.scripts, objects)
+    )
     local_charts = charts.read_charts(documents)
     with Renderer(repo_files, index, temporary) as renderer:
         rendering = RenderTracker(renderer, index, objects, known_scopes)
@@ -98,6 +101,9 @@ def read(
         addresses=frozenset(sources.own),
         synced=tuple(non_flux_reader.synced),
         supplies=tuple(cluster_builder.supplies),
+        source_folders={
+            obj.at(): folder for obj in objects if (folder := sources.get_folder(obj.get("spec"), obj))
+        },
     )
     # A file that only becomes the value of a ConfigMap need not be YAML.
     unread = [

@@ -17,7 +17,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomize import Render
 from clusterspec.repository.reading.markdown import MarkdownFile
 from clusterspec.repository.reading.shell import Script
-from clusterspec.repository.values import Document, RenderedObject, UnreadFile
+from clusterspec.repository.values import Document, FileLocation, RenderedObject, UnreadFile
 
 T = TypeVar("T")
 
@@ -42,8 +42,10 @@ class Repository:
         addresses: The URLs of this repository.
         synced: The output of each Argo CD source.
         supplies: The Flux source artifacts of each cluster.
+        source_folders: The subfolder that a Flux source delivers, by the place of its manifest.
         earlier: The same repository before a change, when comparing with an earlier commit.
         provided: Glob patterns of objects that the owner declares are created by other means.
+        trusts_mentions: Whether an object that a script, guide or unused manifest creates is assumed to exist.
     """
 
     root: Path
@@ -65,8 +67,12 @@ class Repository:
     addresses: frozenset[str] = field(default=frozenset(), kw_only=True)
     synced: tuple[SourceOutput, ...] = field(default=(), kw_only=True, compare=False, repr=False)
     supplies: tuple[ClusterSources, ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    source_folders: dict[FileLocation, str] = field(
+        default_factory=dict[FileLocation, str], kw_only=True, compare=False, repr=False
+    )
     earlier: Repository | None = field(default=None, kw_only=True, compare=False, repr=False)
     provided: tuple[str, ...] = field(default=(), kw_only=True)
+    trusts_mentions: bool = field(default=True, kw_only=True)
     seconds: dict[str, float] = field(default_factory=dict[str, float], compare=False)
 
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)

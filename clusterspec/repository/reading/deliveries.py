@@ -128,6 +128,10 @@ class ArtifactResolver:
         """Register the GitRepositories and ArtifactGenerators among newly rendered objects."""
         self._rendered += (obj for obj in objects if obj.kind in (GIT_KIND, GENERATOR_KIND))
 
+    def find_folder(self, by: RenderedObject) -> str:
+        """Return the folder of the repository at which the paths of a Kustomization's source start."""
+        return self._sources.find_folder(by) or self._prefix
+
     def is_awaited(self, by: RenderedObject) -> bool:
         """Return whether an object's source has not been rendered yet, but may appear in a later render."""
         reference = by.get("spec", "sourceRef")
@@ -163,7 +167,7 @@ class ArtifactResolver:
             self._cache[key] = self._external  # stops recursive includes
             self._cache[key] = (
                 self._build_git_source(source, name)
-                if kind == GIT_KIND
+                if kind == GIT_KIND and not (source and self._sources.get_folder(None, source))
                 else self._build_pushed_source(source, kind)
             )
         if source is None or source in rendered or source.file == by.file:
@@ -196,7 +200,7 @@ class ArtifactResolver:
     def _build_pushed_source(self, source: RenderedObject | None, kind: str) -> ArtifactContent:
         """Approximate an OCI artifact or bucket, whose real content was chosen when it was pushed."""
         return ArtifactContent(
-            self._files, None if kind == "OCIRepository" else self._load_ignore_rules(source), sure=False
+            self._files, self._load_ignore_rules(source) if kind == "Bucket" else None, sure=False
         )
 
     def _build_git_source(self, source: RenderedObject | None, name: str) -> ArtifactContent:

@@ -72,7 +72,10 @@ def locate_roots(
     # The configured root overrides a file from an earlier bootstrap.
     roots = [
         _build_root(
-            bootstrap_objects.get(path), path, declaration, _find_artifact_prefix(path, declaration, folders)
+            bootstrap_objects.get(path),
+            path,
+            declaration,
+            _find_artifact_prefix(path, declaration, folders, sources),
         )
         for path, declaration in declared.items()
     ]
@@ -120,8 +123,12 @@ def is_foreign(written: Iterable[RenderedObject], obj: RenderedObject, root: Flu
     return sources.is_foreign(obj.get("spec", "sourceRef"), obj)
 
 
-def _find_artifact_prefix(path: str, declared: Document, folders: frozenset[str]) -> str:
-    """Return the folder from which a root's OCI artifact is built: the only one that contains ``path``, or ""."""
+def _find_artifact_prefix(
+    path: str, declared: Document, folders: frozenset[str], sources: FluxSources
+) -> str:
+    """Return the folder from which a root's OCI artifact is pushed, or else the only one that has ``path``, or ""."""
+    if pushed := sources.get_folder(get(declared.body, "spec", "sync")):
+        return pushed
     if _is_ksail_cluster(declared):
         source_folder = get(declared.body, "spec", "workload", "sourceDirectory", default="k8s")
         return join_path(folder_of(declared.file), str(source_folder))
@@ -195,7 +202,9 @@ def _infer_roots(
     if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
         return  # further clusters are only looked for beside a configured one in `clusters/`
     paths = {
-        id(obj): join_path(prefix, path) for obj in kustomizations if (path := sources.path(obj)) is not None
+        id(obj): join_path("" if sources.find_folder(obj) else prefix, path)
+        for obj in kustomizations
+        if (path := sources.path(obj)) is not None
     }
     applied = {*paths.values(), *configured_paths} & known.files.folders
     files_by_path = {path: known.reach(path).files for path in applied}

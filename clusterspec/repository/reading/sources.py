@@ -16,6 +16,8 @@ from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 FLUX_SYSTEM = "flux-system"
 """The default name of the root Kustomization, of its source and of their namespace."""
+FOLDER_ANNOTATION = "clusterspec/folder"
+"""Marks a source that delivers only one folder of the repository. The copy for a throwaway cluster has these."""
 _KINDS = ("Bucket", "GitRepository", "OCIRepository")
 
 
@@ -48,8 +50,14 @@ def find_nearest_source(
 class FluxSources:
     """The Flux sources defined in a repository. ``own`` holds the URLs of the repository itself."""
 
-    def __init__(self, written: Iterable[RenderedObject], folders: frozenset[str]) -> None:
-        objects = tuple(written)
+    def __init__(
+        self,
+        written: Iterable[RenderedObject],
+        folders: frozenset[str],
+        pushed: Mapping[str, str] | None = None,
+    ) -> None:
+        """``pushed`` has the subfolder from which an OCI artifact is built, by its normalized URL."""
+        objects, self._pushed = tuple(written), pushed or {}
         self._sources = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
         self._generators = [obj for obj in objects if obj.kind == "ArtifactGenerator"]
         urls = [obj.get("spec", "url") for obj in self._sources if obj.name == FLUX_SYSTEM]
@@ -63,7 +71,18 @@ class FluxSources:
             )
             sources = (self.find_source(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
             urls = [source.get("spec", "url") for source in sources if source is not None]
+        urls += (obj.get("spec", "url") for obj in self._sources if self.get_folder(obj.get("spec"), obj))
         self.own = {normalize_repo_url(url) for url in urls if isinstance(url, str)}
+
+    def get_folder(self, spec: Any, source: RenderedObject | None = None) -> str:
+        """Return the subfolder that the source with this ``spec`` delivers, or "" if none is known."""
+        annotated = source.get("metadata", "annotations", FOLDER_ANNOTATION) if source else None
+        return str(annotated or self._pushed.get(normalize_repo_url(str(get(spec, "url"))), ""))
+
+    def find_folder(self, by: RenderedObject) -> str:
+        """Like ``get_folder``, for the source of a Kustomization."""
+        source = self.find_source(by.get("spec", "sourceRef"), by)
+        return self.get_folder(source.get("spec"), source) if source else ""
 
     def find_source(self, reference: Any, by: RenderedObject) -> RenderedObject | None:
         """Return the source that best matches a ``sourceRef``."""
@@ -96,7 +115,11 @@ class FluxSources:
         reference = obj.get("spec", "sourceRef")
         if get(reference, "kind") == "ExternalArtifact":
             return self.of_artifact(str(get(reference, "name")), get_source_path(obj))
-        return None if self.is_foreign(reference, obj) else get_source_path(obj)
+        return (
+            None
+            if self.is_foreign(reference, obj)
+            else join_path(self.find_folder(obj), get_source_path(obj))
+        )
 
 
 def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:

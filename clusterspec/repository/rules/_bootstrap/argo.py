@@ -15,6 +15,7 @@ from itertools import pairwise
 
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.argo import Source, SourceOutput
+from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import file_name_of, folder_of
@@ -92,7 +93,7 @@ def _build_application(repo: Repository, outputs: list[SourceOutput]) -> _Applic
                 objects[wave].append(obj)
     target = get(source.application, "spec", "destination", default={})
     destination = str(target.get("name") or target.get("server") or "")
-    if _OWN_CLUSTER.fullmatch(destination):
+    if _OWN_CLUSTER.fullmatch(destination) or destination in find_own_cluster_names(repo):
         destination = ""
     for phase, number in sorted(objects, key=lambda wave: (_PHASES.index(wave[0]), wave[1])):
         wave = f"wave {number}" if phase == "Sync" else f"{phase} wave {number}"
@@ -112,6 +113,23 @@ def _build_application(repo: Repository, outputs: list[SourceOutput]) -> _Applic
             Need(Link.SEQUENCE, (earlier.ready,), f"{later.name} starts after {earlier.name}", place)
         )
     return application
+
+
+def find_own_cluster_names(repo: Repository) -> dict[str, RenderedObject | None]:
+    """Return the names that Argo CD's own cluster is given, each with its Secret unless Helm values define it."""
+
+    def find() -> Iterator[tuple[str, RenderedObject | None]]:
+        for release in (*repo.releases, *repo.unused_releases):
+            for name, entry in get(release.values, "configs", "clusterCredentials", default={}).items():
+                if argo.is_own_server(get(entry, "server")):
+                    yield name, None
+        for obj in repo.manifests:
+            if obj.get("metadata", "labels", "argocd.argoproj.io/secret-type") == "cluster":
+                data = decode_data(obj)
+                if argo.is_own_server(data.get("server")) and (name := data.get("name")):
+                    yield name, obj
+
+    return repo.once("own cluster names", lambda: dict(find()))
 
 
 def _list_remote_charts(repo: Repository, outputs: list[SourceOutput]) -> Iterator[HelmRelease]:

@@ -16,12 +16,12 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 from clusterspec.repository.rules._bootstrap import references
 from clusterspec.repository.rules._bootstrap.providers import Providers
-from clusterspec.repository.rules._bootstrap.references import Reference
 from clusterspec.repository.rules._bootstrap.steps import (
     CRD,
     Link,
     Member,
     Need,
+    Reference,
     Stage,
     Step,
     Target,

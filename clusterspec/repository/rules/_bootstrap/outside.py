@@ -9,13 +9,12 @@ from functools import cached_property
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _charts, _mentions
-from clusterspec.repository.rules._bootstrap import crds, references
+from clusterspec.repository.rules._bootstrap import crds, first_steps, references
 from clusterspec.repository.rules._bootstrap.steps import CRD, Target
 from clusterspec.repository.values import RenderedObject
 
 _NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system", "flux-system", "argocd")
 _APPLY_COMMAND = re.compile(r"\b(?:kubectl|oc)\b.*\b(?:apply|create)\b|kustomize build|kubectl kustomize")
-_HELMFILE_ENTRY = re.compile(r"^[ -]*(?:name|chart): [\"']?([\w./:-]+)", re.MULTILINE)
 _CREATING_TEXT = re.compile(r"create|kind\W|kubernetes_")
 
 
@@ -37,6 +36,8 @@ class ExistingObjects:
 
     def is_applied_by_hand(self, obj: RenderedObject) -> bool:
         """Whether a script or guide applies the file or folder of an object that is also in the simulation."""
+        if not self._repo.trusts_mentions:
+            return False
         file, folder = ("/".join(path.split("/")[-2:]) for path in (obj.file, folder_of(obj.file)))
         return file in self._applied_paths or ("/" in folder and folder in self._applied_paths)
 
@@ -56,12 +57,12 @@ class ExistingObjects:
 
     def _has_crds(self, group: str) -> bool:
         charts = self._repo.once("preinstalled", lambda: set(_list_preinstalled_charts(self._repo)))
-        return (
+        if self._repo.is_provided(f"{CRD} *.{group}") or any(
+            entry.startswith(f"{CRD} ") and entry.endswith(f".{group}") for entry in self._repo.provided
+        ):
+            return True
+        return self._repo.trusts_mentions and (
             Target(CRD, "", group) in self._other_manifests
-            or self._repo.is_provided(f"{CRD} *.{group}")
-            or any(
-                entry.startswith(f"{CRD} ") and entry.endswith(f".{group}") for entry in self._repo.provided
-            )
             or any(_charts.infer_api_groups(chart, (group,)) & {group} for chart in charts)
             or crds.is_bootstrapped(self._repo, group)
         )
@@ -69,10 +70,9 @@ class ExistingObjects:
     def _has_object(self, target: Target) -> bool:
         if target.kind == "Namespace" and target.name in _NAMESPACES:
             return True
-        if (
-            self._repo.is_provided(str(target))
-            or {target, target._replace(namespace="")} & self._other_manifests
-        ):
+        if self._repo.is_provided(str(target)) or not self._repo.trusts_mentions:
+            return self._repo.is_provided(str(target))
+        if {target, target._replace(namespace="")} & self._other_manifests:
             return True
         files = self._files_by_word.get(target.name, ())
         return bool(files) and _mentions.is_created_in(self._repo, files, target.kind, target.name)
@@ -109,7 +109,4 @@ class ExistingObjects:
 
 def _list_preinstalled_charts(repo: Repository) -> Iterator[str]:
     yield from _charts.list_preinstalled_charts(repo)
-    # A templated helmfile is not YAML.
-    for file, text in _mentions.read_other_texts(repo).items():
-        if "helmfile" in file and not file.endswith(".md"):
-            yield from map(_charts.base_name, _HELMFILE_ENTRY.findall(text))
+    yield from (step.chart for step in first_steps.list_first_steps(repo) if step.kind != "manifests")

@@ -13,14 +13,25 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
 
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _unseen, storage_classes_exist
 from clusterspec.repository.rules._bootstrap import crds, references
 from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
-from clusterspec.repository.rules._bootstrap.references import PVC, Reference
-from clusterspec.repository.rules._bootstrap.steps import CRD, Link, Member, Need, Stage, Step, Target
+from clusterspec.repository.rules._bootstrap.references import PVC
+from clusterspec.repository.rules._bootstrap.steps import (
+    CRD,
+    Link,
+    Member,
+    Need,
+    Reference,
+    Stage,
+    Step,
+    Target,
+    Use,
+)
 from clusterspec.repository.values import RenderedObject, UnreadFile, get, walk_values
 
 _USABLE_WHEN_READY = re.compile(r"\w*(?:Issuer|SecretStore|Repository)|Bucket|HelmChart")
@@ -91,8 +102,17 @@ class Providers:
 
     def add_namespace(self, name: str, step: Step) -> None:
         """Record that a step creates a Namespace that has no manifest there."""
-        target = Target("Namespace", "", name)
-        self._possible_steps.setdefault(target, list(self._find_possible(target))).append(step)
+        self._get_possible(Target("Namespace", "", name)).append(step)
+
+    def _get_possible(self, target: Target) -> list[Step]:
+        if target not in self._possible_steps:
+            self._possible_steps[target] = list(self._find_possible(target))
+        return self._possible_steps[target]
+
+    def _build_use(self, user: Member | Stage, reference: Reference, kind: str = "") -> Use:
+        target = reference.target
+        providers = tuple(dict.fromkeys(member for _, member in self._find_known(target, kind)))
+        return Use(user, reference, providers, tuple(self._get_possible(target)), self._existing.has(target))
 
     def list_steps(self, target: Target) -> list[Step]:
         """Return the steps at which an object is ready, or at least exists if a chart or operator creates it."""
@@ -111,6 +131,8 @@ class Providers:
         """
         target = reference.target
         known = self._find_known(target, kind)
+        if member:
+            member.stage.pending_uses.append(partial(self._build_use, member, reference, kind))
         if not known or self._existing.has(target):
             return None
         is_admission = target.kind in (CRD, "Namespace")
@@ -125,9 +147,7 @@ class Providers:
             for chart in self._other_charts
         ):
             return None
-        if target not in self._possible_steps:
-            self._possible_steps[target] = list(self._find_possible(target))
-        options = tuple(dict.fromkeys((*(step for step, _ in known), *self._possible_steps[target])))
+        options = tuple(dict.fromkeys((*(step for step, _ in known), *self._get_possible(target))))
         origin = "" if options[0].subject == str(target) else f" from {options[0].subject}"
         text = f"{user} {'needs' if reference.certain else 'may need'} {target}{origin}"
         link = Link.ADMISSION if is_admission else Link.REFERENCE
@@ -179,6 +199,10 @@ class Providers:
             unique.setdefault(reference.target, reference)
             if reference.target.kind == PVC and member:
                 self._consumers[reference.target].append(member.installed)
+        if step.stage and not member:
+            step.stage.pending_uses += (
+                partial(self._build_use, step.stage, entry) for entry in unique.values()
+            )
         step.needs += filter(
             None, (self.build_need(step.subject, reference, member) for reference in unique.values())
         )

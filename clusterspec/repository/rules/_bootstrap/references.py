@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.jsonobjects import mapping_or_empty, walk_strings
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.rules import _applied, _pods, _secrets
-from clusterspec.repository.rules._bootstrap.steps import CRD, Target
+from clusterspec.repository.rules._bootstrap.steps import CRD, Reference, Target
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
 from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
 
@@ -42,15 +41,6 @@ _SECRET_NAME_PATHS = {
     "VaultDynamicSecret": ("spec", "destination", "name"),
     "VaultStaticSecret": ("spec", "destination", "name"),
 }
-
-
-@dataclass(frozen=True, slots=True)
-class Reference:
-    """A reference to another object. ``certain`` is false if the referring object may be ready without it."""
-
-    target: Target
-    place: FileLocation
-    certain: bool = True
 
 
 def build_target(kind: str, namespace: str, name: str) -> Target:

@@ -120,12 +120,12 @@ def simulate_cluster(repo: Repository, cluster: Cluster) -> Simulation:
         stages = flux.build_stages(repo, cluster)
         return Simulation(cluster.name, list(stages.values()), stages)
 
-    return repo.once(f"bootstrap {id(cluster)} {repo.provided}", simulate)
+    return repo.once(f"bootstrap {id(cluster)} {repo.provided} {repo.trusts_mentions}", simulate)
 
 
 def simulate_applications(repo: Repository) -> Simulation:
     """Return the bootstrap of the Argo CD Applications."""
     return repo.once(
-        f"bootstrap {repo.provided}",
+        f"bootstrap {repo.provided} {repo.trusts_mentions}",
         lambda: Simulation("Argo CD", argo.build_stages(repo) if repo.synced else (), {}),
     )

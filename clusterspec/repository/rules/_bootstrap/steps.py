@@ -10,9 +10,10 @@ For example, ``apps`` has ``dependsOn: [infra]``, so its ``started`` step needs 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
+from functools import cached_property
 from typing import NamedTuple
 
 from clusterspec.repository.reading.helm import HelmRelease
@@ -32,6 +33,15 @@ class Target(NamedTuple):
         if self.kind == CRD:
             return f"the CRDs of {self.name}"
         return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
+
+
+@dataclass(frozen=True, slots=True)
+class Reference:
+    """A reference to another object. ``certain`` is false if the referring object may be ready without it."""
+
+    target: Target
+    place: FileLocation
+    certain: bool = True
 
 
 class Link(Enum):
@@ -75,6 +85,23 @@ class Need:
     certain: bool = True
 
 
+@dataclass(frozen=True, eq=False, slots=True)
+class Use:
+    """A reference with everything that may satisfy it, whether or not it can block.
+
+    Attributes:
+        providers: The objects that are known to create the target.
+        possible: The further steps that may create it, such as unread input.
+        exists_before: Whether the target is assumed to exist before the controller starts.
+    """
+
+    user: Member | Stage
+    reference: Reference
+    providers: tuple[Member, ...]
+    possible: tuple[Step, ...]
+    exists_before: bool
+
+
 class Stage:
     """Objects that are applied together: a Flux Kustomization, or one sync wave of an Application.
 
@@ -93,9 +120,15 @@ class Stage:
         self.wave: tuple[str, int] = ("Sync", 0)
         self.parent: Stage | None = None
         self.members: list[Member] = []
+        self.pending_uses: list[Callable[[], Use]] = []
         self.started = Step(name, self)
         self.applied = Step(name, self, [after(self.started)])
         self.ready = Step(name, self, [after(self.applied)])
+
+    @cached_property
+    def uses(self) -> list[Use]:
+        """The references of this stage and its objects. The search of scripts for them is slow, so it is deferred."""
+        return [build() for build in self.pending_uses]
 
     @property
     def is_flux(self) -> bool:
