@@ -7,9 +7,9 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from typing import Literal
+from typing import Any, Literal
 
-from clusterspec._throwaway import argocd_apps
+from clusterspec._throwaway import argocd_apps, resource_sets
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository import read
@@ -18,7 +18,8 @@ from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import RenderedObject, walk_values
+from clusterspec.repository.rules._bootstrap.argo import find_own_cluster_names
+from clusterspec.repository.values import RenderedObject, get, walk_values
 from clusterspec.text import join_with_and
 
 LEFT_OUT_ANNOTATION = "clusterspec/left-out"
@@ -72,6 +73,17 @@ class Deployment:
                 "correct the root Kustomization, or set throwaway.root to another one",
             )
 
+    def resolve_cluster(self, body: Any) -> Any:
+        """Return a manifest in which a name for Argo CD's own cluster is replaced by its URL."""
+        names, server = find_own_cluster_names(self.repository), {"server": "https://kubernetes.default.svc"}
+        if str(get(body, "spec", "destination", "name")) in names:
+            return {**body, "spec": {**body["spec"], "destination": server}}
+        if (data := get(body, "data")) and any(
+            secret and secret.get("data") == data for secret in names.values()
+        ):
+            return {**body, "stringData": server}
+        return body
+
     def list_hosts(self) -> set[str]:
         """Return the hostnames that routes publish. A wildcard or a template stands for its parent domain."""
         bodies = [(obj.kind, obj.body) for obj in self.objects if not obj.kind or _ROUTING.search(obj.kind)]
@@ -112,6 +124,8 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
         raise SeveralRoots([path or "." for path in clusters])
     cluster = next(iter(clusters.values()), None) if selected_root is None else clusters.get(selected_root)
     if cluster:
+        if resource_sets.convert(copy, cluster.objects):
+            return read_deployment(copy, cluster.root.path or ".")
         return _build_flux_deployment(repository, cluster)
     has_applications = any(map(argo.is_application, (*repository.objects, *repository.charted)))
     # The Applications may be values of the chart argocd-apps. Write them as manifests, and read again.

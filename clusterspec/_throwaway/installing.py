@@ -1,131 +1,333 @@
-"""Find, render and apply the manifests that install Flux or Argo CD."""
+"""Find, render and apply the manifests that install Flux or Argo CD, and the charts that come before them."""
 
 from __future__ import annotations
 
 import json
+import posixpath
 import re
 import shutil
+import tempfile
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
-from clusterspec._throwaway.deployment import Deployment
+from clusterspec._throwaway.deployment import Deployment, name_release
+from clusterspec._throwaway.flux_settings import FluxSettings, read_flux_settings
 from clusterspec._throwaway.plan import Plan
-from clusterspec._throwaway.workspace import Workspace
+from clusterspec._throwaway.trimming import Trimmer
+from clusterspec._throwaway.workspace import Journal, Workspace
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import programs
-from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
-from clusterspec.repository.values import Document, get
+from clusterspec.repository.rules._bootstrap import crds
+from clusterspec.repository.rules._bootstrap.argo import find_own_cluster_names
+from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, list_first_steps, read_release
+from clusterspec.repository.rules._bootstrap.steps import CRD
+from clusterspec.repository.values import Document, get, iter_mappings
 
+CONTROLLER_CHARTS = ("argo-cd", "argocd-apps", "flux-operator", "flux-instance", "flux2", "flux2-sync")
 _TIMEOUT_SECONDS = 600.0
 _CONTROLLERS = {"Flux": "kustomize-controller", "Argo CD": "argocd-application-controller"}
-_ARGO_INSTALLATION = re.compile(r"argoproj/argo-cd|^argo-cd$")
-_FIRST_KINDS = ("CustomResourceDefinition", "Namespace")
+_REMOTE_INSTALLATIONS = {
+    "Flux": re.compile(r"fluxcd/flux2/+(?:manifests/install|releases/)"),
+    "Argo CD": re.compile(r"argoproj/argo-cd(?!.*/crds)|^argo-cd$"),
+}
+_FLUX_RELEASES = "https://github.com/fluxcd/flux2/releases"
+_FIRST_KINDS = (CRD, "Namespace")
 
 
 def find_installation(deployment: Deployment) -> list[str]:
     """Return the file, Kustomize folder or chart that installs the controller; none if the repository lacks it."""
     repository, name = deployment.repository, _CONTROLLERS[deployment.controller]
 
-    def is_controller(obj: Any) -> bool:
-        return obj.kind in {"Deployment", "StatefulSet"} and obj.name == name and obj.get("spec", "selector")
+    def list_files(objects: Iterable[Any]) -> list[str]:
+        workloads = (obj for obj in objects if obj.kind in {"Deployment", "StatefulSet"} and obj.name == name)
+        return [obj.file for obj in workloads if obj.get("spec", "selector")]
 
-    files = [obj.file for obj in (*deployment.objects, *repository.written) if is_controller(obj)]
-    if not files and not deployment.cluster:
-        files = [document.file for document in repository.documents if _references_argo(document)]
+    pattern = _REMOTE_INSTALLATIONS[deployment.controller]
+    files = (
+        list_files(deployment.objects)
+        or list_files(repository.written)
+        or [document.file for document in repository.documents if _references(document, pattern)]
+    )
     if not files:
         return []
-    folder = folder_of(files[0])
+    # Each root of a repository may have its own version.
+    file = max(files, key=lambda file: len(posixpath.commonpath([file, deployment.root])))
+    folder = folder_of(file)
     entry_points = (*KUSTOMIZATION_FILE_NAMES, "Chart.yaml")
     is_rendered_folder = any(join_path(folder, name) in repository.files for name in entry_points)
-    return [folder or "."] if is_rendered_folder else files[:1]
+    return [folder or "."] if is_rendered_folder else [file]
 
 
-def _references_argo(document: Document) -> bool:
-    """Return whether a kustomization or a chart includes Argo CD's manifests or its chart."""
+def _references(document: Document, pattern: re.Pattern[str]) -> bool:
+    """Return whether a kustomization or a chart includes the controller's remote manifests or its chart."""
     for key in ("resources", "helmCharts", "dependencies"):
         for entry in get(document.body, key, default=[]):
-            if _ARGO_INSTALLATION.search(str(get(entry, "name") or entry)):
+            if pattern.search(str(get(entry, "name") or entry)):
                 return not document.file.endswith(".lock")
     return False
 
 
+def find_argo_chart(deployment: Deployment) -> FirstStep | None:
+    """Return the chart of Argo CD that a helmfile, Terraform or one of its own Applications installs."""
+    repository = deployment.repository
+    own_releases = (
+        read_release(repository, release) for release in deployment.releases if release.chart == "argo-cd"
+    )
+    steps = (*list_first_steps(repository), *own_releases)
+    return next(
+        (step for step in steps if step.kind == "chart" and step.chart == "argo-cd" and step.source), None
+    )
+
+
+def find_flux_settings(plan: Plan, entries: Sequence[str] | None) -> FluxSettings | None:
+    """Return the settings for Flux' stock manifests. Manifests in the repository already have theirs."""
+    own = (
+        find_installation(plan.deployment)
+        if entries is None
+        else [entry for entry in entries if "://" not in entry]
+    )
+    is_stock = plan.deployment.cluster and not own and (entries is None or entries)
+    return read_flux_settings(plan.original) if is_stock else None
+
+
 def render_installation(
-    workspace: Workspace, plan: Plan, entries: Sequence[str] | None
+    workspace: Workspace, plan: Plan, entries: Sequence[str] | None, variables: Sequence[str] = ()
 ) -> list[dict[str, Any]]:
     """Return the manifests of `throwaway.install`, or else of the default installation. Raises UserError."""
-    if entries is None and not (entries := find_installation(plan.deployment)):
-        texts = [_export_flux(workspace, plan.deployment)]
-    else:
-        texts = [_render_entry(workspace, plan, entry) for entry in entries]
-    manifests = [manifest for text in texts for manifest in yaml_files.iter_manifests(yaml_files.parse(text))]
-    for manifest in manifests:
-        yaml_files.ensure_mapping(manifest, "metadata").setdefault("namespace", plan.namespace)
-    # The controller applies its own custom resources later, in the order that the repository gives.
-    built_in = re.compile(r"v1|(apps|batch|policy|autoscaling|[\w.]+\.k8s\.io)/\w+")
-    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": plan.namespace}}
-    return [namespace, *(item for item in manifests if built_in.fullmatch(str(item.get("apiVersion"))))]
+    return Installer(workspace, plan, variables).render_controller(entries)
 
 
-def _export_flux(workspace: Workspace, deployment: Deployment) -> str:
-    if not deployment.cluster:
-        raise UserError(
-            "the repository has no manifests that install Argo CD",
-            "set throwaway.install to their path, or to the URL of Argo CD's install.yaml",
-        )
-    if not shutil.which("flux"):
-        raise UserError(
-            "the repository has no manifests that install Flux, and the flux CLI is not installed",
-            "install the flux CLI, or set throwaway.install to the URL of Flux' install.yaml",
-        )
-    namespace = deployment.cluster.root.key[0] or "flux-system"
-    command = ["flux", "install", "--export", f"--namespace={namespace}"]
-    if any(obj.kind == "ArtifactGenerator" for obj in deployment.objects):
-        command.append("--components-extra=source-watcher")
-    return workspace.run(command, workspace.build_environment(), _TIMEOUT_SECONDS)
+def get_group(manifest: dict[str, Any]) -> str:
+    """Return the API group of a manifest."""
+    return str(manifest.get("apiVersion")).rpartition("/")[0]
 
 
-def _render_entry(workspace: Workspace, plan: Plan, entry: str) -> str:
-    def run(*argv: str) -> str:
-        return workspace.run(argv, workspace.build_environment(), _TIMEOUT_SECONDS)
+def is_built_in(manifest: dict[str, Any]) -> bool:
+    """Return whether a new cluster serves the kind of a manifest."""
+    return get_group(manifest) in (*crds.BUILTIN, *crds.KUBERNETES_GROUPS)
 
-    name, is_url = join_path("", entry), "://" in entry
-    if not (is_url or name in plan.copy.names or name in plan.deployment.repository.files.folders):
-        raise UserError(f"throwaway.install: the repository has no {entry}", "correct the path")
-    path = plan.copy.root / name
+
+def find_helm() -> str:
+    """Return the path of Helm. Raises UserError."""
+    return _find_renderer("helm")[0]
+
+
+def _find_renderer(program: str) -> tuple[str, ...]:
     try:
-        if (path / "Chart.yaml").is_file():
-            helm = programs.render_command("helm")[0]
-            run(helm, "dependency", "update", str(path))
-            return run(
-                helm, "template", "argocd", str(path), "--include-crds", f"--namespace={plan.namespace}"
+        return programs.render_command(program)
+    except programs.Missing as error:
+        raise UserError(str(error), "") from None
+
+
+class Installer:
+    """Renders parts of the copy, and applies them. Its methods raise UserError."""
+
+    def __init__(self, workspace: Workspace, plan: Plan, variables: Sequence[str] = ()) -> None:
+        """`variables` names the further environment variables that commands get."""
+        self._workspace, self._plan = workspace, plan
+        self._environment = workspace.build_environment(Journal((), variables))
+
+    def _run(self, *argv: str) -> str:
+        return self._workspace.run(argv, self._environment, _TIMEOUT_SECONDS)
+
+    def _make_folder(self) -> Path:
+        return Path(tempfile.mkdtemp(prefix="install-", dir=self._workspace.folder))
+
+    def run_in_copy(self, command: Sequence[str]) -> None:
+        """Run a command at the top of the copy, with the private kubeconfig and home."""
+        wrapper = ("sh", "-c", 'cd "$0" && exec "$@"', str(self._plan.copy.root))
+        try:
+            self._run(*wrapper, *command)
+        except UserError as error:
+            raise UserError(f"it {error.says.partition('` ')[2]}", "") from None
+
+    def apply(self, manifests: Sequence[dict[str, Any]]) -> None:
+        """Apply manifests, after creating the namespaces that they lack."""
+        defined = {get(item, "metadata", "name") for item in manifests if item.get("kind") == "Namespace"}
+        used = {
+            get(item, "metadata", "namespace") for item in manifests if item.get("kind") not in _FIRST_KINDS
+        }
+        missing = sorted(filter(None, used - defined - {"default"}))
+        apply_manifests(self._workspace, [*map(_build_namespace, missing), *manifests])
+
+    def render_controller(self, entries: Sequence[str] | None) -> list[dict[str, Any]]:
+        """Return the manifests of `throwaway.install`, or else of the default installation."""
+        plan, settings = self._plan, find_flux_settings(self._plan, entries)
+        if entries is None:
+            entries = find_installation(plan.deployment) or None
+        manifests = [
+            manifest for entry in entries or () for manifest in self.render("throwaway.install", entry)
+        ]
+        if settings:
+            manifests = self._patch_flux(manifests or self._export_flux(settings), settings)
+        elif entries is None:
+            if (chart := find_argo_chart(plan.original)) is None:
+                raise UserError(
+                    "the repository has no manifests that install Argo CD",
+                    "set throwaway.install to their path, or to the URL of Argo CD's install.yaml",
+                )
+            manifests = self.render_chart(replace(chart, namespace=plan.namespace), ())[1]
+        # The root Application may already use the name of its cluster.
+        secrets = filter(None, find_own_cluster_names(plan.deployment.repository).values())
+        present = {(item.get("kind"), get(item, "metadata", "name")) for item in manifests}
+        manifests += (to_builtin_types(obj.body) for obj in secrets if (obj.kind, obj.name) not in present)
+        for manifest in manifests:
+            yaml_files.ensure_mapping(manifest, "metadata").setdefault("namespace", plan.namespace)
+        # The controller applies its own custom resources later, in the order that the repository gives.
+        return [_build_namespace(plan.namespace), *filter(is_built_in, manifests)]
+
+    def _export_flux(self, settings: FluxSettings) -> list[dict[str, Any]]:
+        """The CLI exports only versions close to its own, so a pinned version comes from Flux' releases."""
+        if shutil.which("flux") and not settings.version:
+            options = (f"--namespace={self._plan.namespace}", f"--components={','.join(settings.components)}")
+            manifests = _parse(self._run("flux", "install", "--export", *options))
+        else:
+            release = f"download/{settings.version}" if settings.version else "latest/download"
+            try:
+                manifests = self._build(
+                    {
+                        "namespace": self._plan.namespace,
+                        "resources": [f"{_FLUX_RELEASES}/{release}/install.yaml"],
+                    }
+                )
+            except UserError as error:
+                raise UserError(
+                    f"the manifests of Flux {settings.version or '(latest)'} cannot be downloaded: {error.says}",
+                    "set throwaway.install to a copy of Flux' install.yaml",
+                ) from None
+        return [
+            manifest
+            for manifest in manifests
+            if (
+                manifest.get("kind") != "Deployment"
+                or get(manifest, "metadata", "name") in settings.components
             )
-        kustomize = programs.render_command("kustomize")
-        if not any((path / file).is_file() for file in KUSTOMIZATION_FILE_NAMES):
-            path = _wrap_in_kustomization(workspace, [entry] if is_url else _list_files(plan, name))
+            and (manifest.get("kind") != "NetworkPolicy" or settings.has_network_policy)
+        ]
+
+    def _patch_flux(self, manifests: list[dict[str, Any]], settings: FluxSettings) -> list[dict[str, Any]]:
+        # Without a target, Kustomize fails for a patch of the root objects or of a component that does not run.
+        present = {(item.get("kind"), get(item, "metadata", "name")) for item in manifests}
+        patches = [
+            patch
+            for patch in settings.patches
+            if patch.get("target")
+            or any(
+                (item.get("kind"), get(item, "metadata", "name")) in present
+                for item in yaml_files.iter_manifests(yaml_files.parse_if_valid(str(patch.get("patch"))))
+            )
+        ]
+        if not patches:
+            return manifests
+        file = self._make_folder() / "flux.yaml"
+        file.write_text(yaml_files.format_documents(manifests), encoding="utf-8")
+        return self._build({"resources": [str(file)], "patches": patches})
+
+    def render(self, key: str, entry: str) -> list[dict[str, Any]]:
+        """Return the manifests of a file, folder, chart or URL that the setting `key` names."""
+        plan, name = self._plan, join_path("", entry)
+        if "://" in entry:
+            return self._build({"resources": [entry]})
+        if name not in plan.copy.names and name not in plan.deployment.repository.files.folders:
+            raise UserError(f"{key}: the repository has no {entry}", "correct the path")
+        path = plan.copy.root / name
+        if (path / "Chart.yaml").is_file():
+            self._run(find_helm(), "dependency", "update", str(path))
+            options = ("--include-crds", "--skip-tests", f"--namespace={plan.namespace}")
+            return _parse(self._run(find_helm(), "template", "argocd", str(path), *options))
+        if any((path / file).is_file() for file in KUSTOMIZATION_FILE_NAMES):
+            return self._build_folder(path)
+        files = (file for file in plan.copy.names if name in {file, folder_of(file)})
+        return self._build(
+            {
+                "resources": [
+                    str(plan.copy.root / file)
+                    for file in files
+                    if file_name_of(file).endswith((".yaml", ".yml", ".json"))
+                ]
+            }
+        )
+
+    def _build(self, kustomization: dict[str, Any]) -> list[dict[str, Any]]:
+        folder = self._make_folder()
+        (folder / KUSTOMIZATION_FILE_NAMES[0]).write_text(json.dumps(kustomization), encoding="utf-8")
+        return self._build_folder(folder)
+
+    def _build_folder(self, path: Path) -> list[dict[str, Any]]:
         options = ["--load-restrictor=LoadRestrictionsNone"]
         if any("helmCharts" in file.read_text(errors="replace") for file in path.glob("[kK]ustomization*")):
-            options += ["--enable-helm", f"--helm-command={programs.render_command('helm')[0]}"]
-        return run(*kustomize, *options, str(path))
-    except programs.Missing as error:
-        raise UserError(f"throwaway.install: {error}", "") from None
+            options += ["--enable-helm", f"--helm-command={find_helm()}"]
+        return _parse(self._run(*_find_renderer("kustomize"), *options, str(path)))
+
+    def render_chart(
+        self, step: FirstStep, definitions: Sequence[Any]
+    ) -> tuple[list[str], list[dict[str, Any]]]:
+        """Download a chart. Return Helm's arguments for the release, and its manifests in a cluster with these CRDs."""
+        folder, helm = self._make_folder(), find_helm()
+        try:
+            if "://" in step.source or step.repository:
+                options = [
+                    f"--{key}={value}"
+                    for key, value in (("repo", step.repository), ("version", step.version))
+                    if value
+                ]
+                self._run(helm, "pull", *options, f"--destination={folder}", "--", step.source)
+                chart = next(folder.glob("*.tgz"))
+            elif (chart := self._plan.copy.root / join_path("", step.source)).is_dir():
+                self._run(helm, "dependency", "update", str(chart))
+            arguments = [step.name, str(chart), f"--namespace={step.namespace or 'default'}"]
+            for number, values in enumerate(self._list_values(step)):
+                (folder / f"{number}.yaml").write_text(
+                    yaml_files.format_documents([values]), encoding="utf-8"
+                )
+                arguments.append(f"--values={folder}/{number}.yaml")
+            versions = (
+                f"--api-versions={api},{api}/{get(definition, 'spec', 'names', 'kind')}"
+                for definition in definitions
+                for version in iter_mappings(get(definition, "spec", "versions"))
+                for api in [f"{get(definition, 'spec', 'group')}/{version.get('name')}"]
+            )
+            return arguments, _parse(
+                self._run(helm, "template", *arguments, "--include-crds", "--skip-tests", *versions)
+            )
+        except UserError as error:
+            raise UserError(
+                f"the chart {step.source} ({step.place.file}) cannot be prepared: {error.says}",
+                "correct it, or remove its step from throwaway.steps",
+            ) from None
+
+    def _list_values(self, step: FirstStep) -> list[Any]:
+        """Return the layers of a release's values, without outside addresses. The twin's stand for a template."""
+        plan, layers = self._plan, list[Any]()
+        for layer in step.values:
+            if isinstance(layer, str):
+                layers += plan.copy.load(join_path("", layer))
+            elif layer is not None:
+                layers.append(to_builtin_types(layer))
+            elif twin := step.twin:
+                rewritten = (
+                    release
+                    for release in plan.deployment.releases
+                    if name_release(release) == name_release(twin)
+                )
+                layers.append(to_builtin_types(next(rewritten, twin).values))
+        trimmer = Trimmer(plan.original.list_hosts(), {obj.namespace for obj in plan.original.objects} - {""})
+        for layer in layers:
+            trimmer.trim(layer)
+        return layers
 
 
-def _list_files(plan: Plan, entry: str) -> list[str]:
-    names = (name for name in plan.copy.names if entry in {name, folder_of(name)})
-    return [
-        str(plan.copy.root / name)
-        for name in names
-        if file_name_of(name).endswith((".yaml", ".yml", ".json"))
-    ]
+def _parse(text: str) -> list[dict[str, Any]]:
+    return [*yaml_files.iter_manifests(yaml_files.parse(text))]
 
 
-def _wrap_in_kustomization(workspace: Workspace, resources: list[str]) -> Any:
-    folder = workspace.folder / "install"
-    folder.mkdir(exist_ok=True)
-    (folder / KUSTOMIZATION_FILE_NAMES[0]).write_text(json.dumps({"resources": resources}), encoding="utf-8")
-    return folder
+def _build_namespace(name: str) -> dict[str, Any]:
+    return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
 
 
 def apply_manifests(workspace: Workspace, manifests: Iterable[dict[str, Any]]) -> None:
@@ -139,11 +341,16 @@ def apply_manifests(workspace: Workspace, manifests: Iterable[dict[str, Any]]) -
 
     all_manifests = list(manifests)
     prerequisites = [manifest for manifest in all_manifests if manifest.get("kind") in _FIRST_KINDS]
+    definitions = [manifest for manifest in prerequisites if manifest["kind"] == CRD]
+    groups = {get(definition, "spec", "group") for definition in definitions}
     rest = [manifest for manifest in all_manifests if manifest.get("kind") not in _FIRST_KINDS]
-    run_kubectl("apply --server-side --force-conflicts", [*prerequisites, *rest])
-    definitions = [
-        {"apiVersion": crd["apiVersion"], "kind": crd["kind"], "metadata": {"name": crd["metadata"]["name"]}}
-        for crd in prerequisites
-        if crd["kind"] == "CustomResourceDefinition"
+    apply = "apply --server-side --force-conflicts"
+    run_kubectl(
+        apply, [*prerequisites, *(manifest for manifest in rest if get_group(manifest) not in groups)]
+    )
+    names = [
+        {"apiVersion": crd["apiVersion"], "kind": CRD, "metadata": {"name": crd["metadata"]["name"]}}
+        for crd in definitions
     ]
-    run_kubectl(f"wait --for=condition=Established --timeout={_TIMEOUT_SECONDS:g}s", definitions)
+    run_kubectl(f"wait --for=condition=Established --timeout={_TIMEOUT_SECONDS:g}s", names)
+    run_kubectl(apply, [manifest for manifest in rest if get_group(manifest) in groups])

@@ -51,7 +51,12 @@ def _list_subjects(deployment: Deployment) -> Iterator[tuple[str, RenderedObject
         yield name_release(release), release, release.values, classify_release("outside", release)
     foreign = _classify_foreign_sources(deployment)
     for obj in deployment.objects:
-        yield str(obj), obj, obj.body, outside.explain_writer(obj.body) or foreign.get(str(obj), "")
+        yield (
+            str(obj),
+            obj,
+            obj.body,
+            outside.explain_writer(deployment.resolve_cluster(obj.body)) or foreign.get(str(obj), ""),
+        )
 
 
 def isolate(
@@ -130,7 +135,10 @@ def isolate_files(
         if document in rendered or has_accepted_values or has_accepted_name:
             continue
         chart = get(body, "spec", "chart", "spec", "chart", default="")
-        if kind and (outside.explain_writer(body) or outside.classify_name("outside", str(chart))):
+        if kind and (
+            outside.explain_writer(deployment.resolve_cluster(body))
+            or outside.classify_name("outside", str(chart))
+        ):
             editor.edit_document(document, editing.mark_left_out)
         elif secret_stores.describe_replacement(body):
             editor.edit_document(document, replacer.replace)

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 from clusterspec._throwaway import git_server
 from clusterspec._throwaway.plan import Plan
-from clusterspec._throwaway.sources import BRANCH
+from clusterspec._throwaway.sources import BRANCH, name_branch
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory.problem import UserError
 
@@ -33,8 +33,8 @@ def commit_copy(workspace: Workspace, plan: Plan) -> None:
     environment = workspace.build_environment() | _GIT_VARIABLES
     identity = ("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@example.invalid")
 
-    def run_git(*arguments: str) -> None:
-        workspace.run(["git", *arguments], environment, _GIT_TIMEOUT_SECONDS)
+    def run_git(*arguments: str) -> str:
+        return workspace.run(["git", *arguments], environment, _GIT_TIMEOUT_SECONDS).strip()
 
     run_git("init", "--quiet", "--bare", f"--initial-branch={BRANCH}", _REPOSITORY)
     environment |= {"GIT_DIR": str(workspace.folder / _REPOSITORY), "GIT_WORK_TREE": str(plan.served)}
@@ -43,6 +43,18 @@ def commit_copy(workspace: Workspace, plan: Plan) -> None:
     for branch in sorted(plan.branches - {BRANCH}):
         run_git(
             "branch", branch.removeprefix("refs/heads/") if branch != f"refs/heads/{BRANCH}" else "_", BRANCH
+        )
+    for folder in sorted({*plan.deployment.repository.source_folders.values()}):
+        branch = name_branch(folder)
+        environment |= {
+            "GIT_WORK_TREE": str(plan.copy.root / folder),
+            "GIT_INDEX_FILE": str(workspace.folder / branch),
+        }
+        run_git("add", "--all", "--force")
+        run_git(
+            "branch",
+            branch,
+            run_git(*identity, "commit-tree", "-m", "A folder of the copy", run_git("write-tree")),
         )
 
 

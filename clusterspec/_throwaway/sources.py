@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterator
+from functools import partial
 from typing import Any
 
-from clusterspec._throwaway import yaml_files
+from clusterspec._throwaway import resource_sets, yaml_files
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import Deployment
 from clusterspec._throwaway.editing import Editor
@@ -15,7 +17,12 @@ from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.paths import join_path
-from clusterspec.repository.reading.sources import FLUX_SYSTEM, get_source_path, normalize_repo_url
+from clusterspec.repository.reading.sources import (
+    FLUX_SYSTEM,
+    FOLDER_ANNOTATION,
+    get_source_path,
+    normalize_repo_url,
+)
 from clusterspec.repository.values import RenderedObject, get
 
 BRANCH = "main"
@@ -71,7 +78,8 @@ class Redirection:
         deployed = {id(obj) for obj in deployment.objects}
         for obj in (*deployment.repository.written, *deployment.objects):
             if self._is_flux_source(obj):
-                editor.edit(obj, self._convert_source)
+                folder = deployment.repository.source_folders.get(obj.at(), "")
+                editor.edit(obj, partial(self._convert_source, folder=folder))
                 if obj.kind != "GitRepository" and id(obj) in deployed:
                     log.record_replaced(str(obj), "replaced by a GitRepository for the copy")
             elif _is_argo_secret(obj) and self._is_original_url(decode_data(obj).get("url")):
@@ -83,6 +91,8 @@ class Redirection:
                 editor.edit(obj, self._edit_references)
             if flux.is_kustomization(obj) and obj.get("spec", "decryption"):
                 editor.edit(obj, _remove_decryption)
+            if id(obj) in deployed and (replaced := resource_sets.get_replaced_name(obj)):
+                log.record(replaced, f"expanded by the run, and applied by {obj}")
 
     def _has_oci_or_bucket_ref(self, obj: RenderedObject) -> bool:
         return obj.group.endswith("fluxcd.io") and any(
@@ -93,10 +103,13 @@ class Redirection:
         kind = str(mapping.get("kind"))
         return kind != "GitRepository" and (kind, str(mapping.get("name"))) in self._original_sources
 
-    def _convert_source(self, manifest: dict[str, Any]) -> None:
+    def _convert_source(self, manifest: dict[str, Any], folder: str) -> None:
         kept = {key: value for key, value in get(manifest, "spec", default={}).items() if key == "ignore"}
         manifest.update(self.build_source("", ""), metadata=manifest["metadata"])
         manifest["spec"].update(kept)
+        if folder:
+            yaml_files.ensure_mapping(manifest, "metadata", "annotations")[FOLDER_ANNOTATION] = folder
+            manifest["spec"]["ref"] = {"branch": name_branch(folder)}
 
     def _allow_in_project(self, manifest: dict[str, Any]) -> bool:
         """Let an AppProject use the copy, whose commits are unsigned. Return whether the manifest changed."""
@@ -162,6 +175,11 @@ class Redirection:
             "metadata": {"name": name, "namespace": namespace},
             "spec": {"interval": "10m", "url": self._url, "ref": {"branch": BRANCH}},
         }
+
+
+def name_branch(folder: str) -> str:
+    """Return the branch of the copy that has only the content of a folder, as an OCI artifact of it would."""
+    return f"folder-{hashlib.sha256(folder.encode(errors='replace')).hexdigest()[:12]}"
 
 
 def _remove_decryption(manifest: dict[str, Any]) -> None:
