@@ -1,13 +1,17 @@
-"""Serve one Git repository read-only over smart HTTP, which Flux and Argo CD both need.
+"""Serve one Git repository read-only over smart HTTP, which Flux and Argo CD both need, and the admission webhook.
 
-The server is a separate program that imports nothing from clusterspec, because it outlives a run with ``--keep``.
+Both share a port, so a call of the webhook proves the route to the repository.
+The server is a separate program, because it outlives a run with ``--keep``.
 It prints its port, and exits when the repository is removed, or when its input closes and the cluster is not kept.
 """
 
 from __future__ import annotations
 
 import gzip
+import json
 import os
+import socket
+import ssl
 import subprocess
 import sys
 import threading
@@ -16,25 +20,48 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
+from clusterspec._throwaway import admission
+
 PATH_VARIABLE = "CLUSTERSPEC_GIT_PATH"
 """The environment variable with the repository's unguessable URL path."""
-_MAX_REQUEST_BYTES = 2**20
+WEBHOOKS = ("mutating", "validating")
+"""The last parts of the webhook's URL paths."""
+CERTIFICATE = "webhook"
+"""The stem of the certificate and the key in the workspace."""
+_MAX_REQUEST_BYTES = 8 * 2**20
+_TLS_HANDSHAKE = b"\x16"
 _POLL_SECONDS = 2.0
 
 
 class _Handler(BaseHTTPRequestHandler):
     timeout = 60
 
+    def setup(self) -> None:
+        self.request.settimeout(self.timeout)
+        if self.request.recv(1, socket.MSG_PEEK) == _TLS_HANDSHAKE:
+            context, stem = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), Path(sys.argv[1]).with_name(CERTIFICATE)
+            context.load_cert_chain(f"{stem}.crt", f"{stem}.key")
+            self.request = context.wrap_socket(self.request, server_side=True)
+        super().setup()
+
     def do_GET(self) -> None:
         if self._matches("/info/refs?service=git-upload-pack"):
             references = self._upload_pack(b"", "--advertise-refs")
-            self._respond("advertisement", b"001e# service=git-upload-pack\n0000" + references)
+            self._respond(
+                "x-git-upload-pack-advertisement", b"001e# service=git-upload-pack\n0000" + references
+            )
 
     def do_POST(self) -> None:
-        if self._matches("/git-upload-pack"):
+        webhook = self.path.partition("?")[0].removeprefix(f"{os.environ[PATH_VARIABLE]}/")
+        if webhook in WEBHOOKS:
+            review, folder = json.loads(self._read_body()), Path(sys.argv[1]).parent
+            response = admission.review(review.pop("request"), folder, may_change=webhook == "mutating")
+            self._respond("json", json.dumps(review | {"response": response}).encode())
+        elif self._matches("/git-upload-pack"):
             request = self._read_body()
             is_compressed = self.headers.get("Content-Encoding") == "gzip"
-            self._respond("result", self._upload_pack(gzip.decompress(request) if is_compressed else request))
+            pack = self._upload_pack(gzip.decompress(request) if is_compressed else request)
+            self._respond("x-git-upload-pack-result", pack)
 
     def _matches(self, suffix: str) -> bool:
         if not (is_match := self.path == f"{os.environ[PATH_VARIABLE]}{suffix}"):
@@ -57,7 +84,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def _respond(self, kind: str, body: bytes) -> None:
         self.send_response(HTTPStatus.OK)
-        self.send_header("Content-Type", f"application/x-git-upload-pack-{kind}")
+        self.send_header("Content-Type", f"application/{kind}")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -66,8 +93,12 @@ class _Handler(BaseHTTPRequestHandler):
         """Log nothing."""
 
 
+class _Server(ThreadingHTTPServer):
+    request_queue_size = 256  # a bootstrap creates many pods at once
+
+
 def _serve(repository: Path, kept_marker: Path, address: str) -> None:
-    server = ThreadingHTTPServer((address, 0), _Handler)
+    server = _Server((address, 0), _Handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     sys.stdout.write(f"{server.server_address[1]}\n")
     sys.stdout.flush()

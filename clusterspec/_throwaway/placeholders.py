@@ -87,7 +87,7 @@ class Placeholders:
         if re.search(r"(^|_)age_?key(_txt)?$", normalized_key):
             return generate_age_key()
         if re.search(r"private_?key$|^identity$|_pem$|^id_(rsa|ed25519)$", normalized_key):
-            return _generate_private_key()
+            return generate_private_key()
         if _MAIN_DOMAIN_KEY.fullmatch(normalized_key):
             return self.domain
         template = _find_setting(normalized_key)
@@ -128,7 +128,8 @@ def _find_setting(normalized_key: str) -> str | None:
     return None if _SECRET_KEY.search(normalized_key) else next(matches, None)
 
 
-def _generate_private_key() -> str:
+def generate_private_key() -> str:
+    """Return a new RSA key in PEM format."""
     key = rsa.generate_private_key(65537, 2048)
     return key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()

@@ -22,6 +22,7 @@ from clusterspec._throwaway import installing, serving, states
 from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
+from clusterspec._throwaway.restrictions import Guard
 from clusterspec._throwaway.routing import IngressVantage
 from clusterspec._throwaway.surroundings import Surroundings
 from clusterspec._throwaway.timeline import Timeline
@@ -147,6 +148,11 @@ class ThrowawayProvider:
             capabilities=self.capabilities,
         )
 
+    def record_drops(self) -> None:
+        """Bring `restrictions.read` up to date with the requests that the scenarios have caused."""
+        if self.generation():
+            Guard(self._open_api(), self._workspace, self._engine, self._settings).record_drops()
+
     def destroy(self) -> None:
         """Delete the cluster, if this run has created it."""
         self._workspace.delete_cluster()
@@ -177,9 +183,15 @@ class ThrowawayProvider:
             api = self._open_api()
             identity = self._identify_new_cluster(api)
         surroundings = Surroundings(api, plan, self._settings.ingress)
+        guard = Guard(api, workspace, self._engine, self._settings)
+
+        def update(observation: states.Observation) -> None:
+            guard.update(observation.pods)
+            surroundings.update(observation)
+
         with self._timeline.record_phase("isolation"):
-            self._isolate(api, plan, surroundings)
-        watcher = self._timeline.create_watcher(api, layer, surroundings.update)
+            self._isolate(api, plan, surroundings, guard)
+        watcher = self._timeline.create_watcher(api, layer, update)
         with self._timeline.record_phase(f"installation of {controller}"):
             installing.apply_manifests(workspace, self._session.installation)
             # Argo CD uses up its retries while its own components start.
@@ -194,6 +206,7 @@ class ThrowawayProvider:
                 if root["kind"] in states.GITOPS_KINDS
             )
             result = watcher.wait([*roots])
+        guard.record_drops()
         self._timeline.report_result(layer, result)
         (workspace.folder / "trusted.crt").write_text("".join(_collect_cas(api, plan)), encoding="ascii")
         (workspace.folder / "identity").write_text(identity, encoding="ascii")
@@ -212,7 +225,7 @@ class ThrowawayProvider:
             )
         return str(metadata["uid"])
 
-    def _isolate(self, api: Api, plan: Plan, surroundings: Surroundings) -> None:
+    def _isolate(self, api: Api, plan: Plan, surroundings: Surroundings, guard: Guard) -> None:
         settings, nodes = self._settings, api.list("the nodes", "/api/v1/nodes")
         addresses = [
             entry["address"]
@@ -226,25 +239,14 @@ class ThrowawayProvider:
                 "no node has an IPv4 address", "let throwaway.create wait until the nodes are registered"
             )
         host = str(settings.host_address or serving.find_source_address(first_node))
-        port = self._session.resources.enter_context(
+        server = self._session.resources.enter_context(
             serving.serve_copy(self._workspace, self._session.url, host)
         )
-        if self._engine.is_kind:
-            self._engine.block_private_networks([*addresses, *_read_pod_networks(api)], (host, port))
-        installing.apply_manifests(self._workspace, serving.build_service(host, port))
+        installing.apply_manifests(self._workspace, serving.build_service(host, server.port))
+        guard.install(server)
         surroundings.add_storage_classes()
         domains = filter(None, (self.inventory.cluster.domain, *settings.domains))
         surroundings.redirect_dns({*domains, *plan.original.list_hosts()} - {*settings.external_hosts})
-
-
-def _read_pod_networks(api: Api) -> list[str]:
-    """Read the pod CIDRs from kubeadm's settings; the nodes may not have got theirs yet."""
-    path = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config"
-    settings = get_mapping(api.get("the settings of kubeadm", path) or {}, "data").get(
-        "ClusterConfiguration", ""
-    )
-    fields = (line.strip().partition(": ") for line in settings.splitlines())
-    return [network for key, _, value in fields if key == "podSubnet" for network in value.split(",")]
 
 
 def _collect_cas(api: Api, plan: Plan) -> Iterator[str]:

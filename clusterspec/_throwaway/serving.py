@@ -8,6 +8,8 @@ import socket
 import subprocess
 import sys
 from collections.abc import Generator
+from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -16,11 +18,22 @@ from clusterspec._throwaway.plan import Plan
 from clusterspec._throwaway.sources import BRANCH, name_branch
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory.problem import UserError
+from clusterspec.provisioning.lab import certificates
 
 NAMESPACE = "clusterspec-throwaway"
 _REPOSITORY = "repository.git"
 _GIT_TIMEOUT_SECONDS = 300.0
 _GIT_VARIABLES = {"GIT_CONFIG_NOSYSTEM": "1"}
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """Where the cluster reaches the Git server and the webhook. `ca` has signed the webhook's certificate."""
+
+    address: str
+    port: int
+    path: str
+    ca: str
 
 
 def make_url() -> str:
@@ -72,29 +85,32 @@ def find_source_address(node_address: str) -> str:
 
 
 @contextlib.contextmanager
-def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[int]:
-    """Run the Git server and yield its port. It listens on `address`, or on all addresses if that is behind NAT."""
+def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[Server]:
+    """Run the Git server. It listens on `address`, or on all addresses if that is behind NAT."""
+    folder, path, bound = workspace.folder, urlsplit(url).path, address
+    certificates.issue_certificate(
+        folder / "ca", folder / git_server.CERTIFICATE, "webhook", serves=(address,)
+    )
     with socket.socket() as probe:
         try:
             probe.bind((address, 0))
         except OSError:
-            address = ""
-    arguments = (git_server.__file__, workspace.folder / _REPOSITORY, workspace.kept_marker, address)
+            bound = ""
+    arguments = (folder / _REPOSITORY, workspace.kept_marker, bound)
+    variables = {git_server.PATH_VARIABLE: path, "PYTHONPATH": str(Path(__file__).parents[2])}
     server = subprocess.Popen(
-        [sys.executable, "-I", *map(str, arguments)],
+        [sys.executable, "-P", "-m", git_server.__name__, *map(str, arguments)],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         stderr=subprocess.DEVNULL,
-        env=workspace.build_environment() | _GIT_VARIABLES | {git_server.PATH_VARIABLE: urlsplit(url).path},
+        env=workspace.build_environment() | _GIT_VARIABLES | variables,
         start_new_session=True,
     )
     with server.stdin or contextlib.nullcontext(), server.stdout or contextlib.nullcontext():
         try:
             if not (port := server.stdout.readline().strip() if server.stdout else b"").isdigit():
-                raise UserError(
-                    f"the Git server for the copy did not start on {address or 'any address'}", ""
-                )
-            yield int(port)
+                raise UserError(f"the Git server for the copy did not start on {bound or 'any address'}", "")
+            yield Server(address, int(port), path, (folder / "ca.crt").read_text(encoding="ascii"))
         finally:
             if workspace.kept_marker.exists():
                 server.returncode = 0  # keeps Popen from warning about a running child
@@ -106,6 +122,10 @@ def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[int]:
 def build_service(address: str, port: int) -> list[dict[str, Any]]:
     """Return the objects that route the host of `make_url` to the Git server."""
     metadata = {"name": "git", "namespace": NAMESPACE}
+    # An API server on this machine may call the webhook on loopback, but Kubernetes refuses it as an endpoint.
+    endpoints = (
+        [] if address.startswith("127.") else [{"addresses": [address], "conditions": {"ready": True}}]
+    )
     return [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}},
         {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": {"ports": [{"port": 80}]}},
@@ -114,7 +134,7 @@ def build_service(address: str, port: int) -> list[dict[str, Any]]:
             "kind": "EndpointSlice",
             "metadata": {**metadata, "labels": {"kubernetes.io/service-name": "git"}},
             "addressType": "IPv4",
-            "endpoints": [{"addresses": [address], "conditions": {"ready": True}}],
+            "endpoints": endpoints,
             "ports": [{"name": "", "port": port}],
         },
     ]

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
-from clusterspec._throwaway.placeholders import Placeholders, generate_age_key
-from clusterspec._throwaway.working_tree import Copy, describe_access
+from clusterspec._throwaway.placeholders import Placeholders, generate_age_key, generate_private_key
+from clusterspec._throwaway.working_tree import AGE_KEY, PRIVATE_KEY, TLS_KEY, Copy, describe_access
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of, join_path
 from clusterspec.repository.values import get, iter_mappings
@@ -18,7 +18,6 @@ from clusterspec.repository.values import get, iter_mappings
 _ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")  # captures the type of the value
 _ASSIGNMENT = re.compile(rf"^([^=\n#]+?)( *= *){_ENCRYPTED.pattern}", re.MULTILINE)
 _METADATA_LINES = re.compile(r"^sops_\w+=.*\n?|^\[sops\]\n(?:[^\[\n].*\n?)*|^[#;] ?ENC\[.*\n?", re.MULTILINE)
-_AGE_KEY = re.compile(r"AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}")
 _SECRET_KIND = re.compile(r"kind[\"']?: *[\"']?Secret\b")
 _SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
 _VALUES_BY_TYPE = {"int": 1, "float": 1.0, "bool": False}  # placeholders for types other than str
@@ -28,7 +27,7 @@ def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str
     """Write generated values in place of encrypted values and decryption keys. Return what changed, by file."""
     replaced: dict[str, str] = {}
     for name, original in copy.iter_texts():
-        text = _AGE_KEY.sub(lambda _: generate_age_key(), original)
+        text = AGE_KEY.sub(lambda _: generate_age_key(), original)
         if "ENC[AES256_GCM," in text and "lastmodified" in text:  # a key of the SOPS metadata
             copy.write(name, _replace_in_file(name, text, placeholders))
             replaced[name] = "its encrypted values are replaced by placeholders"
@@ -48,9 +47,15 @@ def _replace_keys_in_secrets(name: str, text: str, placeholders: Placeholders) -
             continue
         is_sealing_key = _SEALING_KEY_LABEL in get(secret, "metadata", "labels", default={})
         values = {key: _decode_base64(value) for key, value in get(secret, "data", default={}).items()}
-        for key, value in (values | get(secret, "stringData", default={})).items():
-            if is_sealing_key or describe_access(str(value)):
+        values |= get(secret, "stringData", default={})
+        is_pair = TLS_KEY in values or any("BEGIN CERTIFICATE" in str(value) for value in values.values())
+        for key, value in values.items():
+            access_kind = describe_access(str(value))
+            if is_sealing_key or access_kind not in {"", PRIVATE_KEY}:
                 set_secret_values(secret, {key: placeholders.generate(key)})
+                is_changed = True
+            elif access_kind and not is_pair:  # a key that must match its certificate stays
+                set_secret_values(secret, {key: generate_private_key()})
                 is_changed = True
     return yaml_files.format_file(name, documents) if is_changed else text
 

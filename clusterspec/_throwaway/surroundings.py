@@ -17,7 +17,8 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_jso
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
-_COREDNS = "/api/v1/namespaces/kube-system/configmaps/coredns"
+COREDNS = "/api/v1/namespaces/kube-system/configmaps/coredns"
+DNS_PODS = "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"
 _STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
 _DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
 _ZONE = """
@@ -62,7 +63,7 @@ class Surroundings:
         """Make CoreDNS answer for these zones with an address that the ingress gets later. Raises UserError."""
         if not (names := sorted(set(zones))):
             return
-        config_map = self._api.get("the settings of CoreDNS", _COREDNS, optional=True) or {}
+        config_map = self._api.get("the settings of CoreDNS", COREDNS, optional=True) or {}
         if not (corefile := get_mapping(config_map, "data").get("Corefile")):
             raise UserError(
                 "the cluster has no ConfigMap kube-system/coredns, so pods would resolve the production hosts",
@@ -72,10 +73,9 @@ class Surroundings:
         created = send(self._api, "POST", _get_services_path(NAMESPACE), placeholder)
         self._address = created["spec"]["clusterIP"]
         zone = _ZONE.format(zones=" ".join(f"{name}:53" for name in names), address=self._address)
-        send(self._api, "PATCH", _COREDNS, {"data": {"Corefile": corefile + zone}})
+        send(self._api, "PATCH", COREDNS, {"data": {"Corefile": corefile + zone}})
         # CoreDNS would need up to two minutes to notice the change.
-        dns_pods = "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"
-        send(self._api, "DELETE", f"{dns_pods}&gracePeriodSeconds=1")
+        send(self._api, "DELETE", f"{DNS_PODS}&gracePeriodSeconds=1")
 
     def add_storage_classes(self) -> None:
         """Create the substitute StorageClasses. Raises UserError."""

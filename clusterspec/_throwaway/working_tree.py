@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import os
 import re
-import shutil
+import zlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cache
@@ -13,24 +15,44 @@ from typing import Any
 
 from clusterspec import userfiles
 from clusterspec._throwaway import yaml_files
+from clusterspec._throwaway.placeholders import generate_private_key
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import files, limits
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of
+from clusterspec.repository.values import get, iter_mappings
 
+AGE_KEY = re.compile(r"AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}")
+PRIVATE_KEY, TLS_KEY = "a private key", "tls.key"
 MAX_FILE_BYTES = 50 * limits.MIB
 MAX_TOTAL_BYTES = 1024 * limits.MIB
+_PEM_KEY = re.compile(
+    r"^-----BEGIN ((?:[A-Z0-9]+ )?PRIVATE KEY)-----[^-]*(?:-(?!----)[^-]*)*(?:-----END \1-----)?",
+    re.MULTILINE,
+)
 _ACCESS_FILES = {
-    "an age key": re.compile(r"^AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}\s*$", re.MULTILINE),
+    "an age key": re.compile(rf"^{AGE_KEY.pattern}\s*$", re.MULTILINE),
     "a PGP key": re.compile(r"^-----BEGIN PGP PRIVATE KEY BLOCK", re.MULTILINE),
-    "an SSH key": re.compile(r"\A-----BEGIN OPENSSH PRIVATE KEY"),
+    "an SSH key": re.compile(
+        r"^(-----BEGIN OPENSSH PRIVATE KEY|---- BEGIN SSH2 ENCRYPTED PRIVATE KEY|PuTTY-User-Key-File-\d)",
+        re.MULTILINE,
+    ),
+    PRIVATE_KEY: _PEM_KEY,
+    "a service account key": re.compile(r'\A\s*\{[^{}]*"private_key": ?"-----BEGIN'),
     # Gatekeeper and other products also have the kind Config.
     "a kubeconfig": re.compile(
-        r'\A(?=.*^clusters:)(?=.*^users:)|\A\s*\{(?=.*"clusters":)(?=.*"current-context":)',
+        r"""\A(?=.*^["']?clusters["']?:)(?=.*^["']?users["']?:)"""
+        r'|\A\s*\{(?=.*"clusters" ?:)(?=.*"(current-context|contexts|users)" ?:)',
         re.MULTILINE | re.DOTALL,
     ),
     "a talosconfig": re.compile(r"^contexts:\n +\S+:\n(?: .*\n)*? +key: \S", re.MULTILINE),
-    "a Terraform state": re.compile(r'^ {0,2}"terraform_version": ', re.MULTILINE),
+    "a Terraform state": re.compile(
+        r'\A\s*\{[^{}]*"terraform_version" ?:|^ {0,2}"terraform_version": ', re.MULTILINE
+    ),
 }
+_KEY_KINDS = frozenset({"an SSH key", PRIVATE_KEY})
+_BASE64 = re.compile(rb"[A-Za-z0-9+/=\s]+")
+_BYTE_ORDER_MARKS = b"\xef\xbb\xbf\xff\xfe"
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,12 +108,7 @@ def copy_working_tree(checkout: Path, destination: Path) -> Copy:
         _check_total_size(checkout, sum(size for size in sizes.values() if size <= MAX_FILE_BYTES))
         destination.mkdir(parents=True)
         for name, size in sizes.items():
-            if reason := _explain_omission(checkout / name, size):
-                copy.omitted[name] = reason
-                continue
-            (destination / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(checkout / name, destination / name)
-            copy.names.append(name)
+            _copy_file(checkout, name, size, copy)
         for name in links:
             # An absolute link would lead back into the checkout.
             link = checkout / name
@@ -133,11 +150,54 @@ def _check_total_size(checkout: Path, size: int) -> None:
         )
 
 
-def _explain_omission(file: Path, size: int) -> str:
+def _copy_file(checkout: Path, name: str, size: int, copy: Copy) -> None:
     if size > MAX_FILE_BYTES:
-        return f"it is larger than {MAX_FILE_BYTES // limits.MIB} MiB"
-    access_kind = describe_access(_read_text(file) or "")
-    return access_kind and f"it is {access_kind}"
+        copy.omitted[name] = f"it is larger than {MAX_FILE_BYTES // limits.MIB} MiB"
+        return
+    content = (checkout / name).read_bytes()
+    text = _decode_any(content)
+    access_kind = describe_access(text)
+    # A later step replaces an age key in the middle of a text, but only of one that it can read.
+    if (match := AGE_KEY.search(text)) and match[0] not in (_read_text(checkout / name) or ""):
+        access_kind = "an age key"
+    secret_key = access_kind in _KEY_KINDS and _find_secret_key(checkout, name)
+    if access_kind and not secret_key:
+        copy.omitted[name] = f"it is {access_kind}"
+        return
+    # Kustomize needs the file. The key of a TLS Secret must also match its certificate.
+    if secret_key and secret_key != TLS_KEY:
+        key = generate_private_key().strip()
+        replaced, count = _PEM_KEY.subn(lambda _: key, text)
+        content = (replaced if count else key).encode("latin-1")
+        copy.omitted[name] = f"it is {access_kind}, so a generated key takes its place"
+    (copy.root / name).parent.mkdir(parents=True, exist_ok=True)
+    (copy.root / name).write_bytes(content)
+    copy.names.append(name)
+
+
+def _find_secret_key(checkout: Path, name: str) -> str:
+    """Return the key under which a kustomization in a parent folder puts a file into a Secret, or ""."""
+    for folder in Path(name).parents:
+        kustomizations = (checkout / folder / file for file in KUSTOMIZATION_FILE_NAMES)
+        texts = (_read_text(file) or "" for file in kustomizations if file.is_file())
+        for document in (document for text in texts for document in yaml_files.parse_if_valid(text)):
+            for generator in iter_mappings(get(document, "secretGenerator")):
+                for entry in (*get(generator, "files", default=[]), *get(generator, "envs", default=[])):
+                    key, _, path = str(entry).rpartition("=")
+                    if os.path.normpath(folder / path) == name:
+                        return key or Path(path).name
+    return ""
+
+
+def _decode_any(content: bytes) -> str:
+    """Return a text in which the ASCII characters of any character encoding are intact, also below gzip or base64."""
+    with contextlib.suppress(zlib.error):
+        content = zlib.decompressobj(zlib.MAX_WBITS | 16).decompress(content, MAX_FILE_BYTES) or content
+    content = content.replace(b"\0", b"").lstrip(_BYTE_ORDER_MARKS)
+    if _BASE64.fullmatch(content):
+        with contextlib.suppress(ValueError):
+            content = base64.b64decode(content).replace(b"\0", b"").lstrip(_BYTE_ORDER_MARKS)
+    return content.decode("latin-1").replace("\r\n", "\n").replace("\r", "\n")
 
 
 def describe_access(text: str) -> str:

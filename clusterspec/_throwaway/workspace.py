@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shlex
 import shutil
 import signal
@@ -14,6 +15,8 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from clusterspec.inventory.problem import Refusal, UserError
+from clusterspec.probes import sent
+from clusterspec.redaction.redactor import Redactor
 from clusterspec.state.formats import Format, Unreadable
 from clusterspec.state.locks import lock_exclusively
 
@@ -24,9 +27,17 @@ ENGINE_VARIABLES = (
     "CONTAINER_HOST",
     *("KIND_EXPERIMENTAL_PROVIDER", "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS"),
 )
-"""The variables that select the container engine. They hold no credential."""
+"""The variables that select the container engine. A password in their URLs is not stored."""
 DELETE_TIMEOUT_SECONDS = 600.0
 _ERROR_LINES = 8
+_URL_PASSWORD = re.compile(r"(://[^/:@]*):([^/]*)@")
+_ORDINARY_VALUE = re.compile(r".{0,7}|[a-z-]{1,15}")
+"""Values such as "1" or "default", which would hide other text of a report."""
+_OWN_VARIABLES = frozenset(
+    {"HOME", "KUBECONFIG", "LANG", "PATH", "TMPDIR", "XDG_DATA_HOME", *ENGINE_VARIABLES}
+    | {"GIT_CONFIG_NOSYSTEM", "GIT_DIR", "GIT_WORK_TREE"}
+)
+"""Any other variable of a command is from `throwaway.environment`."""
 _GUARD = """exec 3<&0; input=$1; shift; "$@" <"$input" 3<&- & job=$!
 (read -r _ <&3; kill -s KILL 0) >/dev/null 2>&1 & guard=$!
 wait "$job"; status=$?; kill "$guard"; exit "$status"
@@ -48,6 +59,27 @@ class Journal:
     delete: Sequence[str]
     variables: Sequence[str] = ()
     engine: Mapping[str, str] = field(default_factory=dict[str, str])
+
+    def announce_secrets(self) -> None:
+        """Have the values of the variables removed from all output, and not only from the errors of commands."""
+        for name, value in _list_secrets(
+            {name: os.environ.get(name, "") for name in (*self.variables, *self.engine)}
+        ):
+            if not _ORDINARY_VALUE.fullmatch(value):
+                sent.announce_secret(name, value)
+
+
+def remove_password(url: str) -> str:
+    """Return a URL without its password."""
+    return _URL_PASSWORD.sub(r"\1@", url)
+
+
+def _list_secrets(environment: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    for name, value in environment.items():
+        if name not in _OWN_VARIABLES and value:
+            yield name, value
+        for _, password in _URL_PASSWORD.findall(value):
+            yield name, password
 
 
 def get_state_folder() -> Path:
@@ -126,11 +158,16 @@ class Workspace:
     def build_environment(self, journal: Journal | None = None) -> dict[str, str]:
         """Return all environment variables of a command."""
         journal = journal or Journal(())
+        # The journal lacks the password in the engine's URL.
+        unchanged = (
+            name for name, url in journal.engine.items() if remove_password(os.environ.get(name, "")) == url
+        )
         inherited = ("PATH", "LANG", "TMPDIR", *journal.variables)
         return {
             "HOME": str(self.folder / "home"),
             **{name: os.environ[name] for name in inherited if name in os.environ},
             **journal.engine,
+            **{name: os.environ.get(name, "") for name in unchanged},
             "KUBECONFIG": str(self.kubeconfig),
         }
 
@@ -165,7 +202,8 @@ class Workspace:
             errors.seek(0)
             if process.returncode == 0:
                 return output.read()
-            lines = (errors.read().strip() or output.read().strip()).splitlines()[-_ERROR_LINES:]
+            text = errors.read().strip() or output.read().strip()
+        lines = Redactor(_list_secrets(environment)).text(text).splitlines()[-_ERROR_LINES:]
         raise UserError(
             ": ".join(filter(None, (f"`{shlex.join(argv[:3])}` {outcome}", "\n".join(lines)))), ""
         )

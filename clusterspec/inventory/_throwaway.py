@@ -19,6 +19,10 @@ RepositoryPath = Annotated[PathBelowRoot, Field(description='a path in the repos
 VariableName = Annotated[
     str, Field(strict=True, pattern=r"^[A-Za-z_]\w*$", description="the name of an environment variable")
 ]
+Destination = Annotated[
+    kinds.Network | kinds.Domain,
+    Field(description='a DNS name such as "api.example.org", or an IPv4 network such as "203.0.113.0/24"'),
+]
 TestValue = Annotated[str, Field(strict=True, description="a string")]
 
 
@@ -66,6 +70,12 @@ class Throwaway(Table):
     """hostnames outside the cluster to which scenarios may connect directly"""
     egress: tuple[kinds.Network, ...] = ()
     """with kind: private networks that the cluster may reach, such as a registry mirror's `"192.168.1.5/32"`"""
+    internet: tuple[Destination, ...] | None = None
+    """with kind: the public hostnames and networks that pods may reach. Nodes and the controllers that fetch sources
+    reach all. If the key is missing, so does every pod, and the run warns"""
+    host_access: tuple[kinds.ObjectName, ...] = ()
+    """workloads and PersistentVolumes that keep their privileges, host namespaces and host paths, such as
+    `"DaemonSet monitoring/node-exporter"`. They are root on this machine, and have its disks"""
     image: kinds.Text | None = None
     """kind's node image; default: kind's own"""
     kind_config: kinds.File | None = None
@@ -106,7 +116,7 @@ def _check_commands(throwaway: Throwaway) -> Iterator[Mistake]:
             actual = f"a command without {NAME_PLACEHOLDER}" if command else "nothing"
             allowed = f"a command with {NAME_PLACEHOLDER}, so that it affects only the cluster of this run"
             yield Mistake(f"throwaway.{key}", actual, allowed)
-    for key in ("image", "kind_config", "egress"):
+    for key in ("image", "kind_config", "egress", "internet"):
         if throwaway.create and getattr(throwaway, key):
             allowed = "nothing: it applies to kind, which `create` replaces"
             yield Mistake(f"throwaway.{key}", "a value", allowed)

@@ -91,7 +91,7 @@ class Owner:
             install = ["install.yaml"]
             create = {json.dumps([str(home / "create"), str(home), "{name}"])}
             delete = {json.dumps(["sh", "-c", 'echo "$1" >>"$0/deleted"', str(home), "{name}"])}
-            host_address = "192.0.2.1"
+            host_address = "127.0.0.1"
         """
         files = {
             "inventory.toml": inventory,

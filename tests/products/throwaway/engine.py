@@ -75,14 +75,16 @@ class Engine:
 
 
 @contextmanager
-def start_engine(folder: Path, seed: Path) -> Iterator[Engine]:
+def start_engine(folder: Path, seed: Path, search_domain: str = "") -> Iterator[Engine]:
     """Start the engine and the production; needs root. `folder` must have a short path, because it holds a socket."""
     assert not (machine.CGROUPS / "cgroup.controllers").exists(), "the engine of these tests needs cgroup v1"
     system = debian.unpack_system()
     _install_clients(folder, system)
     with (
         start_production(folder) as production,
-        start_daemon(folder, system, seed, connect=production.connect_network) as pid,
+        start_daemon(
+            folder, system, seed, connect=production.connect_network, search_domain=search_domain
+        ) as pid,
     ):
         engine = Engine(folder, pid, production)
         _import_node_image(engine, system)
@@ -97,6 +99,7 @@ def start_daemon(
     *,
     shared: Path | None = None,
     connect: Callable[[int], object] = lambda _pid: None,
+    search_domain: str = "",
 ) -> Iterator[int]:
     """Start the Docker or Podman of `system`, and yield the PID of a process in its network namespace.
 
@@ -108,6 +111,7 @@ def start_daemon(
         "SEED": str(seed),
         "SHARED": str(shared or ""),
         "RESOLVER": RESOLVER,
+        "SEARCH_DOMAIN": search_domain,
         "OUTER_NETWORK": str(Path("/proc/self/ns/net").readlink()),
     }
     with _create_cgroups() as cgroups:

@@ -1,7 +1,7 @@
 #!/bin/sh
 # PID 1 of the Docker engine's namespaces. It exits when its input closes, and the kernel then stops every container.
 #   $1 working folder; from the environment: SYSTEM (Debian with Docker), SEED (the node's images), RESOLVER,
-#   optionally SHARED (a folder that containers can mount by its path), and OUTER_MOUNTS and OUTER_NETWORK (the namespaces of the caller)
+#   optionally SEARCH_DOMAIN and SHARED (a folder that containers can mount by its path), and OUTER_MOUNTS and OUTER_NETWORK (the namespaces of the caller)
 set -eu
 work=$1 root=$1/root
 refuse() {
@@ -47,6 +47,7 @@ for hierarchy in /sys/fs/cgroup/*; do
     fi
 done
 echo "nameserver $RESOLVER" >etc/resolv.conf
+[ -z "${SEARCH_DOMAIN:-}" ] || echo "search $SEARCH_DOMAIN" >>etc/resolv.conf
 
 identity=$(stat -c %d:%i .)
 pivot_root . old

@@ -27,7 +27,18 @@ ENDPOINTS = {
     "chat webhook": "203.0.113.20:80",
     "ACME": "203.0.113.30:443",
 }
+FURTHER_ENDPOINTS = {
+    "DNS provider": "198.51.100.10:80",
+    "home automation": "198.51.100.20:80",
+    "public DNS": "198.51.100.53:53",
+    "downloads": "198.51.100.80:80",
+}
+"""The sample repositories do not refer to these public addresses."""
+_ALL_ENDPOINTS = ENDPOINTS | FURTHER_ENDPOINTS
 _DNS_RECORDS = {
+    "dnshost.example": "198.51.100.10",
+    "family.example": "198.51.100.20",
+    "downloads.example": "198.51.100.80",
     "home.example": "192.168.50.80",
     "forge.example": "100.64.0.7",
     "storage.example": "203.0.113.10",
@@ -45,7 +56,7 @@ class Production:
 
     def take_requests(self) -> dict[str, set[str]]:
         """Return the requests since the last call, by their key in `ENDPOINTS`: DNS names, or first lines."""
-        names = {endpoint: name for name, endpoint in ENDPOINTS.items()}
+        names = {endpoint: name for name, endpoint in _ALL_ENDPOINTS.items()}
         requests: dict[str, set[str]] = {}
         for endpoint, text in map(json.loads, self.log_file.read_text().splitlines()):
             # The cluster may look up other names, such as those of registries.
@@ -81,7 +92,7 @@ def start_production(folder: Path) -> Iterator[Production]:
     """Start the servers in a new network namespace, which has no route to any other network."""
     log_file = folder / "production.jsonl"
     log_file.write_text("")
-    addresses = sorted({endpoint.partition(":")[0] for endpoint in ENDPOINTS.values()})
+    addresses = sorted({endpoint.partition(":")[0] for endpoint in _ALL_ENDPOINTS.values()})
     script = (
         "".join(f"ip addr add {address}/32 dev lo; " for address in addresses)
         + 'ip link set lo up; exec "$@"'
@@ -94,7 +105,7 @@ def start_production(folder: Path) -> Iterator[Production]:
         json.dumps(_DNS_RECORDS),
     ]
     with subprocess.Popen(
-        ["unshare", "--net", "sh", "-ec", script, "sh", *servers, *ENDPOINTS.values()],
+        ["unshare", "--net", "sh", "-ec", script, "sh", *servers, *_ALL_ENDPOINTS.values()],
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
     ) as process:

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec._throwaway import blockers, engines, routing, settings, states, watching
+from clusterspec._throwaway import blockers, routing, settings, states, watching
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -242,16 +242,6 @@ def test_the_ingress_controller_is_preferred_to_its_webhook_and_to_other_load_ba
     ranked = routing.rank_ingress_services(services, None)
     assert [*map(routing.name_of, ranked)] == ["ingress-nginx/controller", "apps/pihole"]
     assert [*map(routing.name_of, routing.rank_ingress_services(services, "apps/wiki"))] == ["apps/wiki"]
-
-
-def test_the_egress_rules_allow_the_listed_networks_before_they_drop_private_ones():
-    script = "\n".join(engines.build_egress_script(["192.168.1.5/32"], ("172.18.0.1", 4000)))
-    allowed = [
-        script.index(rule) for rule in ("-d 192.168.1.5/32 -j RETURN", "-d 172.18.0.1 -p tcp --dport 4000")
-    ]
-    assert max(allowed) < min(
-        script.index(f"-d {network} -j DROP") for network in ("192.168.0.0/16", "100.64.0.0/10")
-    )
 
 
 def test_the_derived_inventory_has_no_access_to_production(tmp_path):
