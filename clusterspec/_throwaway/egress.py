@@ -190,4 +190,5 @@ def build_script(
     rule = "ip6tables -w -t mangle -A POSTROUTING -o eth0"
     yield from (f"{rule} -d {shlex.quote(network)} -j RETURN" for network in local if ":" in network)
     yield f"{rule} -m conntrack --ctdir REPLY -j RETURN"
+    yield f"{rule} -m addrtype --src-type LOCAL -p udp --dport 53 -j RETURN"
     yield f"{rule} ! -p ipv6-icmp -j DROP; fi"

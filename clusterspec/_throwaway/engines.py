@@ -108,7 +108,8 @@ class Engine:
     def list_addresses(self) -> list[str]:
         """Return the addresses of kind's nodes and of its load balancer. Raises UserError."""
         inspect = (self._container_engine, "container", "inspect", f"--format={_ADDRESSES_FORMAT}")
-        return self._run(*inspect, *self._list_containers()).split()
+        # Docker 29 prints "invalid IP" for a missing address.
+        return [word for word in self._run(*inspect, *self._list_containers()).split() if {*word} & {*".:"}]
 
     def run_on_nodes(self, argv: Sequence[str], limit: int | None = None) -> list[str]:
         """Run a command on each of kind's nodes, or on the first `limit`, and return the outputs. Raises UserError."""

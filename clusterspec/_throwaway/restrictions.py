@@ -25,10 +25,12 @@ from clusterspec.state import atomic
 from clusterspec.text import join_with_and
 
 _ADDRESSES_FILE, _DROPS_FILE = "addresses.json", "dropped.json"
-_WEBHOOK_TIMEOUT_SECONDS = 15
+_WEBHOOK_TIMEOUT_SECONDS = 8  # below the timeout of `Api`, so that the API server reports the cause
 _ACTIVATION_SECONDS = 30.0
 _TOLERATED_RESTARTS = 4
-"""An application may exit until its database is up. Four restarts take over a minute; Helm waits for five."""
+"""An application may exit until its database is up. Four restarts take over a minute."""
+_AGENT_START_SECONDS, _START_SECONDS = 60.0, 240.0
+"""The time in which a restricted pod of a DaemonSet, or any other, must become ready. Helm waits for 300 s."""
 
 
 class MachineFault(UserError):
@@ -121,6 +123,7 @@ class Guard:
     ) -> None:
         self._api, self._workspace, self._settings, self._clock = api, workspace, settings, clock
         self._firewall = egress.Firewall(api, engine, settings) if engine.is_kind else None
+        self._unready_since: dict[tuple[str, str], float] = {}
 
     def install(self, server: serving.Server) -> None:
         """Protect the empty cluster, which must have `serving.NAMESPACE`. Raises UserError or CannotObserve."""
@@ -217,7 +220,8 @@ class Guard:
         policy, is_changed = Policy.load(self._workspace.folder), False
         for pod in filter(admission.is_restricted, pods):
             metadata, name = pod["metadata"], admission.name_workload(pod)
-            failing = set(_list_failing(pod, policy.pause_image, is_last_chance=is_last_chance))
+            is_late = self._is_late(pod) or is_last_chance
+            failing = set(_list_failing(pod, policy.pause_image, is_late=is_late))
             if not failing or metadata.get("deletionTimestamp"):
                 continue
             if not failing.issubset(policy.replaced.get(name, ())):
@@ -229,13 +233,26 @@ class Guard:
                 send(self._api, "DELETE", f"{path}?gracePeriodSeconds=1")
         return is_changed
 
+    def _is_late(self, pod: JsonObject) -> bool:
+        """Return whether a pod has had a running container that is not ready for too long."""
+        key, now = (pod["metadata"]["namespace"], pod["metadata"]["name"]), self._clock.now()
+        if not any(
+            "running" in status["state"] and not status["ready"] for status in list_container_statuses(pod)
+        ):
+            self._unready_since.pop(key, None)
+            return False
+        is_agent = admission.name_workload(pod).startswith("DaemonSet ")
+        return now - self._unready_since.setdefault(key, now) >= (
+            _AGENT_START_SECONDS if is_agent else _START_SECONDS
+        )
+
     def _find_pause_image(self) -> str:
         nodes = self._api.list("the nodes", "/api/v1/nodes")
         images = (image for node in nodes for image in get_list(node, "status", "images"))
-        return next((name for image in images for name in image.get("names") or () if "pause:" in name), "")
+        return next((name for image in images for name in image.get("names") or () if "/pause:" in name), "")
 
 
-def _list_failing(pod: JsonObject, pause_image: str, *, is_last_chance: bool) -> Iterator[str]:
+def _list_failing(pod: JsonObject, pause_image: str, *, is_late: bool) -> Iterator[str]:
     """Yield the containers of a restricted pod that have started, but will not become ready."""
     spec, metadata = pod["spec"], pod["metadata"]
     images = {container["name"]: container["image"] for container in admission.list_containers(spec)}
@@ -248,7 +265,7 @@ def _list_failing(pod: JsonObject, pause_image: str, *, is_last_chance: bool) ->
         is_hopeless = status["restartCount"] >= _TOLERATED_RESTARTS or (
             has_failed and (is_agent or name in setup)
         )
-        is_stuck = is_last_chance and (has_failed or "running" in state)
+        is_stuck = is_late and (has_failed or "running" in state)
         is_done = (
             status["ready"] or get_mapping(state, "terminated").get("exitCode") == 0 == status["restartCount"]
         )

@@ -187,7 +187,7 @@ def test_firewall_of_the_machine_makes_the_run_unknown_and_names_the_fix(
     finally:
         engine.run(*iptables, "-D", *rule)
 
-    assert "unknown" in result.verdicts.values(), result.log
+    assert "\nunknown: " in result.log, result.log
     assert "fail" not in result.verdicts.values()
     assert "sudo ufw allow from" in " ".join(result.log.split())
     assert engine.list_clusters() == []
