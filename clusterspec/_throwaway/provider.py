@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from clusterspec._throwaway import installing, serving, states
+from clusterspec._throwaway import first_steps, installing, serving, states
 from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
@@ -61,6 +61,7 @@ class Session:
         resources: Releases the workspace, the Git server and the test CA when the process ends.
         plan: The rewritten repository; None before `ThrowawayProvider.check`, and in a worker process.
         installation: The manifests that install the GitOps controller.
+        steps: What runs before the controller is installed.
 
     """
 
@@ -70,6 +71,7 @@ class Session:
     url: str = field(default_factory=serving.make_url)
     plan: Plan | None = None
     installation: list[JsonObject] = field(default_factory=list[JsonObject])
+    steps: list[first_steps.Action] = field(default_factory=list[first_steps.Action])
 
 
 class ThrowawayProvider:
@@ -109,7 +111,10 @@ class ThrowawayProvider:
             session.checkout, workspace.folder, self._settings, session.url, self.inventory.cluster.domain
         )
         serving.commit_copy(workspace, plan)
-        session.installation = installing.render_installation(workspace, plan, self._settings.install)
+        session.installation = installing.render_installation(
+            workspace, plan, self._settings.install, self._settings.environment
+        )
+        plan, session.steps = first_steps.prepare_steps(workspace, plan, self._settings, session.checkout)
         (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
         workspace.owners_file.write_text(json.dumps(owners), encoding="utf-8")
@@ -192,6 +197,10 @@ class ThrowawayProvider:
         with self._timeline.record_phase("isolation"):
             self._isolate(api, plan, surroundings, guard)
         watcher = self._timeline.create_watcher(api, layer, update)
+        for step in self._session.steps:
+            with self._timeline.record_phase(step.name):
+                surroundings.update(states.observe(api))
+                step.run()
         with self._timeline.record_phase(f"installation of {controller}"):
             installing.apply_manifests(workspace, self._session.installation)
             # Argo CD uses up its retries while its own components start.

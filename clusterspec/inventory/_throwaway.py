@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 from pydantic import Field
 
@@ -39,6 +39,43 @@ class ThrowawayPatch(Table):
 
 
 @dataclass(frozen=True, slots=True)
+class ThrowawayStep(Table):
+    """A step before Flux or Argo CD starts. It has one of `manifests`, `chart`, `crds` and `command`."""
+
+    manifests: kinds.Text | None = None
+    """a file, folder or `https://` URL to apply"""
+    chart: kinds.Text | None = None
+    """a chart to install: its folder, `oci://` URL or name in `repository`; or a helmfile or Terraform file, for
+    its releases"""
+    crds: kinds.Text | None = None
+    """like `chart`, but only the CRDs are applied"""
+    command: kinds.Command | None = None
+    """a command to run in the copy of the repository, with the cluster's `$KUBECONFIG` and a private `$HOME`"""
+    name: kinds.Text | None = None
+    """the name of the release; with a helmfile or Terraform file, the only release to install"""
+    namespace: kinds.Text | None = None
+    """the namespace of the release, or of manifests that have none"""
+    repository: kinds.Text | None = None
+    """the URL of the chart's Helm repository"""
+    version: kinds.Text | None = None
+    """the chart's version"""
+    values: tuple[RepositoryPath, ...] = ()
+    """the chart's values files"""
+
+    @property
+    def kind(self) -> Literal["manifests", "chart", "crds", "command"]:
+        """The key that is set."""
+        return (
+            "manifests" if self.manifests else "chart" if self.chart else "crds" if self.crds else "command"
+        )
+
+    @property
+    def source(self) -> str:
+        """The path, URL or chart; "" for a command."""
+        return self.manifests or self.chart or self.crds or ""
+
+
+@dataclass(frozen=True, slots=True)
 class Throwaway(Table):
     """The [throwaway cluster](../docs/throwaway.md) of `pytest -m bootstrap --target=throwaway`."""
 
@@ -47,7 +84,10 @@ class Throwaway(Table):
     required if the repository has several"""
     install: tuple[kinds.Text, ...] | None = None
     """the manifests that install Flux or Argo CD: files, Kustomize folders or charts in the repository, or `https://`
-    URLs. Default: found in the repository, or else printed by `flux install --export`"""
+    URLs. Default: found in the repository, or else Flux' release with the settings of the FluxInstance"""
+    steps: tuple[ThrowawayStep, ...] | None = None
+    """what to install before the controller, in order. Default: the helmfiles, Terraform's Helm releases and the
+    manifests in a bootstrap folder"""
     skip: tuple[kinds.ObjectName, ...] = ()
     """objects to leave out, such as `"Kustomization flux-system/rook-ceph"`; `*` stands for any text"""
     patches: tuple[ThrowawayPatch, ...] = ()
@@ -85,7 +125,7 @@ class Throwaway(Table):
     delete: kinds.Command | None = None
     """required with `create`: a command that deletes the cluster `{name}`"""
     environment: tuple[VariableName, ...] = ()
-    """further environment variables that kind or these commands get"""
+    """further environment variables that kind, these commands and the steps get"""
     host_address: kinds.Address | None = None
     """the address at which the cluster reaches this machine; default: the source address of the route to the nodes"""
     quiet: kinds.Duration = 45.0
@@ -108,6 +148,11 @@ def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:
             "throwaway.environment", f'"{name}"', "another variable: the commands get a private one"
         )
     yield from _check_patches(throwaway.patches)
+    for step in throwaway.steps or ():
+        if (count := sum(map(bool, (step.manifests, step.chart, step.crds, step.command)))) != 1:
+            yield Mistake(
+                "throwaway.steps", f"{count} actions in a step", "one of manifests, chart, crds and command"
+            )
 
 
 def _check_commands(throwaway: Throwaway) -> Iterator[Mistake]:

@@ -1,0 +1,406 @@
+"""What a run installs before the controller, and the repository layouts that need more than Flux' own kinds."""
+
+import subprocess
+from dataclasses import replace
+
+import pytest
+import yaml
+
+from clusterspec._throwaway import first_steps, installing, serving
+from clusterspec._throwaway.flux_settings import read_flux_settings
+from clusterspec._throwaway.workspace import Workspace
+from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
+from clusterspec.inventory.problem import UserError
+from clusterspec.repository.rules._bootstrap.first_steps import list_first_steps
+from clusterspec.repository.rules._bootstrap.simulation import simulate_cluster
+from tests.integration.throwaway.repositories import (
+    SOURCE,
+    URL,
+    application,
+    describe_changes,
+    index_objects,
+    kustomization,
+    release,
+    with_flux,
+)
+from tests.unit.throwaway.samples import manifest, to_yaml, workload
+
+OPERATOR = "fluxcd.controlplane.io/v1"
+GAUGE = manifest("Gauge", "main", "meters.example/v1")
+GAUGE_CRD = {
+    "apiVersion": "apiextensions.k8s.io/v1",
+    "kind": "CustomResourceDefinition",
+    "metadata": {"name": "gauges.meters.example"},
+    "spec": {"group": "meters.example", "names": {"kind": "Gauge"}, "versions": [{"name": "v1"}]},
+}
+CHART = {
+    "bootstrap/meters/Chart.yaml": {"apiVersion": "v2", "name": "meters", "version": "1.0.0"},
+    "bootstrap/meters/templates/crd.yaml": GAUGE_CRD,
+    "bootstrap/meters/templates/settings.yaml": to_yaml(manifest("ConfigMap", "settings"))
+    + "data: {unit: {{ .Values.unit | quote }}}\n",
+}
+METERS = {"name": "meters", "namespace": "apps", "chart": "./meters"}
+
+
+def open_workspace(plan):
+    return Workspace(plan.copy.root.parent)
+
+
+@pytest.fixture
+def prepare(plan_files, tmp_path):
+    def prepare_files(files, **settings):
+        plan = plan_files(with_flux(files), **settings)
+        return first_steps.prepare_steps(
+            open_workspace(plan), plan, Throwaway(**settings), tmp_path / "checkout"
+        )
+
+    return prepare_files
+
+
+def test_helmfiles_and_bootstrap_folders_are_drafted_in_the_order_of_a_bootstrap(plan_files):
+    files = {
+        "bootstrap/helmfile/apps.yaml": {
+            "releases": [{"name": "cert-manager", "chart": "oci://r.example/cert-manager"}]
+        },
+        "bootstrap/helmfile/cni.yaml": {"releases": [{"name": "cilium", "chart": "oci://r.example/cilium"}]},
+        "bootstrap/helmfile/first.yaml": {
+            "helmDefaults": {"args": ["--include-crds"]},
+            "releases": [METERS | {"chart": "../meters"}],
+        },
+        "bootstrap/secrets/kustomization.yaml": {"resources": ["token.yaml"]},
+        "bootstrap/secrets/token.yaml": manifest("Secret", "token"),
+        "bootstrap/run.sh": "talosctl bootstrap\n",
+        "examples/helmfile.yaml": {"releases": [{"name": "demo", "chart": "oci://r.example/demo"}]},
+    }
+    lines, notes = first_steps.draft_lines(plan_files(with_flux(CHART | files)).original)
+    assert lines[2:-1] == [
+        '    { manifests = "bootstrap/secrets" },',
+        '    { crds = "bootstrap/helmfile/first.yaml" },',
+        '    { chart = "bootstrap/helmfile/apps.yaml" },',
+    ]
+    assert notes == []
+
+
+def test_a_templated_release_takes_its_chart_from_the_helm_release_of_the_same_name(plan_files):
+    source = manifest(
+        "OCIRepository",
+        "meters",
+        SOURCE,
+        spec={"url": "oci://r.example/charts/meters", "ref": {"tag": "2.0.0"}},
+    )
+    twin = manifest(
+        "HelmRelease",
+        "meters",
+        "helm.toolkit.fluxcd.io/v2",
+        spec={"chartRef": {"kind": "OCIRepository", "name": "meters"}},
+    )
+    files = {
+        "k8s/meters.yaml": (source, twin),
+        "bootstrap/helmfile/default.yaml": "templates: {default: {chart: '{{ exec \"x\" }}', values: [v.yaml.gotmpl]}}",
+        "bootstrap/helmfile/apps.yaml": """
+            bases: [default.yaml]
+            defaultInherit: default
+            repositories: [{name: other, url: "https://charts.example"}]
+            releases:
+              - {name: meters, namespace: apps, needs: [apps/base]}
+              {{ if true }}
+              - {name: base, namespace: apps, chart: other/base, version: 1.0.0, values: []}
+              {{ end }}
+              - {name: old, namespace: apps, chart: other/old, installed: false}
+        """,
+    }
+    steps = list_first_steps(plan_files(with_flux(files)).original.repository)
+    assert [(step.source, step.repository, step.version, step.values) for step in steps] == [
+        ("base", "https://charts.example", "1.0.0", ()),
+        ("oci://r.example/charts/meters", "", "2.0.0", (None,)),
+    ]
+
+
+def test_a_terraform_release_is_installed_with_its_values(prepare):
+    terraform = """resource "helm_release" "meters" {
+      name = "meters"
+      namespace = "apps"
+      chart = "${path.module}/meters"
+      values = [file("${path.module}/values.yaml")]
+    }"""
+    _, (action,) = prepare(CHART | {"bootstrap/main.tf": terraform, "bootstrap/values.yaml": {"unit": "bar"}})
+    (values,) = (word.removeprefix("--values=") for word in action.command if word.startswith("--values="))
+    assert action.command[1:4] == ["upgrade", "--install", "meters"]
+    assert "--wait" in action.command
+    with open(values) as file:  # noqa: PTH123
+        assert yaml.safe_load(file) == {"unit": "bar"}
+
+
+def test_hooks_and_template_commands_of_a_helmfile_are_reported_and_not_run(prepare, tmp_path):
+    marker = tmp_path / "ran"
+    hooks = [{"events": ["prepare", "presync"], "command": "touch", "args": [str(marker)]}]
+    files = {
+        "bootstrap/helmfile.yaml": {"releases": [METERS | {"hooks": hooks, "values": ["v.yaml.gotmpl"]}]},
+        "bootstrap/v.yaml.gotmpl": f'unit: {{{{ exec "touch" (list "{marker}") }}}}',
+    }
+    plan, actions = prepare(CHART | files)
+    assert [action.name for action in actions] == ["chart meters"]
+    assert "its hooks are not run" in describe_changes(plan, "Release meters")
+    assert "without its templated values" in describe_changes(plan, "Release meters")
+    assert not marker.exists()
+
+
+def test_releases_and_manifests_that_reach_production_are_left_out(prepare):
+    releases = [
+        {"name": name, "chart": f"oci://r.example/{name}"}
+        for name in ("cilium", "external-dns", "flux-instance")
+    ]
+    files = {
+        "bootstrap/helmfile.yaml": {"releases": [*releases, METERS]},
+        "bootstrap/meters/templates/backup.yaml": manifest("CronJob", "backup", "batch/v1"),
+        "bootstrap/all.yaml": (
+            manifest("Secret", "token"),
+            kustomization("real", "./k8s"),
+            GAUGE,
+            manifest("Dial", "a", "dials.example/v1"),
+        ),
+    }
+    plan, actions = prepare(CHART | files)
+    assert [(action.name, [item["kind"] for item in action.manifests]) for action in actions] == [
+        ("manifests bootstrap/all.yaml", ["Secret"]),
+        ("CRDs of meters", ["CustomResourceDefinition"]),
+        ("custom resources after CRDs of meters", ["Gauge"]),
+    ]
+    assert "CNI plugin" in describe_changes(plan, "Release cilium")
+    assert "it updates DNS records" in describe_changes(plan, "Release external-dns")
+    assert "no step installs its CRD" in describe_changes(plan, "Dial a")
+
+
+@pytest.mark.parametrize(("objects", "names"), [((GAUGE,), ["chart meters"]), ((), [])])
+def test_a_chart_that_the_copy_does_not_deploy_is_installed_only_for_its_custom_resources(
+    plan_files, tmp_path, objects, names
+):
+    files = {
+        "bootstrap/helmfile.yaml": {"releases": [METERS]},
+        "k8s/apps.yaml": (release("meters"), *objects),
+    }
+    plan = plan_files(with_flux(CHART | files))
+    plan = replace(plan, deployment=replace(plan.deployment, releases=()))
+    _, actions = first_steps.prepare_steps(open_workspace(plan), plan, Throwaway(), tmp_path)
+    assert [action.name for action in actions] == names
+
+
+def test_a_listed_script_runs_from_the_copy_with_the_private_kubeconfig(prepare, tmp_path, monkeypatch):
+    monkeypatch.setenv("OP_TOKEN", "production")
+    script = tmp_path / "checkout/run.sh"
+    script.parent.mkdir()
+    script.write_text('#!/bin/sh\necho "$0 $KUBECONFIG $OP_TOKEN" >seen\necho broken >&2\nexit 3\n')
+    script.chmod(0o755)
+    plan, (action,) = prepare({}, steps=(ThrowawayStep(command=(str(script),)),))
+    with pytest.raises(UserError, match=r"command run\.sh failed: it exited with status 3: broken"):
+        action.run()
+    assert (plan.copy.root / "seen").read_text().split() == [
+        str(plan.copy.root / "run.sh"),
+        str(open_workspace(plan).kubeconfig),
+    ]
+
+
+def test_a_step_that_names_no_release_is_refused(prepare):
+    with pytest.raises(UserError, match=r"notes\.yaml declares no release"):
+        prepare({"notes.yaml": {"a": 1}}, steps=(ThrowawayStep(chart="notes.yaml"),))
+
+
+@pytest.mark.parametrize(("steps", "count"), [(None, 0), ((), 1)])
+def test_a_simulation_of_the_run_assumes_only_the_objects_of_its_steps(plan_files, steps, count):
+    files = {
+        "bootstrap/helmfile.yaml": {"releases": [{"name": "meters", "chart": "oci://r.example/meters"}]},
+        "k8s/apps.yaml": (release("meters"), GAUGE),
+    }
+    original = plan_files(with_flux(files)).original
+    repository = first_steps.restrict_assumptions(original.repository, original, Throwaway(steps=steps))
+    assert len(simulate_cluster(repository, original.cluster).deadlocks) == count
+
+
+def controller(name):
+    return manifest(
+        "Deployment",
+        name,
+        "apps/v1",
+        "flux-system",
+        spec={
+            "selector": {"matchLabels": {"app": name}},
+            "template": {"spec": {"containers": [{"name": "manager", "args": []}]}},
+        },
+    )
+
+
+def test_flux_gets_the_components_and_patches_of_the_flux_instance(plan_files, tmp_path, monkeypatch):
+    gate = '[{"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--feature-gates=A=true"}]'
+    instance = {
+        "distribution": {"version": "2.x"},
+        "components": ["kustomize-controller", "helm-controller"],
+        "cluster": {"size": "medium", "networkPolicy": False},
+        "kustomize": {
+            "patches": [
+                {"target": {"kind": "Deployment", "name": "helm-controller"}, "patch": gate},
+                {"patch": to_yaml(kustomization("flux-system", "./k8s"))},
+            ]
+        },
+    }
+    stock = (
+        *map(controller, ("helm-controller", "notification-controller")),
+        manifest("NetworkPolicy", "a", "networking.k8s.io/v1"),
+    )
+    (tmp_path / "flux").write_text(f"#!/bin/sh\ncat <<'END'\n{to_yaml(*stock)}\nEND\n")
+    (tmp_path / "flux").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    plan = plan_files(with_flux({"k8s/flux.yaml": release("flux-instance", values={"instance": instance})}))
+    _, deployment = installing.render_installation(open_workspace(plan), plan, None)
+    assert deployment["spec"]["template"]["spec"]["containers"][0]["args"] == [
+        "--concurrent=10",
+        "--requeue-dependency=5s",
+        "--feature-gates=A=true",
+    ]
+
+
+@pytest.mark.parametrize(("wanted", "version"), [("2.7.3", "v2.7.3"), ("2.7.x", "v2.7.0"), ("2.x", "")])
+def test_flux_has_the_version_of_the_flux_instance(plan_files, wanted, version):
+    instance = manifest("FluxInstance", "flux", OPERATOR, spec={"distribution": {"version": wanted}})
+    assert read_flux_settings(plan_files(with_flux({"k8s/flux.yaml": instance})).original).version == version
+
+
+def test_the_installation_nearest_to_the_root_is_chosen(plan_files):
+    files = {
+        f"{folder}/gotk-components.yaml": controller("kustomize-controller")
+        for folder in ("a/flux-system", "k8s/flux-system")
+    }
+    plan = plan_files(
+        with_flux(files | {"k8s/kustomization.yaml": {"resources": ["flux-system/gotk-sync.yaml"]}})
+    )
+    assert installing.find_installation(plan.deployment) == ["k8s/flux-system/gotk-components.yaml"]
+
+
+def test_a_route_beside_argo_cd_is_not_part_of_the_installation(plan_files):
+    server = controller("argocd-application-controller")
+    route = manifest("HTTPRoute", "argocd", "gateway.networking.k8s.io/v1")
+    plan = plan_files({"root.yaml": application("argocd", path="argocd"), "argocd/all.yaml": (server, route)})
+    assert [item["kind"] for item in installing.render_installation(open_workspace(plan), plan, None)] == [
+        "Namespace",
+        "Deployment",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("server", "is_deployed"), [("https://kubernetes.default.svc", True), ("https://other.example", False)]
+)
+def test_an_application_for_a_named_cluster_is_deployed_only_if_that_is_its_own(
+    plan_files, server, is_deployed
+):
+    secret = manifest(
+        "Secret", "harbour", namespace="argocd", stringData={"name": "harbour", "server": server}
+    )
+    secret["metadata"]["labels"] = {"argocd.argoproj.io/secret-type": "cluster"}
+    wiki = application("wiki", path="wiki")
+    wiki["spec"]["destination"] = {"name": "harbour", "namespace": "apps"}
+    plan = plan_files(
+        {
+            "root.yaml": application("root", path="apps"),
+            "apps/all.yaml": (secret, wiki),
+            "wiki/a.yaml": workload("wiki"),
+        }
+    )
+    assert ("Application argocd/wiki" in index_objects(plan.deployment)) == is_deployed
+    installed = installing.render_installation(open_workspace(plan), plan, ())
+    assert ("Secret" in [item["kind"] for item in installed]) == is_deployed
+
+
+def list_served_files(plan, source):
+    workspace = open_workspace(plan)
+    serving.commit_copy(workspace, plan)
+    branch = index_objects(plan.deployment)[source].get("spec", "ref", "branch")
+    command = ["git", "-C", workspace.folder / "repository.git", "ls-tree", "-r", "--name-only", branch]
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout.split()
+
+
+def test_each_oci_artifact_of_a_folder_is_served_as_a_branch(plan_files):
+    sync = {"kind": "OCIRepository", "url": "oci://registry:5000/cluster", "path": "./"}
+    source = manifest(
+        "OCIRepository", "apps", SOURCE, "flux-system", spec={"url": "oci://registry:5000/apps"}
+    )
+    plan = plan_files(
+        {
+            "push.sh": 'f() { flux push artifact oci://$1 --path=$2; }\ntop=k8s\nf r/cluster:a "$top/local"\n',
+            "Makefile": "push:\n\tflux push artifact oci://$(REGISTRY)/apps:a \\\n\t\t--path=./k8s/apps\n",
+            "k8s/local/flux.yaml": manifest(
+                "FluxInstance", "flux", OPERATOR, "flux-system", spec={"sync": sync}
+            ),
+            "k8s/local/apps.yaml": (
+                source,
+                kustomization("apps", "./wiki", sourceRef={"kind": "OCIRepository", "name": "apps"}),
+            ),
+            "k8s/apps/wiki/app.yaml": workload("wiki"),
+        }
+    )
+    objects = index_objects(plan.deployment)
+    assert (plan.deployment.root, plan.served) == ("k8s/local", plan.copy.root / "k8s/local")
+    assert "Deployment apps/wiki" in objects
+    assert objects["GitRepository flux-system/apps"].get("spec", "url") == URL
+    assert list_served_files(plan, "GitRepository flux-system/apps") == ["wiki/app.yaml"]
+
+
+def resource_set(provider_type):
+    template = to_yaml(manifest("ConfigMap", "NAME")).replace("NAME", "<< inputs.name >>")
+    template += 'data:\n  text: "{{ kept }}"\n'
+    template += '  <<- if index inputs "size" >>\n  size: << inputs.size | quote >>\n  <<- end >>\n'
+    spec = {
+        "inputs": [{"name": "small"}],
+        "inputsFrom": [{"selector": {"matchLabels": {"set": "sizes"}}}],
+        "dependsOn": [
+            {
+                "apiVersion": "apps/v1",
+                "kind": "Deployment",
+                "name": "wiki",
+                "namespace": "apps",
+                "ready": True,
+            }
+        ],
+        "resources": [manifest("CronJob", "<< inputs.name >>-backup", "batch/v1")],
+        "resourcesTemplate": template,
+    }
+    provider = manifest(
+        "ResourceSetInputProvider",
+        "large",
+        OPERATOR,
+        spec={"type": provider_type, "defaultValues": {"name": "large", "size": 9}},
+    )
+    provider["metadata"]["labels"] = {"set": "sizes"}
+    check = {"apiVersion": OPERATOR, "kind": "ResourceSet", "name": "sizes", "namespace": "apps"}
+    return with_flux(
+        {
+            "k8s/apps.yaml": kustomization("apps", "./apps", healthChecks=[check]),
+            "apps/all.yaml": (
+                manifest("ResourceSet", "sizes", OPERATOR, spec=spec),
+                provider,
+                workload("wiki"),
+            ),
+        }
+    )
+
+
+def test_a_resource_set_with_static_inputs_is_deployed_in_its_order_and_isolated(plan_files):
+    plan = plan_files(resource_set("Static"))
+    objects = index_objects(plan.deployment)
+    assert objects["ConfigMap apps/small"].get("data") == {"text": "{{ kept }}"}
+    assert objects["ConfigMap apps/large"].get("data", "size") == "9"
+    assert "CronJob apps/large-backup" not in objects
+    assert (
+        objects["Kustomization flux-system/apps"].get("spec", "healthChecks", 0, "name")
+        == "sizes-resourceset"
+    )
+    assert objects["Kustomization apps/sizes-resourceset"].get("spec", "dependsOn") == [
+        {"name": "sizes-resourceset-1"}
+    ]
+    assert objects["Kustomization apps/sizes-resourceset-1"].get("spec", "healthChecks", 0, "name") == "wiki"
+    assert "expanded by the run" in describe_changes(plan, "ResourceSet apps/sizes")
+    assert "2/kustomization.yaml" in list_served_files(plan, "GitRepository apps/sizes-resourceset")
+
+
+def test_a_resource_set_with_inputs_from_a_git_server_is_left_out(plan_files):
+    plan = plan_files(resource_set("GitHubPullRequest"))
+    assert "ConfigMap apps/small" not in index_objects(plan.deployment)
+    assert "left out" in describe_changes(plan, "ResourceSet apps/sizes")
