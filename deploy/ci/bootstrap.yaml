@@ -28,7 +28,7 @@ jobs:
         # Status 2 means that some input, such as a remote manifest, was not read. The cluster will read it.
         run: >-
           clusterspec decisions --annotations=github --only bootstrap-has-no-deadlock --only dependencies-lead-somewhere
-          || [ $? = 2 ]
+          --only secrets-are-decrypted || [ $? = 2 ]
       # Chromium needs certutil to trust the test CA.
       - run: sudo apt-get update -qq && sudo apt-get install -qq libnss3-tools
       # Only needed if the repository has no gotk-components.yaml.
