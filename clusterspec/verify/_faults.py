@@ -11,7 +11,7 @@ from clusterspec.reports._negative_tests import began_during_negative_test
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import CHANGED_REASON
 from clusterspec.reports.model import Cause, Scenario
-from clusterspec.verify._records import OriginalValues
+from clusterspec.verify._original_values import OriginalValues
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,36 +1,25 @@
 """Remembers changed objects across verifications, until each is exercised by a test, reverted or accepted.
 
-Until then, the object has an "open" `ObjectRecord`, with its state before each `Edit`. A verification loads the records
-into a `Series`. `Series.rewind` puts the old states back into the baseline, so that scenario selection, coverage and
-attribution treat the edits as part of the current change. `Series.update` returns the records that stay open.
+Suppose that push 1 edits a CronJob, and that push 2 edits something else:
 
-The functions that take `OriginalValues` recognize a revert, by comparing fields with the values that a change replaced.
+1. Nothing exercises the CronJob, so `_record_updates` stores an `ObjectRecord` with its state before the `Edit`.
+2. The verification of push 2 loads the records into a `Series`. Its baseline already has the edited CronJob.
+3. `Series.rewind` puts the old state back into that baseline. Compared with it, the CronJob is still changed
+   (`Series.differences`), so scenario selection, coverage and attribution treat it as part of push 2.
+4. `_record_updates` drops the record once a Job has completed, or the CronJob is back in its old state.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import timedelta
 from functools import cached_property
 
-from clusterspec import text
-from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, commits, diff, suspect_fields
+from clusterspec.changes import Checkout, Difference, Fingerprint, commits, diff
 from clusterspec.changes.model import DesiredState, strip_kustomize_hash
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.verify.activation import Activation, changes_behaviour
-from clusterspec.verify.coverage import ObjectCoverage
-
-_MAX_EDITS = 10
-_MAX_AGE = timedelta(days=30)
-"""An object that has been in use for this long without a problem counts as accepted."""
-_ABSENT = "(absent)"
-_EXISTENCE = ""
-"""A pseudo field path in `OriginalValues`. Its value is `_ABSENT` if the change added the object, or else empty."""
-
-OriginalValues = Mapping[str, Mapping[str, str]]
-"""For each object, the values that a change has replaced, by field path."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,28 +66,6 @@ class ObjectRecord:
     profile: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class Outcome:
-    """The results of a verification.
-
-    Attributes:
-        run: The id of the verification's first run.
-        blamed: The objects to which an open problem is attributed.
-        warned: The objects to which an open warning is attributed.
-        profile: The profile whose affected scenarios have all run, if any.
-        is_red: Whether the verification found a new problem.
-    """
-
-    run: str
-    coverage: Sequence[ObjectCoverage]
-    blamed: Collection[str] = ()
-    warned: Collection[str] = ()
-    failed_scenarios: Collection[str] = ()
-    profile: str = ""
-    is_red: bool = False
-    accepts_changes: bool = False
-
-
 def identify(ref: Ref) -> Ref:
     """Return an object's reference without its Kustomize hash suffix, so that all its generations share it."""
     return Ref(ref.kind, ref.namespace, strip_kustomize_hash(ref.name))
@@ -110,7 +77,7 @@ def is_derived(difference: Difference) -> bool:
     return is_generated and not (difference.range or difference.is_by_hand)
 
 
-def _find_generation(fingerprint: Fingerprint, identity: Ref) -> Ref | None:
+def find_generation(fingerprint: Fingerprint, identity: Ref) -> Ref | None:
     """Return the newest object with this name, with or without a hash suffix."""
     if identity in fingerprint.objects:
         return identity
@@ -118,73 +85,17 @@ def _find_generation(fingerprint: Fingerprint, identity: Ref) -> Ref | None:
     return max(refs, key=lambda ref: fingerprint.objects[ref].written, default=None)
 
 
-def _find_same_object(fingerprint: Fingerprint, ref: Ref) -> Ref | None:
-    return ref if ref in fingerprint.objects else _find_generation(fingerprint, identify(ref))
-
-
-def read_original_values(before: Fingerprint, differences: Sequence[Difference]) -> OriginalValues:
-    """Return the values that some changes have replaced."""
-    values: dict[str, Mapping[str, str]] = {}
-    for difference in differences:
-        old_ref = _find_same_object(before, difference.object)
-        old = before.objects[old_ref].fields if old_ref else {}
-        paths = [field.path for field in difference.fields] if difference.action == "changed" else [*old]
-        original = {_EXISTENCE: _ABSENT if difference.action == "added" else ""}
-        for path in paths:
-            if not suspect_fields.is_inert(difference, FieldChange(path, "changed")):
-                original[path] = old.get(path, _ABSENT)
-        values[identify(difference.object)] = original
-    return values
-
-
-def has_original_values(fingerprint: Fingerprint, values: OriginalValues) -> bool:
-    """Whether all replaced values were restored. Always false for a changed Secret, whose values are not recorded."""
-
-    def is_restored(identity: Ref, original: Mapping[str, str]) -> bool:
-        ref = _find_generation(fingerprint, identity)
-        if original[_EXISTENCE] == _ABSENT:
-            return ref is None and fingerprint.lacks(identity)
-        return (
-            ref is not None and identity.kind != "Secret" and _has_values(fingerprint.objects[ref], original)
-        )
-
-    return bool(values) and all(is_restored(Ref.read(name), original) for name, original in values.items())
-
-
-def _has_values(state: DesiredState, original: Mapping[str, str]) -> bool:
-    """Whether an object has all of these field values. False if there are none."""
-    paths = original.keys() - {_EXISTENCE}
-    return bool(paths) and all(state.fields.get(path, _ABSENT) == original[path] for path in paths)
-
-
-def find_edit(record: ObjectRecord, values: Mapping[str, str]) -> Edit:
-    """Return the last edit that replaced these original values, or else the first edit."""
-    for edit in reversed(record.edits):
-        if edit.state and _has_values(edit.state, values):
-            return edit
-    return record.edits[0]
-
-
-def keeps_changed_value(before: Fingerprint, now: Fingerprint, values: OriginalValues) -> bool:
-    """Whether any of these fields already differed from its original value `before`, and is unchanged `now`."""
-    for name, original in values.items():
-        old, new = _read_fields(before, name), _read_fields(now, name)
-        changed_paths = [path for path in original if path in old and old[path] != original[path]]
-        if any(new.get(path) == old[path] for path in changed_paths):
-            return True
-    return False
-
-
-def _read_fields(fingerprint: Fingerprint, name: str) -> Mapping[str, str]:
-    ref = _find_generation(fingerprint, Ref.read(name))
-    return fingerprint.objects[ref].fields if ref else {}
+def find_same_object(fingerprint: Fingerprint, ref: Ref) -> Ref | None:
+    """Return an object, or else its newest generation."""
+    return ref if ref in fingerprint.objects else find_generation(fingerprint, identify(ref))
 
 
 class Series:
     """The changed objects that earlier verifications left open, as seen by the current verification.
 
-    `baseline` and `before` are the id and the fingerprint of the baseline run. Recorded edits since that run are part
-    of the current change, and are ignored. `snapshot` shows whether pods have restarted.
+    `baseline` and `before` are the id and the fingerprint of the baseline run, and `snapshot` shows whether pods have
+    restarted. `stored` has all records of the state file. `records` has only their edits that precede the baseline and
+    were still in effect in it: a repeated verification sees the later ones as the current change.
     """
 
     def __init__(
@@ -197,23 +108,21 @@ class Series:
         checkout: Checkout | None = None,
     ) -> None:
         self._checkout = checkout
-        self._baseline, self._before, self._now, self._snapshot = baseline, before, now, snapshot
-        self._stored = {record.object: record for record in records}
+        self.baseline, self.before, self.now, self._snapshot = baseline, before, now, snapshot
+        self.stored = {record.object: record for record in records}
         self.records: dict[Ref, ObjectRecord] = {}
         for record in records if before else ():
             edits = tuple(edit for edit in record.edits if edit.baseline < baseline and edit.key == now.key)
             if edits:
                 self.records[record.object] = replace(record, edits=edits)
         if before and (original := self.rewind()):
-            self.records = {
-                identity: record
-                for identity, record in self.records.items()
-                if not self._is_undone(record, original, before)
-            }
+            for record in [*self.records.values()]:
+                if self._is_undone(record, original, before):
+                    del self.records[record.object]
 
     def _is_undone(self, record: ObjectRecord, original: Fingerprint, baseline: Fingerprint) -> bool:
         """Whether an object was already back in its original state in the baseline. This is unknown for a Secret."""
-        ref = _find_generation(baseline, record.object)
+        ref = find_generation(baseline, record.object)
         if record.object.kind == "Secret" or not (ref or baseline.lacks(record.object)):
             return False
         return not self._is_effective(diff.diff_object(original, baseline, ref or record.edits[0].name))
@@ -235,21 +144,19 @@ class Series:
         for identity, record in self.records.items():
             if oldest := next((edit for edit in record.edits if is_open(record, edit)), None):
                 edits[identity] = oldest
-        if self._before is None or not edits:
-            return self._before
-        objects = {ref: state for ref, state in self._before.objects.items() if identify(ref) not in edits}
+        if self.before is None or not edits:
+            return self.before
+        objects = {ref: state for ref, state in self.before.objects.items() if identify(ref) not in edits}
         objects |= {edit.name: edit.state for edit in edits.values() if edit.state}
         # Also restore each applier's revisions, one per source. Its oldest edit comes last, and so wins in the dict.
         newest_first = sorted(edits.values(), key=lambda edit: edit.baseline, reverse=True)
         old_revisions = {edit.applier: list(edit.revisions) for edit in newest_first if edit.revisions}
-        revisions = list(self._before.revisions)
+        revisions = list(self.before.revisions)
         for index, revision in enumerate(revisions):
             remaining = old_revisions.get(revision.applier)
             if remaining and (old := remaining.pop(0)):
                 revisions[index] = replace(revision, applied=old, attempted=old)
-        return replace(
-            self._before, taken=newest_first[-1].taken, objects=objects, revisions=tuple(revisions)
-        )
+        return replace(self.before, taken=newest_first[-1].taken, objects=objects, revisions=tuple(revisions))
 
     @cached_property
     def differences(self) -> Mapping[Ref, Difference]:
@@ -259,8 +166,8 @@ class Series:
             return {}
         differences: dict[Ref, Difference] = {}
         for identity, record in self.records.items():
-            ref = _find_generation(self._now, identity) or record.edits[0].name
-            difference = diff.diff_object(original, self._now, ref)
+            ref = find_generation(self.now, identity) or record.edits[0].name
+            difference = diff.diff_object(original, self.now, ref)
             if difference and self._is_effective(difference):
                 differences[identify(difference.object)] = difference
         return differences
@@ -271,7 +178,7 @@ class Series:
         dormant = [identity for identity in self.differences if self.records[identity].is_dormant]
         if not dormant or self._snapshot is None:
             return set(dormant)
-        activation = Activation(self._snapshot, self._now)
+        activation = Activation(self._snapshot, self.now)
         return {ref for ref in dormant if activation.find_outdated_workload(self.differences[ref]) is None}
 
     def list_selected(self, profile: str, blamed: Collection[str]) -> tuple[list[Ref], list[Ref]]:
@@ -291,74 +198,11 @@ class Series:
                 for_journeys.append(difference.object)
         return for_all_scenarios, for_journeys
 
-    def update(self, differences: Sequence[Difference], outcome: Outcome) -> tuple[ObjectRecord, ...]:
-        """Return the records that remain open after the current change."""
-        if self._before is None:
-            return () if outcome.accepts_changes else tuple(self._stored.values())
-        return tuple(
-            record
-            for record in self._iter_open_records(self._before, differences, outcome)
-            if record.object in outcome.blamed or not (outcome.accepts_changes or self._has_expired(record))
-        )
+    def include(self, current: Iterable[Difference]) -> list[Difference]:
+        """Return the current change together with the open earlier ones, with one difference for each object."""
+        unrecorded = (change for change in current if identify(change.object) not in self.differences)
+        return [*unrecorded, *self.differences.values()]
 
-    def _iter_open_records(
-        self, before: Fingerprint, differences: Sequence[Difference], outcome: Outcome
-    ) -> Iterator[ObjectRecord]:
-        """Yield a record for each object that is still changed, unless it was exercised and caused no finding."""
-        changed = {identify(change.object): change for change in differences if changes_behaviour(change)}
-        coverage_by_object = {identify(coverage.object): coverage for coverage in outcome.coverage}
-        for identity in dict.fromkeys((*self._stored, *changed)):
-            change, coverage = changed.get(identity), coverage_by_object.get(identity)
-            was_read = _find_generation(self._now, identity) or self._now.lacks(identity) or change
-            if not was_read:
-                yield self._stored[identity]
-                continue
-            if coverage is None or not self._is_still_changed(identity, change):
-                continue
-            has_finding = identity in {*outcome.blamed, *outcome.warned}
-            if _is_exercised(coverage, outcome) and not has_finding:
-                continue
-            record = self.records.get(identity, ObjectRecord(identity, ()))
-            if change:
-                record = ObjectRecord(identity, (*record.edits, self._make_edit(before, change, outcome)))
-            # Keep the first edit, which holds the original state, and the latest ones.
-            edits = (*record.edits[:1], *record.edits[1:][-_MAX_EDITS:])
-            yield ObjectRecord(identity, edits, coverage.is_dormant, _choose_profile(record, outcome))
-
-    def _is_still_changed(self, identity: Ref, change: Difference | None) -> bool:
-        if identity in self.records:
-            return identity in self.differences
-        return change is not None and not is_derived(change)
-
-    def _make_edit(self, before: Fingerprint, change: Difference, outcome: Outcome) -> Edit:
-        name = _find_same_object(before, change.object) or change.object
-        revisions = tuple(old.applied for old in before.revisions if old.applier == change.applier)
-        return Edit(
-            self._baseline,
-            outcome.run,
-            before.taken,
-            before.key,
-            name,
-            before.objects.get(name),
-            change.applier,
-            revisions or (change.range or ())[:1],
-            outcome.is_red,
-        )
-
-    def _has_expired(self, record: ObjectRecord) -> bool:
-        now, edited = text.parse_utc_time(self._now.taken), text.parse_utc_time(record.edits[-1].taken)
-        is_earlier = record.edits[-1].baseline != self._baseline
-        return is_earlier and not record.is_dormant and bool(now and edited and now - edited > _MAX_AGE)
-
-
-def _is_exercised(entry: ObjectCoverage, outcome: Outcome) -> bool:
-    """Whether a passing scenario or a Job used an object, in a run that a problem did not cut short."""
-    has_passed = not entry.scenarios or any(name not in outcome.failed_scenarios for name in entry.scenarios)
-    return entry.level == "exercised" and has_passed and bool(outcome.profile or not outcome.is_red)
-
-
-def _choose_profile(record: ObjectRecord, outcome: Outcome) -> str:
-    """Return the latest completed profile. "conformance" includes the others, so it stays until the next edit."""
-    if record.profile == "conformance" or record.object in outcome.blamed:
-        return record.profile
-    return outcome.profile or record.profile
+    def rewind_after(self, run_id: str) -> Fingerprint | None:
+        """Return the baseline without the open edits that were made after a run."""
+        return self.rewind(lambda _, edit: edit.run > run_id)

@@ -14,7 +14,8 @@ from clusterspec.changes.suspect_fields import is_inert
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause
 from clusterspec.verify._faults import AttributedEntry
-from clusterspec.verify._records import Edit, find_edit, has_original_values, identify
+from clusterspec.verify._original_values import find_edit, has_original_values
+from clusterspec.verify._records import Edit, identify
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.state_file import OpenProblem
 

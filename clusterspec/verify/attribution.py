@@ -21,7 +21,7 @@ from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause, Scenario, Verdict
-from clusterspec.verify import _records, _undoing, unresolved
+from clusterspec.verify import _original_values, _undoing, unresolved
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._records import identify, is_derived
 from clusterspec.verify.comparison import Comparison
@@ -305,7 +305,7 @@ def _build_attributed_entry(
     return replace(
         AttributedEntry.of(entry),
         cause=cause,
-        original_values=_records.read_original_values(before, finding_origin.changes),
+        original_values=_original_values.read_original_values(before, finding_origin.changes),
         commits=tuple(commit.id for commit in finding_origin.blame.candidates),
     )
 

@@ -23,7 +23,15 @@ from clusterspec.reports import store
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
-from clusterspec.verify import _faults, _records, _undoing, data_changes, state_file, unresolved
+from clusterspec.verify import (
+    _faults,
+    _original_values,
+    _record_updates,
+    _undoing,
+    data_changes,
+    state_file,
+    unresolved,
+)
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._records import identify
 from clusterspec.verify.comparison import Comparison
@@ -95,7 +103,7 @@ class CarryOver:
             if get_finding_key(entry.cause) not in reported
         ]
         warnings, open_warnings = _split_tracked(self._iter_warnings(new_warnings, reported, newest_run))
-        outcome = _records.Outcome(
+        outcome = _record_updates.Outcome(
             self.first_run or newest_run,
             verification.coverage.objects,
             blamed={name for problem in open_problems for name in _undoing.list_blamed_objects(problem)},
@@ -105,7 +113,7 @@ class CarryOver:
             is_red=not all(entry.is_carried for entry in problems),
             accepts_changes=self.accepts_changes,
         )
-        records = comparison.series.update(comparison.differences, outcome)
+        records = _record_updates.update_records(comparison.series, comparison.differences, outcome)
         recorded = {record.object for record in records}
         repairs = _undoing.Repairs.find(comparison, self.checkout, observed, verification.mended)
         state = VerificationState(
@@ -227,7 +235,9 @@ class CarryOver:
         # The revert may be part of the baseline, or else of the current change.
         if _undoing.is_reverted(open_problem, comparison.before, self.checkout):
             return bool(entry.cause.change) and self._is_introduced(entry)
-        if _records.keeps_changed_value(comparison.before, comparison.now, open_problem.original_values):
+        if _original_values.keeps_changed_value(
+            comparison.before, comparison.now, open_problem.original_values
+        ):
             return False  # The revert is in Git, but has not changed the field in the cluster.
         edited = entry.objects & {identify(change.object) for change in comparison.differences}
         # The same symptom can outlast a revert, as in a DNS cache, so an edit nearby does not make it new.
@@ -272,7 +282,7 @@ class CarryOver:
                 return replace(
                     entry,
                     cause=data_changes.describe_change(entry.cause, found.changes, found.blame),
-                    original_values=_records.read_original_values(before, found.changes),
+                    original_values=_original_values.read_original_values(before, found.changes),
                     commits=tuple(commit.id for commit in found.blame.candidates),
                     is_carried=True,
                 )

@@ -55,11 +55,7 @@ def measure_coverage(
         return usage
 
     current_changes = [change for change in comparison.differences if not _is_side_effect(change)]
-    still_open = comparison.series.differences
-    changes = [
-        *(change for change in current_changes if identify(change.object) not in still_open),
-        *still_open.values(),
-    ]
+    changes = comparison.series.include(current_changes)
     is_invisible = not current_changes and has_unread_secrets(snapshot)
     unknown_reason = "no change is visible, but Secrets were not compared" if is_invisible else ""
     if not changes:

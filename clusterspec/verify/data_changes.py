@@ -17,7 +17,7 @@ from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import Cause
-from clusterspec.verify import _records, _undoing
+from clusterspec.verify import _original_values, _undoing
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.watch import ClusterObservation
@@ -106,7 +106,7 @@ def _attribute_risk(
     return AttributedEntry(
         cause,
         (),
-        original_values=_records.read_original_values(before, differences) if before else None,
+        original_values=_original_values.read_original_values(before, differences) if before else None,
         commits=tuple(commit.id for commit in blame.candidates),
         is_on_path=True,
     )

@@ -21,7 +21,8 @@ from clusterspec.reports import store
 from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause
 from clusterspec.state.formats import Format
-from clusterspec.verify._records import ObjectRecord, OriginalValues
+from clusterspec.verify._original_values import OriginalValues
+from clusterspec.verify._records import ObjectRecord
 
 _FOLDER = "verify"
 FORMAT = Format("verification state")

@@ -9,9 +9,10 @@ from clusterspec.cli import verifying
 from clusterspec.findings.ref import Ref
 from clusterspec.reports import console
 from clusterspec.reports.model import Cause, NotJudged
-from clusterspec.verify import _faults, _progress, _records, _relevance
+from clusterspec.verify import _faults, _original_values, _progress, _relevance
 from clusterspec.verify._faults import AttributedEntry
-from clusterspec.verify._records import Outcome, Series
+from clusterspec.verify._record_updates import Outcome, update_records
+from clusterspec.verify._records import Series
 from clusterspec.verify.consumers import Delivery
 from clusterspec.verify.coverage import ObjectCoverage
 from clusterspec.verify.state_file import OpenProblem, VerificationState
@@ -48,7 +49,7 @@ def update(records, baseline, before, now, *, level="ready", is_dormant=False, *
     comparison.before = before
     refs = {*series.differences, *(change.object for change in comparison.differences)}
     coverage = [ObjectCoverage(ref, level, "", scenarios=(JOURNEY,), is_dormant=is_dormant) for ref in refs]
-    return series.update(comparison.differences, Outcome(f"{baseline}-run", coverage, **outcome))
+    return update_records(series, comparison.differences, Outcome(f"{baseline}-run", coverage, **outcome))
 
 
 def open_record(name=SETTINGS, **options):
@@ -125,8 +126,8 @@ def test_an_open_object_selects_only_journeys_once_its_scenarios_have_run(option
 def test_a_revert_is_recognized_by_the_changed_fields_alone(before, after, now, is_restored):
     comparison = compare_with(now=after)
     comparison.before = before
-    values = _records.read_original_values(before, comparison.differences)
-    assert _records.has_original_values(now, values) is is_restored
+    values = _original_values.read_original_values(before, comparison.differences)
+    assert _original_values.has_original_values(now, values) is is_restored
 
 
 @pytest.mark.parametrize(
