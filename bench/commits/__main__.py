@@ -81,7 +81,9 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
             repository.close()
         _prepare_results_file(args.results, resume=args.resume)
         if args.series:
-            series.measure(next(shop for shop in all_repositories if shop.name == cases.SHOP), args.results)
+            series.measure(
+                next(shop for shop in all_repositories if shop.name == cases.SHOP), args.results, args.series
+            )
             return True
         completed = {result.name for result in results.read(args.results)}
         for repository in all_repositories:
@@ -121,7 +123,7 @@ def _build_parser() -> argparse.ArgumentParser:
         type=lambda name: Path(name).absolute(),
         metavar="FILE",
         help="file to append results to; an existing file is renamed "
-        "(default: commits.jsonl, series.jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
+        "(default: commits.jsonl, series[-2].jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
     )
     add("--resume", action="store_true", help="run only the commits that have no result yet")
     add(
@@ -138,7 +140,13 @@ def _build_parser() -> argparse.ArgumentParser:
     )
     add("--harmless", type=int, metavar="N", help="push this many harmless commits for each harmful one")
     add("-v", "--verbose", action="store_true", help="print the full output of each run")
-    add("--series", action="store_true", help="run the 20 consecutive pushes of cases/series.yaml")
+    add(
+        "--series",
+        nargs="?",
+        const="1",
+        choices=series.FILES,
+        help="run the 20 consecutive pushes of cases/series.yaml (1, the default) or series-2.yaml (2)",
+    )
     add("--unseen", action="store_true", help="run the blind set, cases/unseen.yaml, in both modes")
     add(
         "--witness-only",
@@ -167,7 +175,7 @@ def _parse_arguments(arguments: Sequence[str] | None) -> argparse.Namespace:
         parser.error("--series can only be combined with --results and --table")
     name = "unseen" if args.unseen else "commits"
     if args.series or args.witness_only:
-        name = "series" if args.series else "unseen-witnesses"
+        name = series.FILES[args.series] if args.series else "unseen-witnesses"
     args.results = args.results or paths.ROOT / f"reports/out/{name}.jsonl"
     return args
 
@@ -193,7 +201,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         if not args.series:
             return 1
     if args.series:
-        print("\n".join(series.format_table(args.results)))
+        print("\n".join(series.format_table(args.results, args.series)))
         return 0 if is_complete else 1
     saved_results = results.read(args.results)
     if args.witness_only:

@@ -1,7 +1,8 @@
-"""Run and score cases/series.yaml: consecutive pushes with overlapping faults, whose saved state is never reset.
+"""Run and score a series: consecutive pushes with overlapping faults, whose saved state is never reset.
 
 Each push lists the faults that it adds (`new`) and those that remain (`open`). `verify` must count both in its
 headline, blame the commit named after each fault, and print only revert commands that apply and remove a fault.
+It must print every such command, and call nothing resolved that still fails.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from __future__ import annotations
 import json
 import shlex
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -23,14 +24,20 @@ from bench.commits.trials import Options, Trials
 from bench.commits.workstation import poll_until_clear, run
 from clusterspec.probes.waiting import Timeouts
 
+FILES = {"1": "series", "2": "series-2"}
+"""The name of each series in cases/, and of its results, by the value of --series."""
 WITNESSES = ("shop", "outlet", "items", "help_page")
 _WITNESS_TIMEOUT = Timeouts(60, every=2)
 _Json = Mapping[str, Any]
 
 
-def load() -> _Json:
-    """Return the setup, the faults and the pushes."""
-    return yaml.safe_load((HERE / "cases/series.yaml").read_text(encoding="utf-8"))
+def load(number: str = "1") -> _Json:
+    """Return the setup, the faults and the pushes. All series have the setup of the first."""
+    first, chosen = (
+        yaml.safe_load((HERE / f"cases/{FILES[key]}.yaml").read_text(encoding="utf-8"))
+        for key in ("1", number)
+    )
+    return {**first, **chosen}
 
 
 def list_faults(series: _Json, folder: Path) -> set[str]:
@@ -79,12 +86,43 @@ def describe_harm(series: _Json, checkout: Path, command: str) -> str:
     return "" if before - after else f"{command}: it removes no fault"
 
 
+def list_withheld(
+    series: _Json, checkout: Path, commit_ids: Mapping[str, str], printed: Collection[str]
+) -> list[str]:
+    """Return the faults whose commit can be reverted without harm, but is in none of the printed commands."""
+    return [
+        name
+        for name in sorted(list_faults(series, checkout))
+        if not any(commit_ids[name].startswith(word) for command in printed for word in command.split())
+        and not describe_harm(series, checkout, f"git revert --no-edit {commit_ids[name]}")
+    ]
+
+
+def list_falsely_resolved(series: _Json, index: int, resolved: Sequence[str]) -> list[str]:
+    """Return the lines of a push that name an application whose fault is open, or that follow the end of no fault.
+
+    A fault's application is named like its file. A line may come one push late, after a verification that ended early.
+    """
+    faults = [set[str](), set[str]()]
+    faults += ({*push.get("new", ()), *push.get("open", ())} for push in series["pushes"])
+    older, before, now = faults[index : index + 3]
+
+    def list_applications(names: set[str]) -> set[str]:
+        return {Path(series["faults"][name]["file"]).stem for name in names}
+
+    broken = list_applications(before & now) - list_applications(before - now)
+    has_ended = before - now or older - before
+    return [
+        line for line in resolved if not has_ended or line.partition(": ")[0].rpartition("/")[2] in broken
+    ]
+
+
 class SeriesTrials(Trials):
     """Verifies each push with `--network` and without an inventory."""
 
-    def __init__(self, repository: Repository, options: Options) -> None:
+    def __init__(self, repository: Repository, options: Options, number: str = "1") -> None:
         super().__init__(repository, options)
-        self._series, self._journeys = load(), WITNESSES
+        self._series, self._journeys = load(number), WITNESSES
         self._commit_ids: dict[str, str] = {}
 
     def begin(self) -> Iterator[str]:
@@ -98,7 +136,7 @@ class SeriesTrials(Trials):
 
     def run_pushes(self) -> Iterator[dict[str, Any]]:
         """Yield the score of each push."""
-        for push in self._series["pushes"]:
+        for index, push in enumerate(self._series["pushes"]):
             commit_push(self._repository, push, self._commit_ids)
             faults = [*push.get("new", ()), *push.get("open", ())]
             result = Result(push["name"], HARMFUL if faults else HARMLESS, ready=not faults)
@@ -121,6 +159,10 @@ class SeriesTrials(Trials):
                 "observed": f"{verdict.answer.get('headline')} {sorted(blamed)}",
                 "reverts": len(commands),
                 "harms": [*filter(None, harms)],
+                "withheld": list_withheld(self._series, self._repository.folder, self._commit_ids, commands),
+                "falsely_resolved": list_falsely_resolved(
+                    self._series, index, verdict.answer.get("mended", [])
+                ),
                 "error": result.error or self._confirm_faults(faults),
                 "seconds": round(verdict.seconds),
                 "answer": verdict.answer,
@@ -145,28 +187,43 @@ def _is_right(score: _Json) -> bool:
     return score["expected"] == score["observed"] and not score["error"]
 
 
+def _list_flaws(score: _Json) -> list[str]:
+    return [
+        *score["harms"],
+        *(f"withheld the safe revert of {name}" for name in score.get("withheld", ())),
+        *(f"not resolved: {line}" for line in score.get("falsely_resolved", ())),
+    ]
+
+
 def format_push(score: _Json) -> str:
     """Return one line about a push."""
-    mark = "error" if score["error"] else "ok" if _is_right(score) and not score["harms"] else "miss"
+    mark = "error" if score["error"] else "ok" if _is_right(score) and not _list_flaws(score) else "miss"
     expected = "" if score["expected"] == score["observed"] else f"expected {score['expected']}"
-    parts = (f"{score['observed']} in {score['seconds']} s", expected, *score["harms"], score["error"])
+    parts = (f"{score['observed']} in {score['seconds']} s", expected, *_list_flaws(score), score["error"])
     return f"{mark:<6}{score['name']}: {'; '.join(filter(None, parts))}"
 
 
-def format_table(file: Path) -> Iterator[str]:
+def format_table(file: Path, number: str = "1") -> Iterator[str]:
     """Yield the figures of the saved scores. A push without a score counts as a miss."""
     scores = [*map(json.loads, file.read_text(encoding="utf-8").splitlines())] if file.exists() else []
     right, harms = sum(map(_is_right, scores)), sum(len(score["harms"]) for score in scores)
+    series = load(number)
+    total = len(series["pushes"])
     yield "| figure | result | target |"
     yield "|---|--:|--:|"
-    yield f"| pushes with the right count and the right commits | {right} of {len(load()['pushes'])} | 18 |"
+    yield f"| pushes with the right count and the right commits | {right} of {total} | {series['target']} |"
     yield f"| harmful revert commands | {harms} of {sum(score['reverts'] for score in scores)} | 0 |"
-    yield from (format_push(score) for score in scores if score["harms"] or not _is_right(score))
+    for key, figure in (
+        ("withheld", "withheld safe reverts"),
+        ("falsely_resolved", 'false "resolved" lines'),
+    ):
+        yield f"| {figure} | {sum(len(score.get(key, ())) for score in scores)} | 0 |"
+    yield from (format_push(score) for score in scores if _list_flaws(score) or not _is_right(score))
 
 
-def measure(repository: Repository, file: Path) -> None:
+def measure(repository: Repository, file: Path, number: str = "1") -> None:
     """Run the series in the shop, and append each score to a file. Raises `Failed`."""
-    trials = SeriesTrials(repository, Options(file.with_suffix(".runs")))
+    trials = SeriesTrials(repository, Options(file.with_suffix(".runs")), number)
     try:
         repository.open()
         for line in trials.begin():

@@ -1,6 +1,8 @@
 # Twenty consecutive pushes to the shop. The expectations are model-labelled, and were written before the first run.
 # A fault is in a tree if its file contains its marker. Its witnesses, from journeys.sh, then fail; all others pass.
 # `new` and `open` list the faults that `verify` must count. It must blame the commit that has the fault's name.
+target: 18
+
 setup:
   # Kubernetes keeps a serviceAccountName that is removed from a manifest, so a revert needs an earlier value.
   - {file: back/api.yaml, replace: "      enableServiceLinks: false\n", by: "      enableServiceLinks: false\n      serviceAccountName: default\n"}
