@@ -26,7 +26,7 @@ from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.recovery.templates import Reading, Template, containers_of, find_config_uses
+from clusterspec.probes.recovery.templates import Reading, Template, find_config_uses
 from clusterspec.probes.vantage import Vantage
 
 CHANGED_SINCE_START = Rule(
@@ -36,22 +36,16 @@ CHANGED_SINCE_START = Rule(
     failing="A key that a container uses as an environment variable was emptied after the container started.",
     harmless="The Secret was written again with the same value.",
 )
-_RELOADED_CONTENT = re.compile(rb"-----BEGIN [A-Z ]*(CERTIFICATE|PRIVATE KEY)|^\s*reload\b", re.MULTILINE)
-"""Matches files that programs reload at runtime: certificates, keys, and a Corefile with the `reload` plugin."""
-_RELOADER_HINT = re.compile(r"reload|sidecar|watch", re.IGNORECASE)
-# Arguments: container ID, `Reading.how`, mount path, key. Prints the process's environment in base64, or the file's
-# SHA-256 digest, preceded for a directory mount by the name of its `_TIMESTAMPED_DIRECTORY`.
+# Arguments: container ID, `Reading.how`, mount path. Prints the process's environment in base64, or the file's
+# SHA-256 digest.
 _INSPECT_PROCESS_SCRIPT = r"""
 pid=$(grep -l "$1" /proc/[0-9]*/cgroup 2>/dev/null | cut -d/ -f3 | sort -n | head -n 1)
 [ -n "$pid" ] || exit 0
 case $2 in
   variable) base64 <"/proc/$pid/environ" ;;
   file) sha256sum <"/proc/$pid/root$3" ;;
-  folder) readlink "/proc/$pid/root$3/..data"; sha256sum <"/proc/$pid/root$3/$4" ;;
 esac 2>/dev/null || :
 """
-_TIMESTAMPED_DIRECTORY = re.compile(r"\.\.(\d{4})_(\d\d)_(\d\d)_(\d\d)_(\d\d)_(\d\d)")
-"""The UTC-stamped directory that the kubelet recreates whenever a volume's content changes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +78,7 @@ class Value:
 
 
 def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Value]:
-    """Yield the values that workload containers read at startup, except files that they reload."""
+    """Yield the values that workload containers read at startup: variables and subPath mounts."""
     objects = snapshots.take_snapshot(api, "Pod", "Secret", "ConfigMap")
     for pod in running_pods(objects):
         owner = next((template.workload for template in templates if template.owns(pod)), None)
@@ -97,7 +91,7 @@ def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Val
             source = objects.get(Ref(reading.kind, namespace_of(pod), reading.name))
             if not state.get("startedAt") or not source:
                 continue
-            for key, content in _select_startup_data(pod, reading, source).items():
+            for key, content in _select_startup_data(reading, source).items():
                 yield Value(
                     workload=owner,
                     node=pod["spec"]["nodeName"],
@@ -111,16 +105,13 @@ def read_startup_values(api: Api, templates: Sequence[Template]) -> Iterator[Val
                 )
 
 
-def _select_startup_data(pod: JsonObject, reading: Reading, source: JsonObject) -> dict[str, bytes]:
-    """Return the keys and values that a container reads only once. The `unseal` module tests unseal keys."""
-    is_updated = reading.how == "folder"
-    containers = (f"{container['name']} {container.get('args')}" for container in containers_of(pod["spec"]))
-    if is_updated and any(map(_RELOADER_HINT.search, containers)):
-        return {}
-    used = {key: content for key, content in decode_data(source).items() if reading.key in {"", key}}
-    if is_updated and any(map(_RELOADED_CONTENT.search, used.values())):
-        return {}
-    return {key: content for key, content in used.items() if "unseal" not in key}
+def _select_startup_data(reading: Reading, source: JsonObject) -> dict[str, bytes]:
+    """Return the keys and values that a container receives only once. The `unseal` module tests unseal keys.
+
+    The kubelet updates a mounted directory, and nothing shows whether the program has read its files again.
+    """
+    data = {} if reading.how == "folder" else decode_data(source)
+    return {key: content for key, content in data.items() if reading.key in {"", key} and "unseal" not in key}
 
 
 def _get_last_write(source: JsonObject) -> str:
@@ -170,23 +161,19 @@ def find_untested_changes(
 
 
 def _has_changed_on_node(value: Value, inspect_process: Callable[..., str]) -> bool:
-    """Whether the process has another value than the API, or the kubelet updated its volume after the start."""
+    """Whether the process has another value than the API."""
     if value.reading.how == "variable":
         name = value.reading.target + ("" if value.reading.key else value.key)
         pairs = (entry.partition(b"=") for entry in b64decode(inspect_process(value)).split(b"\0"))
         variables = {key: value for key, _, value in pairs}
         # Some programs overwrite their environment.
         return variables.get(name.encode(), value.content) != value.content
-    output = inspect_process(value, value.reading.target, value.key)
-    checksum, stamp = re.search(r"\b[0-9a-f]{64}\b", output), _TIMESTAMPED_DIRECTORY.match(output)
-    if checksum and checksum[0] != hashlib.sha256(value.content).hexdigest():
-        return True
-    return stamp is not None and "{}-{}-{}T{}:{}:{}Z".format(*stamp.groups()) > value.started
+    checksum = re.search(r"\b[0-9a-f]{64}\b", inspect_process(value, value.reading.target))
+    return checksum is not None and checksum[0] != hashlib.sha256(value.content).hexdigest()
 
 
 def _report_change(changed: Sequence[Value]) -> Finding:
-    # For a directory mount, the kubelet shows only that some file changed.
-    first, keys = changed[0], " or ".join(sorted({value.key for value in changed}))
+    first, keys = changed[0], " and ".join(sorted({value.key for value in changed}))
     return Finding.of(
         CHANGED_SINCE_START,
         first.source,

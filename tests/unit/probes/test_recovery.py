@@ -252,7 +252,7 @@ def test_a_value_that_became_empty_is_reported_as_empty():
 
 def test_fingerprints_from_an_earlier_run_distinguish_restored_from_changed_files():
     mounted = {
-        "container": {"volumeMounts": [{"name": "s", "mountPath": "/s"}]},
+        "container": {"volumeMounts": [{"name": "s", "mountPath": "/s", "subPath": "url"}]},
         "volumes": [{"name": "s", "secret": {"secretName": "login"}}],
     }
     known = changes.get_startup_fingerprints(values("old", "2026-01-01T00:00:00Z", **mounted), {})
@@ -264,9 +264,15 @@ def test_fingerprints_from_an_earlier_run_distinguish_restored_from_changed_file
         len(changes.find_untested_changes(changed, changes.get_startup_fingerprints(changed, known), None))
         == 1
     )
-    for day, expected in (("01", 0), ("03", 1)):
-        said = f"..2026_01_{day}_00_00_00.1\n{sha256(b'new').hexdigest()}  -\n"
+    for content, expected in ((b"new", 0), (b"old", 1)):
+        said = f"{sha256(content).hexdigest()}  -\n"
         assert len(changes.find_untested_changes(changed, {}, place(said))) == expected
+
+
+def test_a_changed_file_in_a_mounted_directory_does_not_prove_an_old_value():
+    container = {"volumeMounts": [{"name": "s", "mountPath": "/s"}]}
+    volumes = [{"name": "s", "secret": {"secretName": "login"}}]
+    assert values("new", "2026-01-03T00:00:00Z", container, volumes=volumes) == []
 
 
 def test_database_password_is_checked_through_stdin_and_not_the_command_line():
