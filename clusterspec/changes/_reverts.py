@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 
@@ -71,6 +71,22 @@ def _read_hunks(checkout: Checkout, old: str, new: str, commit: Commit) -> list[
 
 def _read_commit_hunks(checkout: Checkout, commit: Commit) -> list[_Hunk]:
     return _read_hunks(checkout, commit.parents[0], commit.id, commit)
+
+
+def read_additions(checkout: Checkout, commit: Commit) -> Iterator[tuple[str, str]]:
+    """For each file of a commit, yield its earlier content and the added lines that are not comments."""
+    for file in commit.files[:_MAX_FILES] if commit.parents else ():
+        blob = checkout.tree(commit.parents[0]).get(file)
+        hunks = _read_commit_hunks(checkout, replace(commit, files=(file,)))
+        added = (
+            line[1:]
+            for hunk in hunks
+            for line in hunk.lines
+            if line[0] == "+" and not _COMMENT.fullmatch(line)
+        )
+        # In a new file, every word is new, and most are the usual ones of its application.
+        if blob:
+            yield _run_git(checkout, "cat-file", "blob", blob), "\n".join(added)
 
 
 def _overlap(first: range, second: range) -> bool:

@@ -27,6 +27,7 @@ from clusterspec.cli import check_result, checking, cluster, garbage, user_setti
 from clusterspec.cli.check import ALL
 from clusterspec.cli.checking import ClusterCheck
 from clusterspec.cli.output import CommandResult, Failure, Status
+from clusterspec.health.logs.requests import ApiLogs
 from clusterspec.inventory import Inventory
 from clusterspec.nightly.delivery import NotDelivered, Rejected
 from clusterspec.probes.cluster import labs
@@ -225,6 +226,7 @@ def _verify_change(
         args.allow_data_loss,
         check_run_id,
         getattr(args, "accept_changes", False),
+        None if args.no_logs else ApiLogs(check.api.unrecorded(), observation.snapshot),
     )
     run_ids = [
         *([baseline_run.run.id] if baseline_run else ()),
@@ -365,6 +367,12 @@ def _check_network(
     args, snapshot, comparison = request.args, observation.snapshot, observation.comparison
     # The URLs that worked in the baseline run, which must still work.
     served = comparison.earlier.last_result(promises.STILL_SERVED) if comparison.earlier else None
+    # Earlier changes that were verified without these checks are compared now.
+    earlier_runs = (run for _, run in comparison.earlier.iter_runs()) if comparison.earlier else ()
+    served_run = next(
+        (run.id for run in earlier_runs if any(result is served for result in run.scenarios)), ""
+    )
+    before = comparison.series.rewind_after(served_run) if served_run else comparison.before
     check.keep_lists()
 
     def discover_inventory() -> TemporaryInventory:
@@ -378,7 +386,7 @@ def _check_network(
     with ThreadPoolExecutor() as executor:
         alerts = executor.submit(check.check_alerts, snapshot)
         discovery = executor.submit(discover_inventory) if has_scenarios and _may_differ(comparison) else None
-        check_websites = partial(check.websites_since, snapshot, served, comparison.before, comparison.now)
+        check_websites = partial(check.websites_since, snapshot, served, before, comparison.now)
         website_results = websites.check_until_stable(observation, check_websites, _make_progress_printer())
         return (*website_results, alerts.result()), discovery.result() if discovery else None
 

@@ -23,9 +23,11 @@ from clusterspec.cli.output import Status
 from clusterspec.fixtures import events
 from clusterspec.fixtures.controller import RunController
 from clusterspec.inventory import Inventory
-from clusterspec.reports import store
-from clusterspec.reports.digest import build_digest
+from clusterspec.reports import console, store
+from clusterspec.reports.digest import DigestEntry, build_digest
+from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import NotJudged, Run, Verdict
+from clusterspec.reports.recorder import Recorder
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import concurrency
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies
@@ -146,6 +148,7 @@ class _ProgressPlugin:
     def __init__(self, comparison: Comparison, checkout: changes.Checkout, *, stops: bool) -> None:
         self._comparison, self._checkout, self._stop_on_problem = comparison, checkout, stops
         self._finished: set[str] = set()
+        self._printed: set[tuple[str, str]] = set()
         self._start_time = self._last_print_time = time.monotonic()
         self._session: pytest.Session | None = None
         self.has_stopped = False
@@ -153,18 +156,26 @@ class _ProgressPlugin:
     def pytest_sessionstart(self, session: pytest.Session) -> None:
         self._session = session
 
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_sessionfinish(self) -> None:
+        if self._finished:
+            self._print_progress("cleaning up, and writing the report")
+
     @pytest.hookimpl(trylast=True)
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if not hasattr(report, events.RECORD) or (recorded := self._get_recorded_run()) is None:
+        if not hasattr(report, events.RECORD) or (recorder := self._get_recorder()) is None:
             return
+        recorded = recorder.run
         self._finished.add(report.nodeid)
         scenario = next(
             (candidate for candidate in recorded.scenarios if candidate.node == report.nodeid), None
         )
         if scenario and scenario.verdict is Verdict.FAIL and not self.has_stopped:
             self._print_progress(f"failed: {scenario.name}")
-            if self._stop_on_problem and (statement := self._find_confirmed_problem(self.so_far(recorded))):
-                self._print_progress(f"a new problem: {statement}; waiting for running scenarios to finish")
+            for entry in self._find_confirmed_problems(self.so_far(recorder.redacted())):
+                self._print_problem(entry)
+            if self._stop_on_problem and self._printed:
+                self._print_progress("waiting for running scenarios to finish")
                 self._stop()
         elif len(self._finished) == 1 or time.monotonic() - self._last_print_time >= _PROGRESS_SECONDS:
             total = sum(bool(candidate.node) for candidate in recorded.scenarios)
@@ -185,12 +196,12 @@ class _ProgressPlugin:
             finished=recorded.finished or recorded.started,
         )
 
-    def _get_recorded_run(self) -> Run | None:
+    def _get_recorder(self) -> Recorder | None:
         plugins = self._session.config.pluginmanager.get_plugins() if self._session else ()
         recorders = (plugin.recording.recorder for plugin in plugins if isinstance(plugin, RunController))
-        return next((recorder.run for recorder in recorders if recorder), None)
+        return next(filter(None, recorders), None)
 
-    def _find_confirmed_problem(self, partial_run: Run) -> str:
+    def _find_confirmed_problems(self, partial_run: Run) -> list[DigestEntry]:
         comparison = self._comparison
         starts = ScenarioDependencies(comparison.now, partial_run.settings, comparison.series.rewind()).starts
         attribution = Attribution(comparison, self._checkout, partial_run.scenarios, starts)
@@ -198,11 +209,19 @@ class _ProgressPlugin:
         verification = verdict.compare(
             comparison, [digest], (), is_unrelated=partial(_relevance.is_unrelated, attribution)
         )
-        confirmed = (entry for entry in verification.problems if not entry.cause.suspect)
-        return next(
-            (entry.cause.statement for entry in confirmed if _relevance.stops_scenarios(comparison, entry)),
-            "",
-        )
+        return [
+            attribution.attribute(entry)
+            for entry in verification.problems
+            if not entry.cause.suspect and _relevance.stops_scenarios(comparison, entry)
+        ]
+
+    def _print_problem(self, entry: DigestEntry) -> None:
+        """Print a new problem once. Only the verdict knows whether its revert command is safe."""
+        if (key := get_finding_key(entry.cause)) not in self._printed:
+            self._printed.add(key)
+            self._print_progress(f"a new problem: {entry.cause.object or 'its cause is unknown'}")
+            lines = console.format_problem(replace(entry, cause=replace(entry.cause, revert="")))
+            print(*(f"        {text.sanitize_text(line)}" for line in lines), sep="\n", file=sys.stderr)
 
     def _stop(self) -> None:
         """Stop scheduling scenarios. Running scenarios finish, so that they remove their objects and accounts."""

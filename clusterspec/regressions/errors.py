@@ -118,6 +118,10 @@ class _ContainerErrors:
             if is_reported or (not self._may_be_reworded(errors) and self._has_comparable_baseline(digest)):
                 return replace(signal, state="broken", memory={"reported": " ".join(recurring)})
             return replace(signal, memory=memory)
+        if is_reported and any(self._may_recur(errors[digest]) for digest in new):
+            return Signal(
+                self._name, (self._workload,), "unknown", "its error recurs too slowly to tell if it stopped"
+            )
         for digest, subject in new.items():
             if not is_reported and self._is_notable(errors[digest][-1]):
                 return replace(self._report(subject, errors[digest], "has logged"), memory=memory)
@@ -202,6 +206,12 @@ class _ContainerErrors:
             return recurring
 
         return poll_until(find_recurring, bool, _WATCH_SECONDS) if thresholds else {}
+
+    def _may_recur(self, occurrences: list[Line]) -> bool:
+        """Whether an error has paused for no longer than its next retry may take, given a back-off that doubles."""
+        times = sorted({line.at.replace(microsecond=0) for line in occurrences})
+        watched = timedelta(seconds=_WATCH_SECONDS if self._is_still_active(occurrences) else 0)
+        return len(times) > 1 and times[-1] + 2 * (times[-1] - times[-2]) > self._snapshot_time + watched
 
     def _is_still_active(self, occurrences: list[Line]) -> bool:
         """Whether the error was still occurring at the snapshot, allowing for its latest interval between lines."""

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from clusterspec.changes.data_risks import VOLUME_DELETED
 from clusterspec.findings.slugs import format_reason
+from clusterspec.regressions.rules import SIGNAL_LOST
 from clusterspec.reports._negative_tests import began_during_negative_test
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import CHANGED_REASON
 from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify._original_values import OriginalValues
+from clusterspec.verify.consumers import abbreviate_sha
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,27 +94,45 @@ def merge_by_fault(
         matching = (group for group in groups if warning.scenarios and _has_same_fault(group[0], warning))
         next(matching, separate_warnings).append(warning)
     entries = (_add_effects(first, group[1:]) for first, group in zip(merged, groups, strict=True))
+    separate_warnings = [_omit_repeated_change(warning, merged) for warning in separate_warnings]
     return sorted(entries, key=lambda entry: entry.is_carried), separate_warnings
 
 
 def _add_effects(primary: AttributedEntry, others: Sequence[AttributedEntry]) -> AttributedEntry:
     same_reason = (entry for entry in (primary, *others) if entry.reason == primary.reason)
-    effects = [effect for entry in others for effect in _describe_effects(entry)]
     cause = replace(
         primary.cause,
         affects=tuple(dict.fromkeys(host for entry in same_reason for host in entry.cause.affects)),
-        effects=tuple(dict.fromkeys((*effects, *primary.cause.effects))),
+        effects=tuple(dict.fromkeys((*_describe_effects(others), *primary.cause.effects))),
         evidence=(*primary.cause.evidence, *(f"It causes: {entry.cause.headline}" for entry in others)),
     )
     scenarios = tuple(dict.fromkeys(scenario for entry in (primary, *others) for scenario in entry.scenarios))
     return replace(primary, cause=cause, scenarios=scenarios)
 
 
-def _describe_effects(entry: AttributedEntry) -> list[str]:
-    cause = entry.cause
-    if cause.suspect or not cause.object:
-        return [f"the failure of {scenario}" for scenario in entry.scenarios]
-    return [f"{cause.object} ({entry.outage or format_reason(cause.reason)})"]
+def _describe_effects(entries: Sequence[AttributedEntry]) -> Iterator[str]:
+    """Name each affected object once, with all of its symptoms."""
+    symptoms: dict[str, list[str]] = {}
+    for entry in entries:
+        cause = entry.cause
+        if cause.suspect or not cause.object:
+            symptoms |= {f"the failure of {scenario}": [] for scenario in entry.scenarios}
+        else:
+            # The reason does not say which signal was lost.
+            lost = cause.message.partition(", although")[0] if cause.reason == SIGNAL_LOST.reason else ""
+            symptoms.setdefault(cause.object, []).append(entry.outage or lost or format_reason(cause.reason))
+    for subject, names in symptoms.items():
+        yield f"{subject} ({'; '.join(dict.fromkeys(names))})" if names else subject
+
+
+def _omit_repeated_change(warning: AttributedEntry, problems: Sequence[AttributedEntry]) -> AttributedEntry:
+    """Refer to a problem that already shows a warning's commit and revert command."""
+    cause = warning.cause
+    if not any(cause.commit and cause.commit == problem.cause.commit for problem in problems):
+        return warning
+    return replace(
+        warning, cause=replace(cause, change=f"commit {abbreviate_sha(cause.commit)}, as above", revert="")
+    )
 
 
 def dismiss_provoked_suspect(entry: AttributedEntry, results: Iterable[Scenario]) -> AttributedEntry:

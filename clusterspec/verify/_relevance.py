@@ -77,7 +77,9 @@ def filter_constant_gaps(gaps: Sequence[NotJudged], comparison: Comparison) -> t
     """Return the gaps that the baseline also had, and that name no object or host that the change affects."""
     results = comparison.earlier.run.scenarios if comparison.earlier else ()
     baseline_names_by_reason = {gap.why: set(gap.names) for result in results for gap in result.not_judged}
-    changed_kinds = {difference.object.kind for difference in comparison.differences}
+    changed_kinds = {
+        difference.object.kind for difference in comparison.series.include(comparison.differences)
+    }
 
     def is_affected(name: str) -> bool:
         ref = Ref.read(name)

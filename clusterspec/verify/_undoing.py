@@ -6,16 +6,16 @@ For example, a commit fixes a Service and so uncovers a wrong password. Revertin
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, _reverts, commits, origin
+from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, _reverts, origin
 from clusterspec.changes.suspect_fields import is_inert
 from clusterspec.findings.ref import Ref
-from clusterspec.reports.model import Cause
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._original_values import find_edit, has_original_values
 from clusterspec.verify._records import Edit, identify
+from clusterspec.verify._resolution import Recheck
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.state_file import OpenProblem
 
@@ -73,15 +73,35 @@ def find_reverted_edits(comparison: Comparison, checkout: Checkout) -> list[Edit
     ]
 
 
+def list_blamed_edits(comparison: Comparison, problem: OpenProblem) -> list[Difference]:
+    """Return the parts of the current change that edit an object to which an earlier problem is attributed."""
+    is_earlier = problem.baseline != comparison.series.baseline
+    blamed = list_blamed_objects(problem) if is_earlier else ()
+    edits: list[Difference] = []
+    for change in (change for change in comparison.differences if identify(change.object) in blamed):
+        # If the responsible fields were edited, another commit to the same object is not the repair.
+        paths = problem.original_values.get(identify(change.object), {})
+        fields = tuple(field for field in change.fields if field.path in paths)
+        edits.append(replace(change, fields=fields or change.fields))
+    return edits
+
+
+def list_commits(changes: Iterable[Difference], checkout: Checkout) -> list[str]:
+    """Return the ids of the commits that may have made these changes."""
+    return [commit.id for change in changes for commit in origin.blame_changes([change], checkout).candidates]
+
+
 @dataclass(frozen=True, slots=True)
 class Repairs:
-    """The changes that have resolved a problem, or may have.
+    """The changes whose revert would bring back a problem, or may.
 
-    `commits` holds the ids of such commits, including those from earlier verifications. `objects` holds the objects
-    that the current change has repaired.
+    `fixes` and `possible_fixes` are the new values of these fields of `VerificationState`, and `attempts` has those of
+    all open problems. `objects` holds the objects that the current change has repaired, or may have.
     """
 
-    commits: tuple[str, ...]
+    fixes: tuple[str, ...]
+    possible_fixes: tuple[str, ...]
+    attempts: frozenset[str]
     objects: frozenset[str]
 
     @classmethod
@@ -89,73 +109,76 @@ class Repairs:
         cls,
         comparison: Comparison,
         checkout: Checkout,
-        problems: Sequence[AttributedEntry],
-        mended: Sequence[Cause],
+        rechecks: Sequence[Recheck],
+        open_problems: Sequence[OpenProblem],
     ) -> Repairs:
-        """Find the repairs in the current change. ``problems`` are those that were observed after it."""
-        changes = [*_iter_repairs(comparison, checkout, problems, mended)]
-        ids = (
-            commit.id for change in changes for commit in commits.blame_change(change, checkout).candidates
+        """Find the repairs in the current change. ``rechecks`` has the earlier findings that were not observed."""
+        fixes, possible, attempted = list[Difference](), list[Difference](), list[Difference]()
+        fix_ids = [*comparison.state.fixes]
+        for recheck in rechecks:
+            problem, status = recheck.problem, recheck.status
+            # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
+            commit = problem.cause.commit
+            if commit and _reverts.is_reverted(checkout, commit, _list_revisions(comparison.now)):
+                continue
+            if status in {"resolved", "dropped"}:
+                fixes += _list_fixing_changes(comparison, recheck)
+                fix_ids += problem.attempts
+            elif status != "failing":
+                (attempted if recheck.is_open else possible).extend(list_blamed_edits(comparison, problem))
+        possible += _iter_overwritten_edits(comparison, open_problems)
+        fix_ids += list_commits(fixes, checkout)
+        possible_ids = [*(comparison.state.possible_fixes or ()), *list_commits(possible, checkout)]
+        return cls(
+            tuple(dict.fromkeys(fix_ids))[-_MAX_FIXES:],
+            tuple(dict.fromkeys(possible_ids))[-_MAX_FIXES:],
+            frozenset(commit for problem in open_problems for commit in problem.attempts),
+            frozenset(identify(change.object) for change in (*fixes, *possible, *attempted)),
         )
-        all_ids = [*dict.fromkeys((*comparison.state.fixes, *ids))]
-        return cls(tuple(all_ids[-_MAX_FIXES:]), frozenset(identify(change.object) for change in changes))
 
     def guard(self, entry: AttributedEntry, now: Fingerprint, checkout: Checkout) -> AttributedEntry:
         """Remove a revert command that would undo a repair, or that no longer applies."""
         cause = entry.cause
-        if cause.commit in self.commits and not entry.is_carried:
+        if cause.commit in {*self.fixes, *self.possible_fixes, *self.attempts}:
             note = "it may also have fixed an earlier problem, so a revert is not safe"
-            return replace(entry, cause=replace(cause, change=f"{cause.change}; {note}", revert=""))
+            change = cause.change if entry.is_carried or cause.warning else f"{cause.change}; {note}"
+            return replace(entry, cause=replace(cause, change=change, revert=""))
         if cause.revert.startswith("git "):
-            is_safe = cause.commit not in self.commits and _reverts.can_still_revert(
-                checkout, cause.commit, _list_revisions(now)
-            )
+            is_safe = _reverts.can_still_revert(checkout, cause.commit, _list_revisions(now))
         else:
             is_safe = self.objects.isdisjoint(entry.objects)
         return entry if is_safe else replace(entry, cause=replace(cause, revert=""))
 
 
-def _iter_repairs(
-    comparison: Comparison,
-    checkout: Checkout,
-    problems: Sequence[AttributedEntry],
-    resolved_causes: Sequence[Cause],
+def _list_fixing_changes(comparison: Comparison, recheck: Recheck) -> Sequence[Difference]:
+    """Return the parts of the current change that explain why a problem has gone, trying the closest first."""
+    problem, before = recheck.problem, comparison.before
+    if before is None or problem.baseline == comparison.series.baseline or recheck.was_gone:
+        return ()
+    if (edits := list_blamed_edits(comparison, problem)) or problem.attempts:
+        return edits
+    on_path = origin.find_changes(before, comparison.now, problem.cause)
+    # A problem that no change had caused may also end by itself.
+    return on_path or (comparison.differences if problem.baseline and recheck.status == "resolved" else ())
+
+
+def _iter_overwritten_edits(
+    comparison: Comparison, open_problems: Sequence[OpenProblem]
 ) -> Iterator[Difference]:
-    """Yield the parts of the current change that have fixed an earlier problem, or may be an attempt to."""
-    before, now, state = comparison.before, comparison.now, comparison.state
-    if before is None or comparison.earlier is None:
-        return
-    earlier_problems = [
-        problem
-        for problem in (*state.problems, *state.warnings)
-        if problem.baseline != comparison.earlier.run.id
-    ]
-    untracked = [
-        cause
-        for cause in resolved_causes
-        if all(cause.object != problem.cause.object for problem in earlier_problems)
-    ]
-    for problem in (*earlier_problems, *map(OpenProblem, untracked)):
-        # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
-        commit = problem.cause.commit
-        if commit and _reverts.is_reverted(checkout, commit, _list_revisions(now)):
-            continue
-        blamed = list_blamed_objects(problem)
-        blamed_edits = [change for change in comparison.differences if identify(change.object) in blamed]
-        is_observed = problem.cause.warning or any(
-            problem.matches(scenario, entry.cause)
-            for entry in problems
-            for scenario in entry.scenarios or ("",)
-        )
-        if is_observed or blamed_edits:
-            yield from blamed_edits
-        else:  # The problem is gone although no blamed object was edited: credit its dependencies or else every change.
-            yield from origin.find_changes(before, now, problem.cause) or comparison.differences
-    # If an edit's verification failed, the failure may have hidden another problem, which this change may fix.
-    explained_objects = {name for entry in problems for name in entry.objects}
+    """Yield the changes to fields whose last edit was never checked, because another problem stopped that run."""
+    blamed = {name for problem in open_problems for name in list_blamed_objects(problem)}
     for change in comparison.differences:
         record = comparison.series.records.get(identify(change.object))
-        if record is None or record.profile:  # with a profile, all of the edit's scenarios have run
+        # With a profile, all of the edit's scenarios have run.
+        if record is None or record.profile or record.object in blamed or not record.edits[-1].was_red:
             continue
-        if record.edits[-1].was_red and record.object not in explained_objects:
+        old, edited = (
+            record.edits[-1].state,
+            comparison.before and comparison.before.objects.get(change.object),
+        )
+        if not (old and edited and change.fields):
             yield change
+        elif fields := [
+            field for field in change.fields if old.fields.get(field.path) != edited.fields.get(field.path)
+        ]:
+            yield replace(change, fields=tuple(fields))

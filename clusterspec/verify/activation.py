@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from clusterspec import text
 from clusterspec.changes import Difference, Fingerprint, suspect_fields
 from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.findings.ref import Ref
@@ -13,6 +12,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube._status import is_condition_true
 from clusterspec.kube.conditions import get_condition
+from clusterspec.verify._outputs import is_since
 
 BATCH_KINDS = frozenset({"CronJob", "Job"})
 _WORKLOAD_KINDS = frozenset({*CONTROLLER_KINDS, *BATCH_KINDS, "Pod"})
@@ -51,7 +51,7 @@ class Activation:
             return None
         for workload in self.find_workloads(ref):
             pods = [] if workload.kind in BATCH_KINDS else self._list_pods(workload)
-            if pods and not any(_is_since(_get_start_time(pod), change) for pod in pods):
+            if pods and not any(is_since(_get_start_time(pod), change) for pod in pods):
                 return workload
         return None
 
@@ -60,7 +60,7 @@ class Activation:
         for ref in (workload, *self._pods.owned.get(workload, ())):
             job = self._snapshot.get(ref)
             is_complete = ref.kind == "Job" and is_condition_true(job, "Complete")
-            if is_complete and _is_since(get_creation_time(job), change):
+            if is_complete and is_since(get_creation_time(job), change):
                 return ref
         return None
 
@@ -96,11 +96,3 @@ def _get_start_time(pod: JsonObject) -> str:
     )
     # The creation time comes from the API server's clock, so it is right even if the node's clock is behind.
     return max(get_creation_time(pod), min(start_times, default=""))
-
-
-def _is_since(timestamp: str, change: Difference) -> bool:
-    event_time = text.parse_utc_time(timestamp)
-    changed_at = text.parse_utc_time(change.at or change.between[0])
-    return (
-        event_time is not None and changed_at is not None and event_time >= changed_at.replace(microsecond=0)
-    )

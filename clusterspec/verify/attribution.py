@@ -52,14 +52,12 @@ class Attribution:
 
     def attribute(self, entry: DigestEntry) -> DigestEntry:
         """Return a problem with its change, its commit, and the command that reverts it."""
-        baseline, now = self.comparison.before, self.comparison.now
+        baseline = self.comparison.before
         if baseline is None:
             return entry
         before = self._rewind(entry) or baseline
         on_path = self._trace(before, entry)
-        all_changes = (
-            self.comparison.differences if before is baseline else diff.list_differences(before, now)
-        )
+        all_changes = self._list_changes(before)
         changed_now = {identify(change.object) for change in self.comparison.differences}
         has_earlier_changes = any(identify(change.object) not in changed_now for change in all_changes)
         # A revert or repair of an earlier change has probably only uncovered the problem.
@@ -106,7 +104,7 @@ class Attribution:
         before, now, cause = self._rewind(entry), self.comparison.now, entry.cause
         if before is None:
             return entry
-        changes = self._find_mentioned_changes(cause)
+        changes = self._find_mentioned_changes(before, cause)
         if not changes and promises.STILL_SERVED in entry.scenarios:
             changes = _prefer_significant(origin.find_changes(before, now, cause))
         if not any(map(unresolved.affects_behaviour, changes)):
@@ -115,7 +113,7 @@ class Attribution:
         cause = replace(_with_change(cause, changes, finding_origin.blame), revert="")
         return replace(_build_attributed_entry(entry, cause, before, finding_origin), is_on_path=True)
 
-    def _find_mentioned_changes(self, cause: Cause) -> list[Difference]:
+    def _find_mentioned_changes(self, before: Fingerprint, cause: Cause) -> list[Difference]:
         """Return the changed objects that a finding is about, or that it names. A route is named by its hosts."""
         words = {*re.findall(r"[\w.-]+/[\w.-]*\w", cause.message), *re.findall(r"[\w.-]*\w", cause.message)}
         words.update(cause.hosts, cause.affects)
@@ -125,7 +123,15 @@ class Attribution:
             hosts = state.hosts if state and ref.kind != "Service" else ()
             return ref == cause.object or not words.isdisjoint((f"{ref.namespace}/{ref.name}", *hosts))
 
-        return [change for change in self.comparison.differences if is_mentioned(change.object)]
+        return [change for change in self._list_changes(before) if is_mentioned(change.object)]
+
+    def _list_changes(self, before: Fingerprint) -> Sequence[Difference]:
+        comparison = self.comparison
+        return (
+            comparison.differences
+            if before is comparison.before
+            else diff.list_differences(before, comparison.now)
+        )
 
     def _rewind(self, entry: DigestEntry) -> Fingerprint | None:
         """Return the baseline from before the earlier edits that no result has ruled out as this problem's cause.

@@ -13,20 +13,22 @@ from itertools import islice
 from pathlib import Path
 
 from clusterspec.changes import Checkout, origin
-from clusterspec.changes.data_risks import VOLUME_DELETED
 from clusterspec.changes.dependencies import CONTROLLER_KINDS
-from clusterspec.diagnosis.website_rules import LOGIN_ADDED, UNPUBLISHED
+from clusterspec.health.logs.sources import LogSource
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.regressions.rules import NEW_ERROR_LOGGED
 from clusterspec.reports import store
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key, is_among
-from clusterspec.reports.model import Cause, Run, Scenario, Verdict
+from clusterspec.reports.model import Cause
 from clusterspec.verify import (
+    _complaints,
     _faults,
     _original_values,
+    _rechecks,
     _record_updates,
+    _resolution,
     _undoing,
     data_changes,
     state_file,
@@ -34,13 +36,10 @@ from clusterspec.verify import (
 )
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._records import identify
-from clusterspec.verify.comparison import Comparison
+from clusterspec.verify._resolution import Recheck
 from clusterspec.verify.coverage import Coverage
 from clusterspec.verify.earlier import (
-    CONCLUSIVE_VERDICTS,
     get_cluster_uid,
-    has_checked_host,
-    load_cluster_run,
 )
 from clusterspec.verify.state_file import OpenProblem, VerificationState
 from clusterspec.verify.verdict import Verification
@@ -50,8 +49,6 @@ from clusterspec.websites import promises
 _FROM_EARLIER_CHANGE = "not fixed since an earlier change"
 _NOT_FIXED_BY_REVERT = "not fixed by the revert of an earlier change"
 _EDITED = "the problem already existed, but this change edited the object without fixing it"
-_REPORTED_ONCE = frozenset({LOGIN_ADDED.reason, NEW_ERROR_LOGGED.reason, UNPUBLISHED.reason})
-"""Warnings that only the first check after a change can report."""
 _RECENT_RUNS = 4
 
 _TrackedEntry = tuple[AttributedEntry | None, OpenProblem | None]
@@ -67,6 +64,7 @@ class CarryOver:
         allowed_losses: The PVCs, as "namespace/name", whose data the user intends to delete.
         first_run: The id of this verification's first run; by default, that of the newest run.
         accepts_changes: Whether to close the records and warnings of all changes that have no open problem.
+        logs: The logs of the containers; None if they may not be read.
     """
 
     observation: ClusterObservation
@@ -77,6 +75,7 @@ class CarryOver:
     allowed_losses: Collection[str] = ()
     first_run: str = ""
     accepts_changes: bool = False
+    logs: LogSource | None = None
 
     def complete(self, verification: Verification, redactor: Redactor) -> Verification:
         """Return the final verdict, and update the state file.
@@ -95,7 +94,9 @@ class CarryOver:
         observed = [
             AttributedEntry.of(entry) for entry in (*data.problems, *verification.problems, *regressions)
         ]
-        problems, open_problems = _split_tracked(self._iter_problems(observed, newest_run))
+        rechecks = self._runs.recheck_problems(observed)
+        problems, open_problems = _split_tracked(self._iter_problems(observed, rechecks, newest_run))
+        verification = _rechecks.report_closed(verification, comparison.state.problems, rechecks)
         reported = {get_finding_key(entry.cause) for entry in problems}
         new_warnings = [
             AttributedEntry.of(entry)
@@ -115,7 +116,9 @@ class CarryOver:
         )
         records = _record_updates.update_records(comparison.series, comparison.differences, outcome)
         recorded = {record.object for record in records}
-        repairs = _undoing.Repairs.find(comparison, self.checkout, observed, verification.mended)
+        self._runs.correct_former_fixes()
+        rechecks += _rechecks.list_other_closed(comparison, verification.mended, open_warnings)
+        repairs = _undoing.Repairs.find(comparison, self.checkout, rechecks, open_problems)
         state = VerificationState(
             comparison.state.last_settled if self.observation.pending else newest_run,
             tuple(open_problems),
@@ -123,7 +126,8 @@ class CarryOver:
             data.allowed_losses,
             records,
             tuple(warning for warning in open_warnings if not recorded.isdisjoint(warning.original_values)),
-            repairs.commits,
+            repairs.fixes,
+            repairs.possible_fixes,
         )
         notes = [*verification.notes, *data.notes]
         try:
@@ -135,6 +139,7 @@ class CarryOver:
         warnings = [
             entry for entry in warnings if not (entry.is_carried and recorded.isdisjoint(entry.objects))
         ]
+        warnings += self._list_complaints([*problems, *warnings])
         problems = [repairs.guard(entry, comparison.now, self.checkout) for entry in problems]
         warnings = [repairs.guard(entry, comparison.now, self.checkout) for entry in warnings]
         return self._build_final_verdict(replace(verification, notes=tuple(notes)), problems, warnings)
@@ -150,7 +155,9 @@ class CarryOver:
 
         if any(entry.cause.suspect for entry in problems):
             results = [
-                result for run in islice(self._iter_runs_after(""), _RECENT_RUNS) for result in run.scenarios
+                result
+                for run in islice(self._runs.iter_runs_after(""), _RECENT_RUNS)
+                for result in run.scenarios
             ]
             problems = [_faults.dismiss_provoked_suspect(entry, results) for entry in problems]
         problems, warnings = _faults.merge_by_fault(problems, warnings)
@@ -181,10 +188,20 @@ class CarryOver:
             else entry
             for entry in coverage.objects
         )
-        kept = (
-            entry for entry in objects if entry.is_blamed or not (self.accepts_changes and entry.is_earlier)
-        )
-        return replace(coverage, objects=tuple(kept))
+        if self.accepts_changes:
+            objects = (
+                entry
+                if entry.is_blamed
+                else replace(entry, next_step=entry.next_step and "You have accepted this.")
+                for entry in objects
+                if entry.is_blamed or not entry.is_earlier
+            )
+        return replace(coverage, objects=tuple(objects))
+
+    @property
+    def _runs(self) -> _rechecks.SavedRuns:
+        first_run = self.first_run or next((folder.name for folder in store.list_run_folders(self.out)), "")
+        return _rechecks.SavedRuns(self.observation, self.out, self.cluster, self.checkout, first_run)
 
     @property
     def _baseline_id(self) -> str:
@@ -204,24 +221,32 @@ class CarryOver:
     def _is_suppressed(self, cause: Cause) -> bool:
         return data_changes.is_suppressed(self.observation.snapshot, cause, self.accepted)
 
-    def _iter_problems(self, observed: Sequence[AttributedEntry], newest_run: str) -> Iterator[_TrackedEntry]:
+    def _iter_problems(
+        self, observed: Sequence[AttributedEntry], rechecks: Sequence[Recheck], newest_run: str
+    ) -> Iterator[_TrackedEntry]:
         """Yield the observed problems (new, caused again or still open), then the open ones that were not observed."""
         stored = self.observation.comparison.state.problems
         for entry in observed:
-            open_problem = next((problem for problem in stored if _is_reported(problem, entry)), None)
+            open_problem = next(
+                (problem for problem in stored if _rechecks.is_reported(problem, entry)), None
+            )
             if open_problem is None:
                 yield self._track_new_problem(entry, newest_run)
             elif self._has_new_cause(entry, open_problem):
                 yield entry, _make_record(entry, self._baseline_id, newest_run)
             else:
-                yield self._carry_over(entry, open_problem), replace(open_problem, last_seen=newest_run)
-        for problem in stored:
-            if not any(_is_reported(problem, entry) for entry in observed):
-                is_open, cause = self._recheck(problem)
-                shown = None
-                if cause and not self._is_suppressed(cause):
-                    shown = self._carry_over(AttributedEntry(cause, problem.scenarios), problem)
-                yield shown, problem if is_open else None
+                yield (
+                    self._carry_over(entry, open_problem),
+                    replace(open_problem, last_seen=newest_run, attempts=()),
+                )
+        for recheck in rechecks:
+            problem, cause, shown = recheck.problem, recheck.finding, None
+            if cause and not self._is_suppressed(cause):
+                shown = self._carry_over(AttributedEntry(cause, problem.scenarios), problem)
+            edits = _undoing.list_blamed_edits(self.observation.comparison, problem)
+            attempts = dict.fromkeys((*problem.attempts, *_undoing.list_commits(edits, self.checkout)))
+            problem = replace(problem, attempts=(*attempts,) if recheck.status == "unchecked" else ())
+            yield shown, problem if recheck.is_open else None
 
     def _has_new_cause(self, entry: AttributedEntry, open_problem: OpenProblem) -> bool:
         """Whether the change behind an open problem was undone, and the current change caused the problem again."""
@@ -348,51 +373,25 @@ class CarryOver:
     def _has_warning_ended(self, warning: OpenProblem) -> bool:
         if self._is_reverted(warning):
             return True
-        if not warning.scenarios or warning.cause.reason in _REPORTED_ONCE:
+        if not warning.scenarios or warning.cause.reason in _resolution.REPORTED_ONCE:
             # No check can repeat it. After another edit, the checks compare with a new state.
             is_edited = warning.baseline != self._baseline_id and self._has_further_edits(warning)
             return bool(warning.scenarios) and is_edited
-        for run in self._iter_runs_after(warning.last_seen):
-            results = [result for result in run.scenarios if _is_conclusive(result, warning)]
+        for run in self._runs.iter_runs_after(warning.last_seen):
+            results = [result for result in run.scenarios if _resolution.is_conclusive(result, warning)]
             if results and unresolved.is_in_run_scope(run, warning.cause):
                 return not any(is_among(warning.cause, result.warnings) for result in results)
         return False
 
-    def _recheck(self, problem: OpenProblem) -> tuple[bool, Cause | None]:
-        """For a stored problem that was not observed, return whether it is still open, and any finding to report."""
-        observation, cause = self.observation, problem.cause
-        subject, now = origin.parse_finding_object(cause.object), observation.comparison.now
-        if observation.pending or observation.snapshot.namespace not in {"", subject.namespace}:
-            return True, None  # this verification cannot tell
-        # Every verification repeats the data checks, so a data problem that was not observed is gone.
-        if cause.reason == VOLUME_DELETED.reason or not problem.scenarios:
-            return False, None
-        # The newest conclusive result decides, unless it is a failure from before a revert.
-        for run in self._iter_runs_after(problem.last_seen):
-            results = [result for result in run.scenarios if _is_conclusive(result, problem)]
-            if results and unresolved.is_in_run_scope(run, cause):
-                current = next(filter(None, (_find_failure(result, problem) for result in results)), None)
-                if current and run.finished < now.taken and self._is_reverted(problem):
-                    return False, None
-                # A deeper failure, such as that of a node, can hide the problem for a while.
-                is_hidden = any(
-                    cause.object in other.effects for result in results for other in result.diagnosis
-                )
-                return bool(current) or is_hidden, None if current is None or current.accepted else current
-        # The records of the other candidates stay open, so a later run would find the problem again.
-        if self._is_reverted(problem) or _undoing.has_reverted_candidate(problem, now, self.checkout):
-            return False, None
-        advice = (
-            f"If the problem is fixed, run the scenario {problem.scenarios[0]} again with the same options."
-        )
-        return True, replace(
-            cause, message=f"not checked again; last result: {cause.message}", remediation=advice
-        )
-
-    def _iter_runs_after(self, run_id: str) -> Iterator[Run]:
-        uid = get_cluster_uid(self.observation.snapshot)
-        folders = (folder for folder in store.list_run_folders(self.out) if folder.name > run_id)
-        return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
+    def _list_complaints(self, entries: Sequence[AttributedEntry]) -> Iterator[AttributedEntry]:
+        """Yield the Warning Events and log lines about changed objects that no other finding covers."""
+        covered = {
+            name for entry in entries for name in (entry.cause.object, *entry.cause.effects, *entry.objects)
+        }
+        for change, cause in _complaints.find_complaints(self.observation, self.checkout, self.logs):
+            if covered.isdisjoint({identify(change.object), cause.object}) and not self._is_suppressed(cause):
+                covered.add(cause.object)
+                yield AttributedEntry(cause, ())
 
 
 def _split_tracked(tracked: Iterator[_TrackedEntry]) -> tuple[list[AttributedEntry], list[OpenProblem]]:
@@ -411,31 +410,3 @@ def _make_record(entry: AttributedEntry, baseline: str, newest_run: str) -> Open
         is_on_path=entry.is_on_path,
         is_older=entry.is_carried,
     )
-
-
-def _is_reported(problem: OpenProblem, entry: DigestEntry) -> bool:
-    return any(problem.matches(scenario, entry.cause) for scenario in entry.scenarios or ("",))
-
-
-def _is_conclusive(result: Scenario, problem: OpenProblem) -> bool:
-    """Whether a result shows if a problem still exists. A scenario is unsupported once its subject is removed."""
-    has_result = result.verdict in {*CONCLUSIVE_VERDICTS, Verdict.UNSUPPORTED}
-    if result.id not in problem.scenarios or not has_result:
-        return False
-    skipped = {name for gap in result.not_judged for name in gap.names}
-    return has_checked_host(result, problem.cause.affects) or skipped.isdisjoint(problem.cause.affects)
-
-
-def _find_failure(result: Scenario, problem: OpenProblem) -> Cause | None:
-    for cause in unresolved.list_failures(result):
-        if problem.matches(result.id, cause):
-            return replace(cause, warning=False)
-    # A journey can fail in the same way with a different diagnosis, whereas a check covers many objects.
-    other_checks = {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}
-    is_check = Comparison.has_snapshot_check([result.id]) or result.id in other_checks
-    is_unconfirmed = (
-        all(cause.suspect for cause in result.diagnosis) or problem.cause.suspect or not problem.cause.object
-    )
-    if result.verdict is Verdict.FAIL and is_unconfirmed and not is_check:
-        return next(iter(result.diagnosis), problem.cause)
-    return None

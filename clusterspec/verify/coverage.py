@@ -50,10 +50,12 @@ class Coverage:
     """The evidence for a change.
 
     `objects` is sorted weakest evidence first. `unknown_reason` says why the changed objects are unknown, or is "".
+    `advice` is the end of several objects' next steps, and says how to run the scenarios that were left out.
     """
 
     objects: tuple[ObjectCoverage, ...] = ()
     unknown_reason: str = ""
+    advice: str = ""
 
     @property
     def untested_count(self) -> int:
@@ -96,7 +98,10 @@ class Coverage:
         }
 
     def format_lines(self) -> Iterator[str]:
-        """Yield one line for each group of objects with the same evidence, except those with a problem."""
+        """Yield one line for each group of objects with the same evidence, except those with a problem.
+
+        Advice that several lines share is stated once, after them.
+        """
         groups: dict[tuple[str, str], list[str]] = {}
         earlier: list[str] = []
         for entry in (entry for entry in self.objects if not entry.is_blamed):
@@ -105,9 +110,22 @@ class Coverage:
             else:
                 detail = f"{entry.detail} (an earlier change)" if entry.is_earlier else entry.detail
                 groups.setdefault((detail, entry.next_step), []).append(entry.object)
-        for (detail, next_step), names in list(groups.items())[:_GROUPS_SHOWN]:
-            statement = f"{text.join_with_and(names, _NAMES_SHOWN)}: {detail}."
-            yield f"not exercised: {statement} {next_step}" if next_step else f"exercised: {statement}"
+        shown = list(groups.items())[:_GROUPS_SHOWN]
+        steps = dict.fromkeys(step for (_, step), _ in shown)
+        shared = self.advice if sum(step.endswith(f" {self.advice}") for step in steps) > 1 else ""
+        for step in steps:
+            matching = [(names, detail) for (detail, other), names in shown if other == step]
+            lines = [f"{text.join_with_and(names, _NAMES_SHOWN)}: {detail}." for names, detail in matching]
+            advice = step.removesuffix(f" {shared}")
+            if not step:
+                yield from (f"exercised: {line}" for line in lines)
+            elif len(lines) == 1:
+                yield f"not exercised: {lines[0]} {advice}"
+            else:
+                yield from (f"not exercised: {line}" for line in lines)
+                yield f"For these {sum(len(names) for names, _ in matching):,} objects: {advice}"
+        if shared:
+            yield shared
         if omitted_count := sum(map(len, list(groups.values())[_GROUPS_SHOWN:])):
             yield f"{text.pluralize(omitted_count, 'more changed object')}: use --output json to list them"
         if earlier:

@@ -13,6 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
+from clusterspec.verify import _batch, _outputs
 from clusterspec.verify._records import identify
 from clusterspec.verify.activation import BATCH_KINDS, Activation
 from clusterspec.verify.comparison import Comparison
@@ -71,7 +72,9 @@ def measure_coverage(
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
     objects = (replace(entry, is_earlier=identify(ref) not in edited) for ref, entry in entries.items())
-    return Coverage(tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object))), unknown_reason)
+    return Coverage(
+        tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object))), unknown_reason, advice
+    )
 
 
 def _is_side_effect(change: Difference) -> bool:
@@ -101,7 +104,7 @@ class _CoverageAssessor:
 
     def assess(self, change: Difference) -> ObjectCoverage:
         ref, workloads = change.object, self._activation.find_workloads(change.object)
-        if outdated := self._find_outdated(change):
+        if outdated := self._find_outdated(change) or self._find_old_output(change):
             return outdated
         if workloads and all(workload.kind in BATCH_KINDS for workload in workloads):
             return self._assess_batch(change, workloads)
@@ -139,6 +142,16 @@ class _CoverageAssessor:
         detail = f"the pods of {workload} have not restarted since the change"
         return ObjectCoverage(change.object, "not-run", detail, advice, is_dormant=True)
 
+    def _find_old_output(self, change: Difference) -> ObjectCoverage | None:
+        ref = change.object
+        if ref.kind in CONTROLLER_KINDS or not (
+            detail := _outputs.describe_old_output(self._snapshot, change)
+        ):
+            return None
+        is_issuing = _outputs.is_issuing(self._snapshot.get(ref))
+        advice = f"Verify again once it has new output{'' if is_issuing else ', or pass --accept-changes'}."
+        return ObjectCoverage(ref, "not-run", detail, advice, is_dormant=is_issuing)
+
     def _assess_batch(self, change: Difference, workloads: Sequence[Ref]) -> ObjectCoverage:
         ref = change.object
         for workload in workloads:
@@ -146,16 +159,18 @@ class _CoverageAssessor:
                 return replace(coverage, object=ref)
             if job := self._activation.find_completed_job(workload, change):
                 return ObjectCoverage(ref, "exercised", f"{job} completed after the change")
-        workload = workloads[0]
-        if workload.kind == "Job":
+        runnable = _batch.list_runnable(self._snapshot, self._activation, change)
+        workload = (runnable or workloads)[0]
+        if runnable:
+            advice = (
+                "Run the CronJob once with `clusterspec verify --run-cronjobs`, or verify after its next run."
+            )
+        elif workload.kind == "Job":
             advice = "Recreate the Job, and verify again."
         elif mapping_or_empty(self._snapshot.get(workload), "spec").get("suspend"):
-            advice = "Resume the CronJob, and verify with --run-cronjobs."
+            advice = "Resume the CronJob, and verify again."
         else:
-            advice = (
-                "Run the CronJob once with `clusterspec verify --run-cronjobs`, or check after its next "
-                "scheduled run."
-            )
+            advice = "Verify again after the next run of the CronJob."
         subject = "" if workload == ref else f"{workload} "
         return ObjectCoverage(
             ref, "not-run", f"{subject}has not run since the change", advice, is_dormant=True

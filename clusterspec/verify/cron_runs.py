@@ -8,32 +8,28 @@ from clusterspec.changes.batch_rules import CHANGED_CRON_JOB_FAILED
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverObserved, Progress, Timeouts
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.resources.cron_jobs import run_cron_job_once
-from clusterspec.verify.activation import Activation, changes_behaviour, changes_configuration
+from clusterspec.verify import _batch
+from clusterspec.verify.activation import Activation
 from clusterspec.verify.comparison import Comparison
 
 
 def find_changed_cron_jobs(snapshot: Snapshot, comparison: Comparison) -> list[Ref]:
-    """Return the active CronJobs that have not run since they or their configuration changed."""
+    """Return the active CronJobs that have not run since this change or an open earlier one."""
     activation = Activation(snapshot, comparison.now)
-    cron_jobs: set[Ref] = set()
-    for change in comparison.differences:
-        if change.action == "removed" or not changes_behaviour(change):
-            continue
-        is_job_input = changes_configuration(change) or change.object.kind == "ServiceAccount"
-        for workload in activation.find_workloads(change.object):
-            if workload.kind != "CronJob" or not (is_job_input or workload == change.object):
-                continue
-            is_suspended = mapping_or_empty(snapshot.get(workload), "spec").get("suspend")
-            if not is_suspended and not activation.find_completed_job(workload, change):
-                cron_jobs.add(workload)
-    return sorted(cron_jobs)
+    return sorted(
+        {
+            workload
+            for change in comparison.series.include(comparison.differences)
+            for workload in _batch.list_runnable(snapshot, activation, change)
+            if not activation.find_completed_job(workload, change)
+        }
+    )
 
 
 def run_cron_jobs(api: Api, cron_jobs: list[Ref], seconds: float, progress: Progress) -> list[Scenario]:

@@ -42,6 +42,7 @@ class OpenProblem:
         commits: The ids of the commits that may have made those changes.
         is_on_path: Whether the failing object is known to depend on those changes.
         is_older: Whether the problem already existed in the baseline.
+        attempts: The ids of the commits that have edited the responsible objects since the problem was last observed.
 
     """
 
@@ -54,6 +55,7 @@ class OpenProblem:
     commits: tuple[str, ...] = ()
     is_on_path: bool = True
     is_older: bool = False
+    attempts: tuple[str, ...] = ()
 
     def matches(self, scenario: str, cause: Cause) -> bool:
         """Whether a finding is this problem. The reason may differ, as it does for a crashing pod."""
@@ -77,7 +79,9 @@ class VerificationState:
         allowed_losses: The PVCs and volumes whose loss the user has allowed.
         records: The changed objects that have not been exercised, reverted or accepted.
         warnings: The regressions that are only warnings.
-        fixes: The ids of the latest commits that may have resolved a problem.
+        fixes: The ids of the latest commits after which a problem was checked again and had gone.
+        possible_fixes: The ids of the latest commits that have overwritten an edit which was never checked, and may
+            have been faulty. Releases up to 0.4.0 lack this key, and their `fixes` need correcting.
 
     """
 
@@ -88,6 +92,7 @@ class VerificationState:
     records: tuple[ObjectRecord, ...] = ()
     warnings: tuple[OpenProblem, ...] = ()
     fixes: tuple[str, ...] = ()
+    possible_fixes: tuple[str, ...] | None = None
 
 
 def locate_state(out: Path, cluster: str) -> Path:

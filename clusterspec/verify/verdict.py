@@ -22,7 +22,7 @@ from clusterspec.reports.digest import Digest, DigestEntry
 from clusterspec.reports.findings import CHANGED_REASON, get_finding_key, is_among
 from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
 from clusterspec.reports.run_evaluation import evaluate_scenario
-from clusterspec.verify import _relevance, applied, observed
+from clusterspec.verify import _relevance, _resolution, applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
 from clusterspec.verify.coverage import Coverage, Level
@@ -55,6 +55,7 @@ class Verification(Digest):
         carried: how many of the problems, which come last, are from before this change.
         constant_gaps: the gaps that have nothing to do with this change.
         completed_profile: the profile whose affected scenarios have all run; "" if there is none.
+        reverted: the earlier problems whose change was undone, and that were not checked again.
     """
 
     revision: str = ""
@@ -72,6 +73,7 @@ class Verification(Digest):
     carried: int = 0
     constant_gaps: tuple[NotJudged, ...] = ()
     completed_profile: str = ""
+    reverted: tuple[Cause, ...] = ()
 
     @property
     def headline(self) -> str:
@@ -117,6 +119,7 @@ class Verification(Digest):
             "revision": self.revision,
             "compared_with": self.compared_with,
             "mended": _format_causes(self.mended),
+            **({"reverted": _format_causes(self.reverted)} if self.reverted else {}),
             "still_there": _format_causes(self.still_there),
             "unrelated": _format_causes(self.unrelated),
             "removed": _shorten_names(self.removed, _REMOVED_SHOWN),
@@ -129,6 +132,7 @@ class Verification(Digest):
         """Yield the lines about resolved, pre-existing, unrelated and pending items."""
         kinds = {
             "resolved": self.mended,
+            "reverted, not checked again": self.reverted,
             "still there": self.still_there,
             "not caused by this change": self.unrelated,
         }
@@ -379,7 +383,7 @@ def _convert_to_gap(entry: DigestEntry) -> NotJudged:
 def _find_resolved(
     comparison: Comparison, scenarios: Sequence[Scenario], in_progress: Collection[str]
 ) -> Iterator[Cause]:
-    """Yield the earlier findings whose objects have settled and no longer have a finding."""
+    """Yield the earlier findings that were checked again, and whose objects have settled and have no finding."""
     if comparison.earlier is None:
         return
     failing = {
@@ -394,7 +398,12 @@ def _find_resolved(
         for cause in last_result.diagnosis if last_result else ():
             key = get_finding_key(cause)
             is_gone = key[0] not in {*failing, *in_progress} and key not in warning_keys
-            if is_gone and cause.reason != CHANGED_REASON and has_checked_host(result, cause.affects):
+            is_covered = (
+                has_checked_host(result, cause.affects)
+                and not _resolution.is_hidden(cause, scenarios)
+                and _resolution.evaluate_absence(cause, result, last_result) == "resolved"
+            )
+            if is_gone and is_covered and cause.reason != CHANGED_REASON:
                 resolved.setdefault(key, cause)
     yield from resolved.values()
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 
 from clusterspec import text
-from clusterspec.changes import Fingerprint, revisions
+from clusterspec.changes import Fingerprint, paths, revisions
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -42,7 +42,7 @@ from clusterspec.probes.waiting import (
     eventually,
 )
 from clusterspec.reports.model import Cause, Scenario
-from clusterspec.verify import _progress, delivery, flux_releases, rollouts
+from clusterspec.verify import _outputs, _progress, delivery, flux_releases, rollouts
 from clusterspec.verify.change import UNKNOWN_CHANGE, Change
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.delivery import Delivery
@@ -281,9 +281,22 @@ class SettleWatcher:
         stuck = _find_stuck(snapshot)
         stuck -= self._find_running_releases(snapshot, stuck, introduced)
         starting = ((ref, reason) for ref, reason in _find_starting(snapshot) if ref not in stuck)
+        open_changes = comparison.series.include(comparison.differences)
+        issuing = _outputs.find_issuing(snapshot, open_changes, _LONGEST_GRACE_SECONDS)
+        failing = {
+            name
+            for result in scenarios
+            for cause in (*result.diagnosis, *result.accepted)
+            for name in (cause.object, *cause.effects)
+        }
         pending = {
             **unfetched,
-            **{str(ref): reason for ref, reason in starting if self._any_start or comparison.touches(ref)},
+            **{
+                str(ref): reason
+                for ref, reason in starting
+                if self._any_start or _is_affected(comparison, ref)
+            },
+            **{str(ref): "its new certificate is being issued" for ref in issuing if ref not in failing},
             **self._find_in_progress(snapshot, stuck, is_fetched=not unfetched),
         }
         self._last_in_progress_at.update(dict.fromkeys(pending, self._clock.now()))
@@ -298,7 +311,7 @@ class SettleWatcher:
         if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
             return replace(observation, is_final=True)
         retried = {
-            cause.object: "it has failed, and is being retried"
+            cause.object: "it has a new problem; waiting to see whether it lasts"
             for cause in problems
             if self._may_recover(observation, cause)
         }
@@ -361,6 +374,14 @@ class SettleWatcher:
         observed_seconds = now - self._failed_at.setdefault(cause.object, now)
         failure_age = observation.snapshot.age(cause.since) if text.parse_utc_time(cause.since) else 0
         return observed_seconds < _RETRY_SECONDS and failure_age < _PERSISTENT_FAILURE_SECONDS
+
+
+def _is_affected(comparison: Comparison, ref: Ref) -> bool:
+    """Whether an object depends on the current change, or on an earlier one that is still open."""
+    earlier = [change.object for change in comparison.series.differences.values()]
+    return comparison.touches(ref) or bool(
+        earlier and {*earlier} & {*paths.find_dependencies(comparison.now, ref)}
+    )
 
 
 def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:

@@ -211,6 +211,8 @@ def test_with_an_inventory_the_first_new_problem_ends_the_run(home):
     commit = home.push(Shop(("/", "/api"), *["https://{wiki}/callback?"] * 2), "set the URL")
     answer = home.verify("--network=websites", "--inventory=suite/inventory.toml", "--profile=smoke")
     assert (answer["verdict"], answer["problems"][0]["commit"]) == ("red", commit)
-    assert "a new problem: " in answer["progress"]
+    early = answer["progress"].partition("a new problem: ")[2].partition("cleaning up")
+    assert (answer["problems"][0]["reason"] in early[0], early[1]) == (True, "cleaning up")
+    assert "git revert" not in answer["progress"]
     assert answer["undecided"] == []
     assert "the run stopped at a new problem" in answer["not_judged"][0]

@@ -1,6 +1,7 @@
 """Over a series of pushes, each fault is one problem with the right commit, and no printed revert does harm."""
 
 import copy
+import os
 import shlex
 import subprocess
 from dataclasses import replace
@@ -11,6 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from clusterspec.reports.model import Cause, Scenario, Step, Verdict
+from clusterspec.verify import state_file
 from clusterspec.websites import promises
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago
@@ -18,17 +20,22 @@ from tests.integration.verify.workstation import Workstation
 from tests.unit.verify.story import APPLIED_BY, Repository, flux, named
 
 APPS = ("wiki", "blog")
-FAULTS = [(app, part) for app in APPS for part in ("route", "login")]
-"""The check finds a wrong route, but only the application's journey finds a wrong login setting."""
+FAULTS = [(app, part) for app in APPS for part in ("route", "login", "data")]
+"""The check finds a wrong route, but only the application's journey finds a wrong login setting, and only its canary
+a wrong data setting."""
 
 
 def build_manifests(app, values):
     """Return an application's objects. A value that begins with "bad" is a fault, and "theme" is harmless."""
-    route, login, theme = (values.get((app, part), "good-0") for part in ("route", "login", "theme"))
+    route, login, theme, data = (
+        values.get((app, part), "good-0") for part in ("route", "login", "theme", "data")
+    )
     env = [
         {"name": "LOGIN", "value": login},
         {"name": "TZ", "value": "UTC"},
         {"name": "THEME", "value": theme},
+        {"name": "LANG", "value": "C"},
+        {"name": "FORMAT", "value": data},
     ]
     site = Site("shop")
     site.workload(app, READY, app={"env": env}, status={"updatedReplicas": 1})
@@ -48,8 +55,12 @@ def read_faults(folder):
     faults = set()
     for app in APPS:
         deployment, ingress = yaml.safe_load_all((folder / f"apps/{app}.yaml").read_text())
-        if deployment["spec"]["template"]["spec"]["containers"][0]["env"][0]["value"].startswith("bad"):
-            faults.add((app, "login"))
+        env = deployment["spec"]["template"]["spec"]["containers"][0]["env"]
+        faults |= {
+            (app, part)
+            for part, index in (("login", 0), ("data", -1))
+            if env[index]["value"].startswith("bad")
+        }
         if ingress["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]["port"]["number"] != 80:
             faults.add((app, "route"))
     return faults
@@ -63,12 +74,14 @@ class Operator:
         self.repository, self.workstation = Repository(folder / "git"), Workstation(folder / "git")
         self.workstation.out, self.clone = folder / "out", folder / "clone"
         self.values, self.undo, self.harmful, self.count, self.selected = {}, {}, {}, 0, set()
+        self.only_harmful = set()
         self.commit()
         self.workstation.check(self.build_site(), *self.run_journeys(APPS))
 
     def commit(self, *edits):
         """Commit edits such as ("break", "wiki", "login"), and return the commit."""
         self.count += 1
+        was_good = all(self.values.get(edit[1:], "good").startswith("good") for edit in edits)
         for action, *key in edits:
             stack = self.undo.setdefault(key := tuple(key), [])
             if action == "revert":
@@ -92,6 +105,8 @@ class Operator:
                 for item in manifests
             )
         self.head = self.repository.commit(files, f"change {self.count}")
+        if was_good and all(action == "break" for action, *_ in edits):
+            self.only_harmful.add(self.head)
         for _, *key in edits:
             if self.values[tuple(key)].startswith("bad"):
                 self.harmful.setdefault(tuple(key), set()).add(self.head)
@@ -110,6 +125,7 @@ class Operator:
         results = []
         self.selected = {app for app in APPS if any(name.endswith(app) for name in selected)}
         for app in sorted(self.selected):
+            results.append(self.run_canary(app))
             host = (f"Host {app}.example.org",)
             result = Scenario(app, "", app, Verdict.PASS, steps=(Step("Then", "it works", Verdict.PASS),))
             result = replace(result, is_custom=True, subjects=host, contacted=host)
@@ -123,6 +139,22 @@ class Operator:
             results.append(result)
         return results
 
+    def run_canary(self, app):
+        host = (f"Host {app}.example.org",)
+        steps = (Step("When", "it is read", Verdict.PASS), Step("Then", "it is complete", Verdict.PASS))
+        result = Scenario(f"canary-{app}", "", app, Verdict.PASS, steps=steps, subjects=host, contacted=host)
+        if self.values.get((app, "route"), "").startswith("bad"):
+            cause, failed_step = Cause(f"Ingress shop/{app}", "ServicePortNotFound"), 0
+        elif self.values.get((app, "data"), "").startswith("bad"):
+            cause, failed_step = Cause(f"Application {app}", "DataLost", blamed=True), 1
+        else:
+            return result
+        steps = (*steps[:failed_step], replace(steps[failed_step], verdict=Verdict.FAIL))
+        return replace(result, verdict=Verdict.FAIL, diagnosis=(cause,), steps=steps)
+
+    def load_state(self):
+        return state_file.load_state(state_file.locate_state(self.workstation.out, "cluster"))
+
     def push(self, *results, **options):
         self.selected = set()
         options = {"journeys": self.run_journeys, **options}
@@ -132,23 +164,40 @@ class Operator:
                 self.require_harmless(entry.cause.revert)
         return result
 
-    def require_harmless(self, command):
+    def try_revert(self, command):
+        """Run a revert command in a clone, and return whether it applies."""
         if not self.clone.exists():
             self.repository.git("clone", "--quiet", ".", self.clone)
-        for arguments in (
-            ["fetch", "--quiet"],
-            ["reset", "--quiet", "--hard", self.head],
-            shlex.split(command)[1:],
-        ):
-            git = ["git", "-c", "user.name=x", "-c", "user.email=x@example.org", "-C", self.clone, *arguments]
-            subprocess.run(git, check=True, capture_output=True)
+        git = ["git", "-c", "user.name=x", "-c", "user.email=x@example.org", "-C", self.clone]
+        for arguments in (["fetch", "--quiet"], ["reset", "--quiet", "--hard", self.head]):
+            subprocess.run([*git, *arguments], check=True, capture_output=True)
+        return (
+            subprocess.run([*git, *shlex.split(command)[1:]], check=False, capture_output=True).returncode
+            == 0
+        )
+
+    def require_harmless(self, command):
+        assert self.try_revert(command), command
         assert read_faults(self.clone) <= read_faults(self.repository.folder), command
+
+    def follow_revert(self, command):
+        """Run a revert command in the repository, and apply the resulting files."""
+        self.repository.git(*shlex.split(command)[1:])
+        self.head = self.repository.git("rev-parse", "HEAD")
+        for app in APPS:
+            deployment, ingress = yaml.safe_load_all(
+                (self.repository.folder / f"apps/{app}.yaml").read_text()
+            )
+            env = deployment["spec"]["template"]["spec"]["containers"][0]["env"]
+            self.values[app, "route"] = ingress["metadata"]["annotations"]["example.org/route"]
+            self.values |= {
+                (app, part): env[index]["value"] for part, index in (("login", 0), ("theme", 2), ("data", 4))
+            }
 
 
 def get_fault(entry):
-    return entry.cause.object.rpartition("/")[2], "route" if entry.cause.object.startswith(
-        "Ingress"
-    ) else "login"
+    kind, name = getattr(entry, "cause", entry).object.split()
+    return name.rpartition("/")[2], {"Ingress": "route", "Deployment": "login", "Application": "data"}[kind]
 
 
 def list_blame(result):
@@ -171,9 +220,11 @@ EDITS = st.one_of(
 COMMITS = st.lists(EDITS, max_size=2, unique_by=lambda edit: edit[1:])
 
 
-@settings(derandomize=True, database=None, max_examples=8)
+@settings(derandomize=True, database=None, max_examples=int(os.environ.get("SERIES", "12")))
 @given(pushes=st.lists(st.lists(COMMITS, min_size=1, max_size=2), min_size=3, max_size=5))
-def test_random_series_report_real_faults_once_and_never_blame_a_harmless_commit(pushes, tmp_path_factory):
+def test_random_series_report_each_fault_once_offer_each_safe_revert_and_resolve_only_fixed_faults(
+    pushes, tmp_path_factory
+):
     operator, reported = Operator(tmp_path_factory.mktemp("series")), set()
     for commits in (*pushes, [[]]):
         for edits in commits:
@@ -186,11 +237,30 @@ def test_random_series_report_real_faults_once_and_never_blame_a_harmless_commit
             assert fault in faults or entry.cause.message.startswith("not checked again")
             assert entry.is_carried or (fault in faults and (fault not in reported or fault in edited))
             assert entry.cause.commit in {"", *operator.harmful[fault]}
+            require_safe_revert(operator, entry)
+        assert faults.isdisjoint(map(get_fault, result.mended))
+        assert operator.only_harmful.isdisjoint(operator.load_state().fixes)
         assert result.colour == "red" or not faults
         reported |= set(map(get_fault, result.problems))
     visible = {(app, part) for app, part in faults if part == "route" or (app, "route") not in faults}
-    assert set(map(get_fault, result.problems)) >= visible
+    assert {app for app, _ in map(get_fault, result.problems)} >= {app for app, _ in visible}
+    assert {get_fault(problem) for problem in operator.load_state().problems} >= visible
     assert result.colour == ("red" if faults else "green")
+    # Following the advice changes the next result.
+    for entry in [entry for entry in result.problems if entry.cause.revert][:1]:
+        operator.follow_revert(entry.cause.revert)
+        assert entry.cause.commit not in {problem.cause.commit for problem in operator.push().problems}
+    operator.push(journeys=None, accepts_changes=True)
+    assert not any("--accept-changes" in line for line in operator.push(accepts_changes=True).remarks())
+
+
+def require_safe_revert(operator, entry):
+    """A commit that only breaks things gets its revert command, unless it edits an object with an unchecked problem."""
+    commit = entry.cause.commit
+    attempts = {attempt for problem in operator.load_state().problems for attempt in problem.attempts}
+    if commit in operator.only_harmful - attempts and not entry.cause.revert:
+        is_applicable = operator.try_revert(f"git revert --no-edit {commit}")
+        assert not (is_applicable and read_faults(operator.clone) < read_faults(operator.repository.folder))
 
 
 @pytest.mark.parametrize("repair", ["revert", "fix"])

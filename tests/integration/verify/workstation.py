@@ -13,7 +13,7 @@ from clusterspec.reports import codec, store
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies
-from clusterspec.verify import _relevance, verdict
+from clusterspec.verify import _relevance, cron_runs, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.carry_over import CarryOver
 from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, BaselineRun
@@ -50,12 +50,16 @@ class Workstation:
         """`before` is the check that precedes a wrapped command; `results` are those of further scenarios.
 
         `journeys` returns the results for the selected objects and scenario ids, unless the check stops the run.
+        `run_job` returns the result of a CronJob, as with --run-cronjobs.
         """
         snapshot, fingerprint = observe(site)
         self.history = GitHistory(self.history.folder)
         target = commit and TargetCommit(commit, self.history)
         comparison = Baseline(self.out, "home", target, before).compare(snapshot, fingerprint)
         facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
+        if run_job := options.get("run_job"):
+            jobs = tuple(map(run_job, cron_runs.find_changed_cron_jobs(snapshot, comparison)))
+            results = (*results, *jobs)
         runs = [self._save(snapshot, fingerprint, results, facts)]
         observation = ClusterObservation(snapshot, comparison, runs[0].scenarios, is_final=True)
 
@@ -85,6 +89,7 @@ class Workstation:
             options.get("allowed", ()),
             runs[0].id,
             options.get("accepts_changes", False),
+            options.get("logs"),
         )
         return carry_over.complete(found, Redactor())
 

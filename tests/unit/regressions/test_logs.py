@@ -85,6 +85,15 @@ def test_a_reported_error_becomes_a_warning_until_it_stops_and_is_new_if_it_retu
         assert run(*shop(changed), logs=wiki_log(message, ONGOING, now), at=now) == findings
 
 
+@pytest.mark.parametrize(("seconds", "is_lost"), [([-90, -30], True), ([-90, -86], False)])
+def test_a_reported_error_has_stopped_only_after_its_next_retry_was_due(world, seconds, is_lost):
+    run, later = Runs(world, errors.observe_errors), SETTLED + timedelta(minutes=5)
+    run(*shop(), logs=wiki_log(), at=EARLIER)
+    assert run(*shop("wiki"), logs=wiki_log(QUEUE, ONGOING), at=SETTLED) == [NEW]
+    assert run(*shop("wiki"), logs=wiki_log(QUEUE, seconds, later), at=later) == []
+    assert any(entry.fact["lost"] for entry in run.result.observations) is is_lost
+
+
 def test_an_error_of_a_controller_is_attributed_to_the_changed_object_that_it_names(world):
     binding = item("rbac.authorization.k8s.io/v1", "ClusterRoleBinding", "wiki")
     binding["subjects"] = [{"kind": "ServiceAccount", "namespace": "shop", "name": "default"}]

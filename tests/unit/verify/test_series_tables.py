@@ -14,7 +14,7 @@ from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._record_updates import Outcome, update_records
 from clusterspec.verify._records import Series
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.coverage import ObjectCoverage
+from clusterspec.verify.coverage import Coverage, ObjectCoverage
 from clusterspec.verify.state_file import OpenProblem, VerificationState
 from clusterspec.websites import checks
 from clusterspec.websites.promises import STILL_SERVED
@@ -330,3 +330,35 @@ def test_a_problem_stops_the_scenarios_unless_it_is_open_from_an_earlier_change(
         _relevance.stops_scenarios(comparison, entry(CRASH)),
         _relevance.stops_scenarios(comparison, entry(OOM)),
     ) == (stops, True)
+
+
+def test_an_affected_object_is_named_once_with_the_signal_that_it_lost():
+    lost = Cause(DB, "SignalLost", "its logs: none arrive, although it worked in an earlier run")
+    [problem], _ = _faults.merge_by_fault([blame(CRASH), blame(Cause(DB, "NewErrorLogged")), blame(lost)], [])
+    assert problem.cause.effects == (f"{DB} (NewErrorLogged; its logs: none arrive)",)
+
+
+@pytest.mark.parametrize(
+    ("commit", "shown"), [("a", ("commit a, as above", "")), ("b", ("edit", "git revert"))]
+)
+def test_a_warning_does_not_repeat_the_change_and_revert_command_of_a_problem(commit, shown):
+    change = {"change": "edit", "revert": "git revert"}
+    warning = replace(blame(replace(OOM, warning=True, commit=commit, **change)), scenarios=())
+    _, [kept] = _faults.merge_by_fault([blame(replace(CRASH, commit="a", **change))], [warning])
+    assert (kept.cause.change, kept.cause.revert) == shown
+
+
+def test_advice_that_several_objects_share_is_printed_once():
+    rows = [
+        (WEB, "is Ready", "Use web. Run all."),
+        (DB, "is Ready", "Use db. Run all."),
+        (SETTINGS, "is unused", "Use web. Run all."),
+    ]
+    objects = tuple(ObjectCoverage(Ref.read(name), "ready", detail, step) for name, detail, step in rows)
+    assert list(Coverage(objects, advice="Run all.").format_lines()) == [
+        f"not exercised: {WEB}: is Ready.",
+        f"not exercised: {SETTINGS}: is unused.",
+        "For these 2 objects: Use web.",
+        f"not exercised: {DB}: is Ready. Use db.",
+        "Run all.",
+    ]

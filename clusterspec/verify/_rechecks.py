@@ -1,0 +1,160 @@
+"""Searches the saved runs for the state of each stored problem that a verification did not report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import islice
+from pathlib import Path
+
+from clusterspec import changes
+from clusterspec.changes import Checkout, origin
+from clusterspec.changes.data_risks import VOLUME_DELETED
+from clusterspec.reports import store
+from clusterspec.reports.digest import DigestEntry
+from clusterspec.reports.findings import get_finding_key, is_among
+from clusterspec.reports.model import Cause, Run
+from clusterspec.verify import _former_fixes, _resolution, _undoing, unresolved
+from clusterspec.verify._resolution import Recheck
+from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.earlier import get_cluster_uid, load_cluster_run
+from clusterspec.verify.state_file import OpenProblem
+from clusterspec.verify.verdict import Verification
+from clusterspec.verify.watch import ClusterObservation
+from clusterspec.websites import promises
+
+_RUNS_SEARCHED = 60
+
+
+@dataclass(frozen=True, slots=True)
+class SavedRuns:
+    """The runs in the directory `out`, of which `first_run` is the first of the current verification."""
+
+    observation: ClusterObservation
+    out: Path
+    cluster: str
+    checkout: Checkout
+    first_run: str
+
+    def _recheck(self, problem: OpenProblem) -> Recheck:
+        """Decide whether a stored problem that this verification did not report is still open."""
+        observation, cause = self.observation, problem.cause
+        subject, comparison = origin.parse_finding_object(cause.object), observation.comparison
+        if observation.pending or observation.snapshot.namespace not in {"", subject.namespace}:
+            return Recheck(problem, "unchecked")
+        # Every verification repeats the data checks.
+        if cause.reason == VOLUME_DELETED.reason or not problem.scenarios:
+            return Recheck(problem, "dropped")
+        earlier_runs = [run for _, run in comparison.earlier.iter_runs()] if comparison.earlier else []
+        failures = [
+            result
+            for run in reversed(earlier_runs)
+            for result in run.scenarios
+            if result.id in problem.scenarios and is_among(cause, result.diagnosis)
+        ]
+        recheck = _resolution.search_runs(problem, self.iter_runs_after(problem.last_seen), failures)
+        if recheck and not recheck.is_open:
+            old = _resolution.search_runs(
+                problem, (run for run in earlier_runs if run.id > problem.last_seen), failures
+            )
+            return replace(recheck, was_gone=bool(old and not old.is_open))
+        if recheck and (recheck.status == "unchecked" or recheck.run >= self.first_run):
+            return recheck
+        # The records of the other candidates stay open, so a later run would find the problem again.
+        if _undoing.is_reverted(problem, comparison.now, self.checkout) or (
+            not recheck and _undoing.has_reverted_candidate(problem, comparison.now, self.checkout)
+        ):
+            return Recheck(problem, "reverted")
+        message = f"not checked again; last result: {cause.message}"
+        last_known = replace(cause, message=message, remediation=_advise_on_recheck(problem))
+        # A failure in a run before this verification says nothing about the current change.
+        return Recheck(problem, "unchecked", recheck.finding if recheck else last_known)
+
+    def recheck_problems(self, observed: Sequence[DigestEntry]) -> list[Recheck]:
+        """Return the state of each stored problem that is not among the observed ones."""
+        comparison = self.observation.comparison
+        stored = comparison.state.problems
+        unreported = [
+            problem for problem in stored if not any(is_reported(problem, entry) for entry in observed)
+        ]
+        rechecks = [*map(self._recheck, unreported)]
+        closed = [recheck.problem for recheck in rechecks if not recheck.is_open]
+        faulty = {
+            name
+            for problem in stored
+            if problem not in closed
+            for name in _undoing.list_blamed_objects(problem)
+        }
+
+        def is_pause(problem: OpenProblem) -> bool:
+            """Whether a symptom has stopped although its fault remains, and nothing near it has changed."""
+            is_touched = _undoing.list_blamed_edits(comparison, problem) or (
+                comparison.before
+                and unresolved.has_changed_path(comparison.before, comparison.now, problem.cause)
+            )
+            return not (
+                is_touched or problem.attempts or faulty.isdisjoint(_undoing.list_blamed_objects(problem))
+            )
+
+        return [
+            replace(recheck, status="dropped")
+            if recheck.status == "resolved" and is_pause(recheck.problem)
+            else recheck
+            for recheck in rechecks
+        ]
+
+    def correct_former_fixes(self) -> None:
+        """Correct the fixes in the loaded state, if an earlier release recorded them."""
+        comparison = self.observation.comparison
+        if comparison.state.fixes and comparison.state.possible_fixes is None:
+            runs = [
+                (run, fingerprint)
+                for run in islice(self.iter_runs_after(""), _RUNS_SEARCHED)
+                if (fingerprint := changes.load_run_fingerprint(store.run_folder(self.out, run.id)))
+            ]
+            fixes = _former_fixes.filter_fixes(comparison.state.fixes, runs, self.checkout)
+            comparison.state = replace(comparison.state, fixes=fixes)
+
+    def iter_runs_after(self, run_id: str) -> Iterator[Run]:
+        """Yield the later runs of this cluster, newest first."""
+        uid = get_cluster_uid(self.observation.snapshot)
+        folders = (folder for folder in store.list_run_folders(self.out) if folder.name > run_id)
+        return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
+
+
+def report_closed(
+    verification: Verification, stored: Sequence[OpenProblem], rechecks: Sequence[Recheck]
+) -> Verification:
+    """Let the rechecks decide which stored problems are resolved. The baseline decides it for the other findings."""
+    subjects = {get_finding_key(problem.cause)[0] for problem in stored}
+    untracked = (cause for cause in verification.mended if get_finding_key(cause)[0] not in subjects)
+    resolved = (recheck.problem.cause for recheck in rechecks if recheck.status == "resolved")
+    reverted = (recheck.problem.cause for recheck in rechecks if recheck.status == "reverted")
+    return replace(verification, mended=(*resolved, *untracked), reverted=tuple(reverted))
+
+
+def list_other_closed(
+    comparison: Comparison, resolved: Sequence[Cause], open_warnings: Sequence[OpenProblem]
+) -> Iterator[Recheck]:
+    """Yield the baseline's resolved problems that no change had caused, and the warnings that have ended."""
+    stored = [problem.cause for problem in comparison.state.problems]
+    for cause in resolved:
+        if is_among(cause, comparison.baseline_causes.values()) and not is_among(cause, stored):
+            yield Recheck(OpenProblem(cause), "resolved")
+    for warning in comparison.state.warnings:
+        if not is_among(warning.cause, [other.cause for other in open_warnings]):
+            yield Recheck(warning, "reverted")
+
+
+def _advise_on_recheck(problem: OpenProblem) -> str:
+    scenario = problem.scenarios[0]
+    if scenario.startswith("cronjob-runs["):
+        return "If the problem is fixed, verify again with --run-cronjobs."
+    if scenario in {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}:
+        return "If the problem is fixed, verify again with --network."
+    return f"If the problem is fixed, run the scenario {scenario} again with the same options."
+
+
+def is_reported(problem: OpenProblem, entry: DigestEntry) -> bool:
+    """Whether an entry reports a stored problem."""
+    return any(problem.matches(scenario, entry.cause) for scenario in entry.scenarios or ("",))
