@@ -6,6 +6,7 @@ The tests stand in for Flux, the kubelet and the Job controller.
 import contextlib
 import json
 import threading
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -46,7 +47,9 @@ HEALTHY = Shop(answers=(("/article", (200, {}, b"Welcome")),))
 def cluster(apiserver, tmp_path_factory):
     folder = tmp_path_factory.mktemp("coverage")
     with contextlib.ExitStack() as stack:
-        yield Home(apiserver, folder, World(Authority.made(folder, "own"), stack))
+        home = Home(apiserver, folder, World(Authority.made(folder, "own"), stack))
+        time.sleep(1)  # The API has whole seconds, and the pods must be older than every change.
+        yield home
 
 
 @pytest.fixture
