@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
+from os.path import commonprefix
 
 __all__ = [
     "decode_utf8", "ensure_full_stop", "first_line", "format_age", "format_display_time", "format_duration",
@@ -42,6 +43,10 @@ _REASON = re.compile(
 )
 _MINUTE = 60.0
 _HOUR = 3600.0
+SECRET_REPLACERS: list[Callable[[str], str]] = [str]
+"""A stack of functions that replace known secrets. The last one belongs to the current run."""
+_CUT_MARGIN = 1000
+"""The number of characters beyond a cut that are searched for the rest of a secret."""
 
 
 def sanitize_text(text: str) -> str:
@@ -61,6 +66,17 @@ def decode_utf8(content: bytes) -> tuple[str, bool]:
         return content.decode("utf-8", errors="backslashreplace"), False
 
 
+def take_start(text: str, limit: int) -> str:
+    """The first ``limit`` characters without known secrets, even one that crosses the cut and would go unrecognized."""
+    return commonprefix([SECRET_REPLACERS[-1](text[:end]) for end in (limit, limit + _CUT_MARGIN)])  # noqa: RUF071
+
+
+def take_end(text: str, limit: int) -> str:
+    """Like `take_start`, for the last ``limit`` characters."""
+    ends = [SECRET_REPLACERS[-1](text[-start:])[::-1] for start in (limit, limit + _CUT_MARGIN)]
+    return commonprefix(ends)[::-1]  # noqa: RUF071 - not paths
+
+
 def truncate_middle(text: str, limit: int) -> tuple[str, str]:
     """Shorten a text to ``limit`` characters. Return it with a note about the omission ("" if there is none).
 
@@ -72,12 +88,13 @@ def truncate_middle(text: str, limit: int) -> tuple[str, str]:
     tail = limit - head
     missing = len(text) - head - tail
     note = f"{missing:,} of {len(text):,} characters are omitted"
-    return f"{text[:head]}\n[... {note} ...]\n{text[-tail:]}", f"{note}, in the middle."
+    return f"{take_start(text, head)}\n[... {note} ...]\n{take_end(text, tail)}", f"{note}, in the middle."
 
 
 def truncate_end(text: str, limit: int, marker: str = " …") -> str:
     """Shorten a text to ``limit`` characters, including the marker that replaces its end."""
-    return text if len(text) <= limit else text[: limit - len(marker)] + marker
+    length = limit - len(marker)
+    return text if len(text) <= limit else take_start(text, length)[:length] + marker
 
 
 def first_line(text: str, limit: int = 240) -> str:
@@ -89,7 +106,7 @@ def first_line(text: str, limit: int = 240) -> str:
 def shorten_error(message: str, limit: int) -> str:
     """Shorten a one-line error to about ``limit`` characters, removing the least informative parts first."""
     if len(message) > limit:
-        message = _STACK_TRACE.sub("", message)
+        message = _STACK_TRACE.sub("", SECRET_REPLACERS[-1](message))
     if len(message) > limit:
         message = _extract_json_message(message)
     if len(message) > limit:
@@ -143,6 +160,11 @@ def shorten_around_error(message: str, limit: int) -> str:
         return ""
     beginning = message[: limit // 3].rpartition(" ")[0]
     return f"{beginning} … {first_line(message[start:], limit - len(beginning))}"
+
+
+def collapse_lines(message: str) -> str:
+    """Join the lines of a message. A semicolon separates the advice that an error has on a line of its own."""
+    return " ".join(re.sub(r"(?<![.;:\s])\n +(?=to do: |or: )", "; ", message).split())
 
 
 def ensure_full_stop(text: str) -> str:

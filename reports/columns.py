@@ -74,7 +74,7 @@ def format_table(columns: Sequence[Column], rows: Sequence[Row], style: Style) -
 
 
 def _normalize_cell(words: str) -> str:
-    return _SPACE_BEFORE_TIME_UNIT.sub(_NO_BREAK, " ".join(text.sanitize_text(words).split()))
+    return _SPACE_BEFORE_TIME_UNIT.sub(_NO_BREAK, text.collapse_lines(text.sanitize_text(words)))
 
 
 def _measure_overflow(widths: Mapping[int, int], style: Style) -> int:

@@ -6,8 +6,10 @@ steps, `Replica` names their elements in an offline copy of the page, and `Write
 
 from __future__ import annotations
 
+import os
 import secrets
 import signal
+import tempfile
 from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
@@ -18,7 +20,7 @@ import pytest
 from clusterspec._recorder import listing
 from clusterspec._recorder.naming import Replica
 from clusterspec._recorder.recording import Recording
-from clusterspec._recorder.sentences import Writer
+from clusterspec._recorder.sentences import Writer, strip_possible_secrets
 from clusterspec._recorder.transcript import Transcript
 from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.browser import _launch
@@ -98,7 +100,7 @@ def record_page(
             page_listing = listing.list_steps(window, replica, writer)
             user_windows.register_secrets()
             job.lines, job.left_out = writer.format_steps(page_listing.steps), page_listing.left_out
-            job.url = get_redactor(request.config).text(strip_query(window.page.url))
+            job.url = strip_possible_secrets(get_redactor(request.config).text(strip_query(window.page.url)))
         else:
             transcript = Transcript(replica)
             recording = Recording(
@@ -155,7 +157,10 @@ def _open_empty_page(browser: Browser, *, in_own_browser: bool) -> Generator[Pag
     """Open a page without network access. `in_own_browser` uses a headless browser, so that no window appears."""
     if in_own_browser:
         browser = browser.browser_type.launch(
-            executable_path=_launch.find_program(headed=False), args=list(CHROMIUM_FLAGS), handle_sigint=False
+            executable_path=_launch.find_program(headed=False),
+            args=list(CHROMIUM_FLAGS),
+            handle_sigint=False,
+            env={**os.environ, "TMPDIR": _launch.choose_tmpdir(tempfile.gettempdir(), headed=False)},
         )
     context = browser.new_context(offline=True)
     try:

@@ -7,9 +7,10 @@ import unicodedata
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, replace
 from typing import Literal
-from urllib.parse import parse_qsl, unquote, urlsplit
+from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
 
 from clusterspec.probes.browser._page_text import has_words
+from clusterspec.redaction import _excerpts
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.steps.vocabulary.library.placeholders import PLACEHOLDER
 from clusterspec.text import sanitize_text
@@ -20,7 +21,7 @@ _SECRET_PARAMETER = re.compile(
     r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE
 )
 _MIN_DISTINCT_LENGTH = 8
-_RANDOM_WORD = re.compile(r"(?=[\w-]*\d)(?=[\w-]*[A-Za-z])[\w-]{20,}")
+_URL_PART = re.compile(r"[^/?#&=]+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +67,20 @@ def _contains_secret(text: str, secret: str) -> bool:
     return secret in text if len(secret) >= _MIN_DISTINCT_LENGTH else has_words(text, secret)
 
 
+def _replace_tokens(url: str) -> str:
+    """Replace each path segment or parameter value that may be a secret with TOKEN."""
+    origin = re.match(r"(?:\w+://[^/?#]*)?", url)
+    start = origin.end() if origin else 0
+    return url[:start] + _URL_PART.sub(
+        lambda part: "TOKEN" if _excerpts.has_possible_secret(unquote_plus(part[0])) else part[0], url[start:]
+    )
+
+
+def strip_possible_secrets(url: str) -> str:
+    """Return a URL without the parameters that may be secrets, and with TOKEN for such a part of its path."""
+    return _replace_tokens(Writer(Redactor()).drop_secret_parameters(url))
+
+
 class Writer:
     """Formats steps. Each of the `unique_words` is written as `{unique}`."""
 
@@ -93,7 +108,7 @@ class Writer:
         return (
             sanitize_text(text) == text
             and not _UNQUOTABLE.search(text)
-            and not _RANDOM_WORD.search(stable_text)
+            and not _excerpts.has_possible_secret(stable_text)
             and not self.has_secret(text)
         )
 
@@ -104,26 +119,29 @@ class Writer:
     def make_open_step(self, url: str, base_url: str) -> Step:
         """Return the step that opens a URL, without the parameters that may be secrets."""
         parts = urlsplit(url)
-        query, fragment = (
-            self._drop_secret_parameters(parts.query),
-            self._drop_secret_parameters(parts.fragment),
-        )
-        host = parts.netloc.rpartition("@")[2]
-        safe_url = parts._replace(netloc=host, query=query, fragment=fragment).geturl()
+        url = parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
+        safe_url = self.drop_secret_parameters(url)
         if self.has_secret(unquote(safe_url)):
             return Step("", note="a page was opened whose URL contains a secret")
         origin = f"{parts.scheme}://{urlsplit(safe_url).netloc}"
-        if _RANDOM_WORD.search(self._replace_unique(safe_url.removeprefix(origin), " ")):
+        stable_url = origin + self._replace_unique(safe_url.removeprefix(origin), " ")
+        if _replace_tokens(stable_url) != stable_url:
             return Step("", note="a page was opened whose URL may contain a token, as an invitation does")
         base_url = base_url.rstrip("/")
         is_below_base = base_url and safe_url.startswith(f"{base_url}/")
         path = safe_url.removeprefix(base_url) if is_below_base else safe_url
-        is_complete = (query, fragment) == (parts.query, parts.fragment)
-        note = "" if is_complete else "parameters that may be secrets were removed from this URL"
+        note = "" if safe_url == url else "parameters that may be secrets were removed from this URL"
         return Step("opens {}", (path.replace("%7Bunique%7D", "{unique}"),), note=note)
 
-    def _drop_secret_parameters(self, query: str) -> str:
-        return "&".join(pair for pair in query.split("&") if not self._is_secret_parameter(pair))
+    def drop_secret_parameters(self, url: str) -> str:
+        """Remove the parameters that may be secrets from the query and the fragment of a URL."""
+        rest, _, fragment = url.partition("#")
+        base, _, query = rest.partition("?")
+        query, fragment = (
+            "&".join(pair for pair in pairs.split("&") if not self._is_secret_parameter(pair))
+            for pairs in (query, fragment)
+        )
+        return f"{base}{query and '?'}{query}{fragment and '#'}{fragment}"
 
     def _is_secret_parameter(self, pair: str) -> bool:
         return any(

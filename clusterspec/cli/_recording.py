@@ -18,7 +18,7 @@ from urllib.parse import urlsplit
 from clusterspec import inventory as inventories
 from clusterspec import suites
 from clusterspec._recorder import listing, plugin
-from clusterspec._recorder.sentences import make_identifier
+from clusterspec._recorder.sentences import make_identifier, strip_possible_secrets
 from clusterspec.cli import parsing, run, session
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.inventory.users import is_allowed
@@ -66,7 +66,8 @@ def record_journey(args: argparse.Namespace) -> CommandResult:
                 f"there is no {suites.INVENTORY} in this folder\n  to do: run `clusterspec init URL` first"
             )
         run.locate_inventory(args)
-        opening = _draft_opening(args)
+        # The browser gets the whole URL, but nothing that is printed or saved does.
+        opening = _draft_opening(args, strip_possible_secrets(args.url))
         if is_listing:
             return _list_controls(args, folder, opening)
         return _record(args, folder, opening)
@@ -91,7 +92,7 @@ def _validate_arguments(args: argparse.Namespace) -> None:
         raise Failure("the URL has an invalid host or port") from None
 
 
-def _draft_opening(args: argparse.Namespace) -> list[str]:
+def _draft_opening(args: argparse.Namespace, written_url: str) -> list[str]:
     """Return the steps that sign in and open the URL, followed by those of ``--step``."""
     try:
         inventory = inventories.load(args.inventory)
@@ -99,8 +100,8 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
         raise Failure(str(error)) from None
     flattened = flatten_inventory(inventory)
     extras = {key: value.rstrip("/") for key, value in flattened.items() if key.startswith("extra.")}
-    url = re.sub(r"^\{([\w.-]+)\}", lambda match: extras.get(match[1], match[0]), args.url)
-    start, path = _split_at_front_page(url, extras) or (args.url, "")
+    url = re.sub(r"^\{([\w.-]+)\}", lambda match: extras.get(match[1], match[0]), written_url)
+    start, path = _split_at_front_page(url, extras) or (written_url, "")
     steps = [_KEYWORD.sub("", step.strip()) for step in args.step]
     if steps and _SIGN_IN.match(steps[0]):
         opening = [steps.pop(0), *([f'she opens "{start}{path}"'] if path.strip("/") else [])]
@@ -111,7 +112,12 @@ def _draft_opening(args: argparse.Namespace) -> list[str]:
         ]
     else:
         opening = [f'a visitor opens "{start}{path}"']
-    return [f"{'And' if index else 'Given'} {step}" for index, step in enumerate((*opening, *steps))]
+    is_whole = written_url.rstrip("?#") == args.url.rstrip("?#")
+    notes = [] if is_whole else ["# To do: parts that may be secrets were removed from this URL."]
+    return [
+        *notes,
+        *(f"{'And' if index else 'Given'} {step}" for index, step in enumerate((*opening, *steps))),
+    ]
 
 
 def _split_at_front_page(url: str, extras: dict[str, str]) -> tuple[str, str] | None:
@@ -138,11 +144,16 @@ def _choose_user(args: argparse.Namespace, inventory: inventories.Inventory, url
 
 def _list_controls(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> CommandResult:
     job = plugin.Job(None, _announce)
-    _run_scenario(args, folder, opening, job)
+    _run_scenario(args, folder, job)
     lines = [*opening, f"# The controls of {job.url}:", *job.lines]
     if job.left_out:
         lines.append(f"# {job.left_out} more are beyond the limit of {listing.MAX_CONTROLS} controls.")
-    data = {"url": job.url, "opening": opening, "steps": _list_steps(job.lines), "left_out": job.left_out}
+    data = {
+        "url": job.url,
+        "opening": _list_steps(opening),
+        "steps": _list_steps(job.lines),
+        "left_out": job.left_out,
+    }
     return CommandResult("\n".join(lines), data)
 
 
@@ -153,7 +164,7 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         atomic.write(file, scenario.format_feature(lines).encode())
 
     job = plugin.Job(save, _announce)
-    _run_scenario(args, folder, opening, job, "--browser-headed")
+    _run_scenario(args, folder, job, "--browser-headed")
     if not job.lines:
         file.unlink(missing_ok=True)
         return CommandResult("Nothing was recorded, so no file was written.", {"file": None, "steps": []})
@@ -161,12 +172,18 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         job.lines.append('# To do: check the result, with a step such as: Then she sees "TEXT".')
         save(job.lines)
     shown_file, steps = os.path.relpath(file), _list_steps(job.lines)
-    advice = 'resolve each "To do", then run' if len(steps) < len(job.lines) else "run"
+    advice = (
+        'resolve each "To do", then run'
+        if any(line.startswith("#") for line in (*opening, *job.lines))
+        else "run"
+    )
     text = (
         f"{scenario.format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
         f"Next: {advice} `clusterspec run --watch {scenario.id}`."
     )
-    return CommandResult(text, {"file": str(file), "id": scenario.id, "opening": opening, "steps": steps})
+    return CommandResult(
+        text, {"file": str(file), "id": scenario.id, "opening": _list_steps(opening), "steps": steps}
+    )
 
 
 def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_Scenario, Path]:
@@ -191,12 +208,10 @@ def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_S
     raise Failure(f"a scenario or a file for {args.name!r} exists already\n  to do: choose another --name")
 
 
-def _run_scenario(
-    args: argparse.Namespace, folder: Path, opening: Sequence[str], job: plugin.Job, *options: str
-) -> None:
+def _run_scenario(args: argparse.Namespace, folder: Path, job: plugin.Job, *options: str) -> None:
     """Run the opening steps and the recorder. pytest's output is only shown if they fail."""
     feature = folder / suites.FEATURES / "record.feature"
-    scenario = _Scenario("The journey begins", "record", "The application", opening)
+    scenario = _Scenario("The journey begins", "record", "The application", _draft_opening(args, args.url))
     atomic.write(feature, scenario.format_feature([f"Then {plugin.STEP}"]).encode())
     atomic.write(folder / "conftest.py", plugin.CONFTEST.encode())
     forwarded = session.build_pytest_options(argparse.Namespace(**{**vars(args), "suite": folder}))
@@ -207,7 +222,8 @@ def _run_scenario(
         )
     if result.status is Status.OK and job.is_finished:
         return
-    _announce(output.getvalue().rstrip())
+    address = re.sub(r"^\w+://[^/?#]*|^\{[\w.-]+\}", "", args.url)
+    _announce(output.getvalue().rstrip().replace(address, strip_possible_secrets(address)))
     if not job.is_finished:
         reason = (
             "the recording ended early, but its steps were saved" if job.lines else "the page was not reached"

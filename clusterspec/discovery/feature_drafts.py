@@ -15,6 +15,7 @@ from clusterspec import suites, userfiles
 from clusterspec.discovery.published_apps import AppVisitor, PublishedApp, Visit
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.together import map_concurrently
+from clusterspec.text import take_start
 
 FOLDER = "apps"
 _MAX_CONCURRENCY = 16
@@ -98,7 +99,7 @@ def _describe_problem(visit: Visit) -> str:
     }.get(visit.outcome)
     # A network error can quote the server, which must not add a line or a tag to the feature.
     detail = "".join(char if char.isprintable() and char != "@" else " " for char in visit.detail)
-    return f"{consequence}: {visit.url} ({detail[:_MAX_PROBLEM_LENGTH]})" if consequence else ""
+    return f"{consequence}: {visit.url} ({take_start(detail, _MAX_PROBLEM_LENGTH)})" if consequence else ""
 
 
 def _render_feature(id_prefix: str, app: PublishedApp, visits: Sequence[Visit]) -> str:

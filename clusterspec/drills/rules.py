@@ -5,6 +5,7 @@ from __future__ import annotations
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
+from clusterspec.text import take_start
 
 REPOSITORY_PASSWORD_WRONG = Rule(
     "RepositoryPasswordWrong",
@@ -116,7 +117,7 @@ def build_finding(
 
     `remediation`, if given, replaces the rule's advice.
     """
-    lines = [line.strip()[:_LONGEST_LINE] for line in output.splitlines() if line.strip()]
+    lines = [take_start(line.strip(), _LONGEST_LINE) for line in output.splitlines() if line.strip()]
     evidence = ("\n".join(lines[-_LAST_LINES:]),) if lines else ()
     return Finding.of(rule, about, message, *evidence, remediation=remediation)
 

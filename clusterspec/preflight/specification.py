@@ -19,6 +19,7 @@ from clusterspec.inventory import Inventory, needs
 from clusterspec.inventory.problem import UserError
 from clusterspec.rbac import load_recorded_permissions
 from clusterspec.reports.api_permissions import get_optional_permissions
+from clusterspec.text import take_end
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,7 +126,7 @@ class ScenarioCollector:
         with self._folder:
             output, _ = self._process.communicate()
             if self._process.returncode or not self._file.exists():
-                raise UserError("pytest cannot collect the scenarios", output.strip()[-1000:])
+                raise UserError("pytest cannot collect the scenarios", take_end(output.strip(), 1000))
             collected = json.loads(self._file.read_text(encoding="utf-8"))
         return Specification(
             self._inventory,

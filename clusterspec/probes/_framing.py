@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 
 NOT_STARTED_STATUSES = frozenset({126, 127})
 """The exit statuses of a shell for a program that is not executable, and for one that it cannot find."""
+MAX_OUTPUT_BYTES = 32 * 2**20
+"""The limit for both output streams of a command that a scenario runs in a pod."""
 _STDIN_FLAGS = frozenset({"-i", "--stdin", "--stdin=true"})
 _COMMAND_QUERY = re.compile(r"\?command=[^\s\"]*")
 """Matches the script that the API server quotes in its error when it cannot reach the kubelet."""
@@ -50,6 +52,11 @@ class _Stream(NamedTuple):
     output: str
     status: int
     late_output: str
+
+
+def describe_output_limit(max_bytes: int) -> str:
+    """Explain why a command's result was discarded."""
+    return f"its output is larger than the limit of {max_bytes / 2**20:g} MiB"
 
 
 def detach_stdin(prefix: Sequence[str]) -> tuple[str, ...]:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -119,7 +120,7 @@ def probe_product(
 
 def identify_response(status: int, body: bytes, name: str) -> Answered:
     """Check whether a response comes from the named product."""
-    start = " ".join(body[:120].decode(errors="replace").split())
+    start = " ".join(take_start(body[:5000].decode(errors="replace"), 120).split())
     marked = b"".join(PRODUCT_MARKERS[name][1].split()) in b"".join(body.split())
     return Answered(status, status == _OK and marked, start)
 

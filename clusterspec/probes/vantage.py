@@ -6,6 +6,7 @@ A connection is an ordinary `socket.socket`, which ssl, urllib3 and dnspython ca
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import signal
 import socket
@@ -224,18 +225,25 @@ def run(
     timeout: float,
     stdin: bytes | None = None,
     called: Sequence[str] | None = None,
+    max_bytes: int = 0,
 ) -> Completed:
     """Run a local program, and kill it and its children at the timeout.
 
     `vantage` and `called` are the location and the command to show in messages; `called` defaults to `argv`. Raises
-    CannotObserve if the program cannot start or times out.
+    CannotObserve if the program cannot start, times out, or prints more than a nonzero `max_bytes`.
     """
     with memory.use_private_pipes(argv) as private_argv:
-        return _run(vantage, private_argv, timeout, stdin, tuple(called or argv))
+        return _run(vantage, private_argv, timeout, stdin, tuple(called or argv), max_bytes=max_bytes)
 
 
 def _run(
-    vantage: str, argv: Sequence[str], timeout: float, stdin: bytes | None, display_argv: tuple[str, ...]
+    vantage: str,
+    argv: Sequence[str],
+    timeout: float,
+    stdin: bytes | None,
+    display_argv: tuple[str, ...],
+    *,
+    max_bytes: int,
 ) -> Completed:
     started_at = time.monotonic()
     what = relay.format_command(display_argv)
@@ -252,13 +260,16 @@ def _run(
         raise CannotObserve(what, vantage, str(error)) from error
     with process:
         try:
-            out, err = _collect_output(process, stdin, timeout)
+            out, err = _collect_output(process, stdin, timeout, max_bytes)
         except BaseException as error:
             _kill_process_group(process)
             if isinstance(error, subprocess.TimeoutExpired):
                 reason = f"it timed out after {timeout:g} s"
                 raise CannotObserve(what, vantage, reason) from error
             raise
+        if 0 < max_bytes < len(out) + len(err):
+            _kill_process_group(process)
+            raise CannotObserve(what, vantage, _framing.describe_output_limit(max_bytes))
     return Completed(
         display_argv,
         process.returncode,
@@ -269,9 +280,9 @@ def _run(
 
 
 def _collect_output(
-    process: subprocess.Popen[bytes], stdin: bytes | None, timeout: float
+    process: subprocess.Popen[bytes], stdin: bytes | None, timeout: float, max_bytes: int
 ) -> tuple[bytes, bytes]:
-    """Return standard output and standard error once the process exits. Raises TimeoutExpired."""
+    """Return both output streams once the process exits or exceeds `max_bytes`. Raises TimeoutExpired."""
     deadline = deadlines.Deadline(timeout)
     if stdin:
         # A second call of communicate() would not send the rest of the input.
@@ -282,8 +293,11 @@ def _collect_output(
             raise
     while True:
         try:
-            return process.communicate(timeout=deadline.remaining)
-        except subprocess.TimeoutExpired:
+            return process.communicate(timeout=min(deadline.remaining, 0.05 if max_bytes else math.inf))
+        except subprocess.TimeoutExpired as error:
+            out, err = error.stdout or b"", error.stderr or b""
+            if 0 < max_bytes < len(out) + len(err):
+                return out, err
             if not deadline.remaining:
                 deadline.record_expiry()
                 raise

@@ -2,34 +2,50 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from os.path import commonprefix
 
-_REPLACERS: list[Callable[[str], str]] = [str]
-"""A stack of functions that replace secrets. The last one belongs to the current run."""
+from clusterspec.redaction.shapes import redact_patterns
+from clusterspec.text import SECRET_REPLACERS, sanitize_text, take_start
+
 _MAX_SEARCHED_LENGTH = 50_000
 """The number of characters of a text that an excerpt is made from."""
-_MARGIN = 1000
-"""The number of characters after a cut that are searched for the rest of a secret."""
+_MAX_WORD_LENGTH = 5000
+_POSSIBLE_SECRET = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}", re.ASCII)
+"""A word that may be a token although no step has saved it as a secret: 20 or more characters with a digit."""
 
 
 @contextmanager
 def use_replacer(replace: Callable[[str], str]) -> Generator[None]:
     """Apply a function that replaces a run's known secrets to all excerpts while the block runs."""
-    _REPLACERS.append(replace)
+    SECRET_REPLACERS.append(replace)
     try:
         yield
     finally:
-        _REPLACERS.remove(replace)
+        SECRET_REPLACERS.remove(replace)
 
 
 def hide_known_secrets(text: str, length: int = _MAX_SEARCHED_LENGTH) -> str:
     """Return the first `length` characters of a text, without the secrets that the current run knows."""
-    return _REPLACERS[-1](text[:length])
+    return SECRET_REPLACERS[-1](text[:length])
 
 
 def redact_and_truncate(text: str, limit: int) -> str:
     """Return the first `limit` characters of a text, without known secrets, even one that crosses the limit."""
-    excerpts = [hide_known_secrets(text, limit), hide_known_secrets(text, limit + _MARGIN)]
-    return commonprefix(excerpts)  # noqa: RUF071 - not paths
+    return take_start(text, limit)
+
+
+def has_possible_secret(text: str) -> bool:
+    """Return whether a text has a word that may be a token."""
+    return _POSSIBLE_SECRET.search(text) is not None
+
+
+def hide_possible_secrets(text: str, marker: str = "(not shown)") -> str:
+    """Return a text from a page or a response without terminal escapes, and without words that may be tokens."""
+    return _POSSIBLE_SECRET.sub(marker, sanitize_text(text))
+
+
+def make_page_excerpt(text: str, limit: int) -> str:
+    """Return the first `limit` characters of a page's text, without known or possible secrets."""
+    return hide_possible_secrets(redact_patterns(take_start(text, limit + _MAX_WORD_LENGTH)))[:limit]

@@ -21,8 +21,11 @@ KIND = "browsers"
 class Browsers(ResourceFactory[Browser]):
     """Keeps one browser running, and restarts it when different root CAs must be trusted."""
 
-    def __init__(self, run: RunIdentity, *, headed: bool = False, slowmo_ms: float = 0) -> None:
+    def __init__(
+        self, run: RunIdentity, *, headed: bool = False, slowmo_ms: float = 0, shares_lab: bool = False
+    ) -> None:
         self._run, self._headed, self._slowmo_ms = run, headed, slowmo_ms
+        self._shares_lab = shares_lab
         self._stack = ExitStack()
         self._browser: Browser | None = None
         self._roots_digest = ""
@@ -38,7 +41,9 @@ class Browsers(ResourceFactory[Browser]):
         return self._browser
 
     def _create_browser(self, folder: Path, roots: Path | None) -> Browser:
-        return Browser(folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms)
+        return Browser(
+            folder, roots, headed=self._headed, slowmo_ms=self._slowmo_ms, shares_lab=self._shares_lab
+        )
 
     def remove(self, progress: Progress = NO_PROGRESS) -> None:
         """Close the browser and remove its files."""

@@ -68,7 +68,9 @@ def run_command(pod: ExecVantage, argv: Sequence[str], timeout: float) -> Comple
     frame, description = _framing.Frame(), relay.format_command(argv)
     # `exec` bypasses the shell's built-in commands, such as `echo` and `test`.
     wrapped = frame.wrap(pod.prefix, ("sh", "-c", 'exec "$@"', _LAUNCHER, *argv), joined=pod.joined)
-    process = vantage.run(pod.name, wrapped, timeout=timeout, called=argv)
+    process = vantage.run(
+        pod.name, wrapped, timeout=timeout, called=argv, max_bytes=_framing.MAX_OUTPUT_BYTES
+    )
     # The wrapper prints `frame.token` around the output, so a missing token means that no shell started.
     if frame.token not in process.stdout and _NO_SHELL.search(process.stderr):
         raise CannotObserve(description, pod.name, _NO_SHELL_OR_WEBSOCKET)

@@ -25,7 +25,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, TlsFailed, Untrusted
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, pages
-from clusterspec.probes.web._bodies import fail_if_stalled
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 
 T = TypeVar("T")
@@ -269,7 +269,13 @@ def _connect(client: Vantage, address: str, url: str) -> Connected | NetworkFail
 def _get(client: Vantage, address: str, url: str, way: Way) -> Response | NetworkFailure:
     # An MTU black hole lets the headers through, and drops the full-size packets of the body.
     return fail_if_stalled(
-        http.get(Pinned(client, address), url, verify=way.roots, timeout=ATTEMPT_TIMEOUT_SECONDS)
+        http.get(
+            Pinned(client, address),
+            url,
+            verify=way.roots,
+            timeout=ATTEMPT_TIMEOUT_SECONDS,
+            max_bytes=MAX_BODY_BYTES,
+        )
     )
 
 
@@ -282,7 +288,12 @@ def request_as_proxy(node: Vantage, address: str, port: int, url: str) -> Respon
     headers |= dict.fromkeys(("X-Forwarded-For", "X-Real-IP"), _DOCUMENTATION_ADDRESS)
     return fail_if_stalled(
         http.get(
-            Pinned(node, address), pod_url, verify=False, headers=headers, timeout=ATTEMPT_TIMEOUT_SECONDS
+            Pinned(node, address),
+            pod_url,
+            verify=False,
+            headers=headers,
+            timeout=ATTEMPT_TIMEOUT_SECONDS,
+            max_bytes=MAX_BODY_BYTES,
         )
     )
 

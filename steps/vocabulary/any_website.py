@@ -24,6 +24,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES
 from clusterspec.probes.web._body_text import body_has_words
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
 from clusterspec.probes.web.http import Response
@@ -101,7 +102,7 @@ def _fetch_status(
     If the expected 2xx status comes from a login page, return a `Page` instead, which fails the check. Raise
     CannotObserve if it is unclear whether the response is a login page.
     """
-    response = http.get(vantage, url, verify=roots)
+    response = http.get(vantage, url, verify=roots, max_bytes=MAX_BODY_BYTES)
     if not isinstance(response, Response) or response.status != status:
         return response
     if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN} and is_csrf_rejection(response):

@@ -25,7 +25,7 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import fail_if_stalled
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
@@ -267,12 +267,16 @@ def request_https(
     vantage: Vantage, host: str, roots: Path | None, *, timeout: float = 10.0, path: str = "/"
 ) -> Response | NetworkFailure:
     """Request a host over HTTPS."""
-    return fail_if_stalled(http.get(vantage, f"https://{host}{path}", verify=roots, timeout=timeout))
+    return fail_if_stalled(
+        http.get(vantage, f"https://{host}{path}", verify=roots, timeout=timeout, max_bytes=MAX_BODY_BYTES)
+    )
 
 
 def request_at(vantage: Vantage, address: str, host: str, path: str = "/") -> Response | NetworkFailure:
     """Request a host over plain HTTP at one address, without DNS."""
-    return fail_if_stalled(http.get(Pinned(vantage, address), f"http://{host}{path}", timeout=5.0))
+    return fail_if_stalled(
+        http.get(Pinned(vantage, address), f"http://{host}{path}", timeout=5.0, max_bytes=MAX_BODY_BYTES)
+    )
 
 
 @pytest.fixture

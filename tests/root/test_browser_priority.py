@@ -22,9 +22,13 @@ def test_the_priority_is_raised_only_inside_the_block() -> None:
 
 
 @pytest.mark.skipif(not OWN_GROUP.exists(), reason="this kernel has no autogroups")
-def test_only_the_browser_session_gets_a_higher_priority(browser: Browser) -> None:
-    protocol: Any = browser._ensure_started().new_browser_cdp_session()  # pyright: ignore[reportPrivateUsage]
-    process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
-    group = Path(f"/proc/{process['id']}/autogroup").read_text()
-    assert group.endswith(" nice -7\n")
+@pytest.mark.parametrize("shares_lab", [True, False])
+def test_the_browser_session_gets_a_higher_priority_only_in_the_lab(
+    tmp_path: Path, *, shares_lab: bool
+) -> None:
+    with Browser(tmp_path, None, shares_lab=shares_lab) as browser:
+        protocol: Any = browser._ensure_started().new_browser_cdp_session()  # pyright: ignore[reportPrivateUsage]
+        process = protocol.send("SystemInfo.getProcessInfo")["processInfo"][0]
+        group = Path(f"/proc/{process['id']}/autogroup").read_text()
+    assert group.endswith(" nice -7\n") is shares_lab
     assert group != OWN_GROUP.read_text()

@@ -31,7 +31,6 @@ _ROLES: dict[Kind, tuple[str, ...]] = {
     "file field": ("button",),
 }
 _NODE = re.compile(r"""^ *- ('?)([a-z]+)(?: ("(?:[^"\\\n]|\\.)*"))?""", re.MULTILINE)
-_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=])(?=[\w+=]*\d)[\w+=]{24,}", re.ASCII)
 _LINK_TARGET = re.compile(r"^( *- /url: )(.*)", re.MULTILINE)
 _READ_SECRETS_SCRIPT = build_script("""selector => listRoots()
     .flatMap(root => [...root.querySelectorAll(selector)])
@@ -57,7 +56,7 @@ def read_tree(page: Page) -> str:
 def format_tree(page: Page) -> str:
     """Return the tree for a report. Token-like words are hidden too, even if no step saved them as secrets."""
     tree = read_tree(page)
-    return _POSSIBLE_TOKEN.sub("(not shown)", _excerpts.hide_known_secrets(tree, len(tree)))
+    return _excerpts.hide_possible_secrets(_excerpts.hide_known_secrets(tree, len(tree)))
 
 
 def _read_frame_tree(frame: Frame) -> str:
@@ -86,9 +85,7 @@ def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:
             )
             names, unnamed_count = [*names, *by_attribute], unnamed_count - len(by_attribute)
     ranked = sorted(dict.fromkeys(filter(None, names)), key=lambda name: -measure_similarity(name, wanted))
-    quoted = [
-        repr(_excerpts.redact_and_truncate(name, _MAX_NAME_LENGTH)) for name in ranked[:_MAX_SUGGESTIONS]
-    ]
+    quoted = [repr(_excerpts.make_page_excerpt(name, _MAX_NAME_LENGTH)) for name in ranked[:_MAX_SUGGESTIONS]]
     other_roles = {role for roles in _ROLES.values() for role in roles} - set(_ROLES[kind])
     same_name_roles = [
         role for role, name in nodes if role in other_roles and name.casefold() == wanted.casefold()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import time
 from collections import deque
@@ -11,11 +10,11 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol
-from urllib.parse import unquote_plus
 
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._page_text import has_words, list_loaded_frames
 from clusterspec.probes.browser._urls import format_url
+from clusterspec.probes.browser._writes import SAFE_METHODS, Write, WriteLog
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.web._error_text import extract_error_text, is_error_document
 from clusterspec.redaction import _excerpts
@@ -142,9 +141,9 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
 }""")
 _HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[key] ?? since) >= since"""
 _REPORT = re.compile(r"clusterspec:(error|notice|alert|confirm|prompt):(.+)", re.DOTALL)
-_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
 _MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
+_MAX_ANSWER_SECONDS = 3.0
 _ERROR, _NOTICE, _MINOR = range(3)  # the values of `PageEvent.rank`, most important first
 
 
@@ -173,7 +172,7 @@ class PageEvent:
     def quote_text(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
         """Return the message on one line, without secrets."""
         text = _excerpts.hide_known_secrets(self.text)
-        text = _POSSIBLE_TOKEN.sub("(not shown)", extract_error_text(text) if self.is_body else text)
+        text = _excerpts.hide_possible_secrets(extract_error_text(text) if self.is_body else text)
         text = " ".join(text.split())
         return text if len(text) <= limit else f"{_excerpts.redact_and_truncate(text, limit)} …"
 
@@ -183,11 +182,13 @@ class PageEvent:
 
 
 class PageActivity:
-    """The events of all pages and frames of one browser context. A "write" is any request other than a GET.
+    """The events of all pages and frames of one browser context.
 
     Attributes:
         observer: Notified of each action, if set.
         action_started_at: The Unix time at which the last action began.
+        acted_at: The same, but opening a page does not count.
+        writes: The requests that may change something.
         typed_texts: The texts that steps have entered in fields.
         sent_at: When a page last sent a WebSocket message, or 0.
 
@@ -195,17 +196,18 @@ class PageActivity:
 
     def __init__(self, context: BrowserContext) -> None:
         self.observer: ActionObserver | None = None
-        self.action_started_at = self.sent_at = 0.0
+        self.action_started_at = self.acted_at = self.sent_at = 0.0
+        self.writes = WriteLog()
         self.typed_texts: set[str] = set()
         self._context = context
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
         # Finished API writes and their end times. `collect_events` looks for a JSON error behind a success status.
-        self._writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
+        self._api_writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
         self._traffic_at = self._relevant_since = 0.0
-        self._write_responses: deque[Response] = deque(maxlen=_MAX_EVENTS)  # for `describe_failed_write`
+        self._pending_writes: dict[Request, Write] = {}
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
-        context.on("request", self._on_traffic)
+        context.on("request", self._on_request)
         context.on("response", self._on_response)
         context.on("requestfinished", self._on_request_finished)
         context.on("requestfailed", self._on_request_failed)
@@ -219,10 +221,17 @@ class PageActivity:
         if self.observer:
             self.observer.capture_result()
 
-    def begin_action(self) -> None:
+    def begin_action(self, *, opens_page: bool = False) -> None:
         """Start the period in which `has_reacted` looks for an effect."""
         self.capture_result()
         self.action_started_at = time.time()
+        self.acted_at = self.acted_at if opens_page else self.action_started_at
+        self.writes.begin_action(opens_page=opens_page)
+
+    def add_typed_text(self, text: str) -> None:
+        """Note a text that a step is about to enter in a field."""
+        self.typed_texts.add(text)
+        self.writes.add_text(text)
 
     def end_action(self, page: Page, description: str) -> None:
         """Tell the observer about an action."""
@@ -237,13 +246,36 @@ class PageActivity:
         except BrowserError:  # the page is navigating
             return True
 
-    def describe_failed_write(self, text: str) -> str:
-        """Describe the last write that contained a text, if all such writes got a server error. Else return ""."""
-        if not any(map(_is_server_error, self._write_responses)):
-            return ""
-        responses = [response for response in self._write_responses if _body_contains(response.request, text)]
-        has_failed = responses and all(map(_is_server_error, responses))
-        return self._describe_response(responses[-1]) if has_failed else ""
+    @property
+    def may_send_more(self) -> bool:
+        """Whether the page has sent nothing since the last action, or has not sent all typed text."""
+        is_silent = self._traffic_at < self.acted_at
+        return self.sent_at < self.acted_at and (is_silent or bool(self.writes.unsent_texts))
+
+    @property
+    def is_sending(self) -> bool:
+        """Whether a write is unanswered. Without typed text it may be a long poll, and counts only briefly."""
+        return any(
+            write.texts
+            or (write.is_own and write.action and self.acted_at + _MAX_ANSWER_SECONDS > time.time())
+            for write in self._pending_writes.values()
+        )
+
+    def classify_failed_writes(self) -> tuple[list[Write], list[Write]]:
+        """Return the failed writes that count, and those that only deserve a warning."""
+
+        def is_displayed(write: Write) -> bool:
+            # A client error is often routine, so an alert must quote it. Any alert will do for other failures.
+            is_routine = HTTPStatus.BAD_REQUEST <= write.status < HTTPStatus.INTERNAL_SERVER_ERROR
+            quotes = [str(write.status or ""), write.get_message()]
+            return any(
+                (event.rank == _ERROR and not is_routine)
+                or any(has_words(event.text, quote) for quote in quotes)
+                for event in self._events
+                if not event.is_body and event.text and event.time >= write.started_at
+            )
+
+        return self.writes.classify_failures(is_displayed)
 
     def collect_events(self) -> list[PageEvent]:
         """Return all events, oldest first. Response bodies are read only here, since passing scenarios skip this."""
@@ -251,8 +283,8 @@ class PageActivity:
             for frame in list_loaded_frames(page):
                 with suppress(BrowserError):
                     frame.evaluate("""() => window[Symbol.for("clusterspec")]?.scan()""")
-        while self._writes:
-            request, finished_at = self._writes.popleft()
+        while self._api_writes:
+            request, finished_at = self._api_writes.popleft()
             response = None
             with suppress(BrowserError):
                 response = request.response()
@@ -277,11 +309,14 @@ class PageActivity:
             self._events.remove(max(self._events, key=lambda stored: stored.rank))
         self._events.append(event)
 
+    def _find_page_origin(self, request: Request) -> str:
+        """Return the origin of a request if an open page has it too, and otherwise ""."""
+        origin = "/".join(request.url.split("/", 3)[:3])
+        return origin if any(page.url.startswith(f"{origin}/") for page in self._context.pages) else ""
+
     def _describe_request(self, request: Request) -> str:
         """Return the method and the URL, without the origin if that is the page's own."""
-        origin = "/".join(request.url.split("/", 3)[:3])
-        is_same_origin = any(page.url.startswith(f"{origin}/") for page in self._context.pages)
-        return f"{request.method} {format_url(request.url).removeprefix(origin * is_same_origin)}"
+        return f"{request.method} {format_url(request.url).removeprefix(self._find_page_origin(request))}"
 
     def _describe_response(self, response: Response) -> str:
         return f"HTTP {response.status} for {self._describe_request(response.request)}"
@@ -321,28 +356,59 @@ class PageActivity:
     def _on_script_error(self, error: WebError) -> None:
         self._add_event(PageEvent(_MINOR, "the script error", error.error.message))
 
+    def _on_request(self, request: Request) -> None:
+        self._on_traffic(request)
+        if request.resource_type not in {"document", "xhr", "fetch"}:
+            return
+        if request.method in SAFE_METHODS:
+            self.writes.add_read(request.url)
+            return
+        self._pending_writes[request] = self.writes.add_write(
+            request.method,
+            request.url,
+            request.headers,
+            request.post_data_buffer,
+            is_same_origin=bool(self._find_page_origin(request)),
+        )
+
+    def _end_write(self, request: Request, status: int, failure: PageEvent | None) -> None:
+        if write := self._pending_writes.pop(request, None):
+            write.ended_at, write.status = time.time(), status
+            if failure:
+                write.has_failed, write.describe, write.get_message = (
+                    True,
+                    failure.describe,
+                    failure.quote_text,
+                )
+
     def _on_response(self, response: Response) -> None:
         request, status = response.request, response.status
-        if request.method != "GET" and request.resource_type in {"document", "xhr", "fetch"}:
-            self._write_responses.append(response)
         is_relevant = request.resource_type in {"document", "xhr", "fetch", "script"}
-        if status >= HTTPStatus.BAD_REQUEST and is_relevant:
-            is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
-            # HTTP 501 is a normal response when a page probes for an optional feature.
-            is_broken = _is_server_error(response) and status != HTTPStatus.NOT_IMPLEMENTED
-            rank = _ERROR if is_refused_write or is_broken else _MINOR
-            self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
-            event.text = _read_body(response)  # the browser discards it at the next navigation
+        if status < HTTPStatus.BAD_REQUEST or not is_relevant:
+            self._end_write(request, status, None)
+            return
+        is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
+        # HTTP 501 is a normal response when a page probes for an optional feature.
+        is_broken = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
+        rank = _ERROR if is_refused_write or is_broken else _MINOR
+        self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
+        self._end_write(request, status, event)
+        event.text = _read_body(response)  # the browser discards it at the next navigation
 
     def _on_request_finished(self, request: Request) -> None:
         if request.method != "GET" and request.resource_type in {"xhr", "fetch"}:
-            self._writes.append((request, time.time()))
+            self._api_writes.append((request, time.time()))
 
     def _on_request_failed(self, request: Request) -> None:
         failure = (request.failure or "").removeprefix("net::")
-        if request.resource_type in {"xhr", "fetch"} and "ERR_ABORTED" not in failure:
-            rank = _MINOR if request.method == "GET" else _NOTICE
-            self._add_event(PageEvent(rank, f"{failure} for {self._describe_request(request)}"))
+        if "ERR_ABORTED" in failure:
+            self._end_write(request, 0, None)
+            return
+        rank = _MINOR if request.method == "GET" else _NOTICE
+        event = PageEvent(rank, f"{failure} for {self._describe_request(request)}")
+        self._end_write(request, 0, event)
+        if request.resource_type in {"xhr", "fetch"}:
+            self._add_event(event)
 
 
 def has_changed(page: Page, since: float, *, ignore_attributes: bool = False) -> bool:
@@ -381,20 +447,6 @@ def format_timeline(events: Sequence[PageEvent]) -> str:
     return "\n".join(
         f"{now - event.time:5.1f} s ago: {event.describe(_MAX_LISTED_LENGTH)}" for event in events
     )
-
-
-def _is_server_error(response: Response) -> bool:
-    return response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
-
-
-def _body_contains(request: Request, text: str) -> bool:
-    """Return whether a request's body contains a text, in plain form, in JSON or URL-encoded."""
-    body = (request.post_data_buffer or b"").decode("utf-8", "replace")
-    with suppress(ValueError, RecursionError):
-        body = json.dumps(json.loads(body), ensure_ascii=False)
-    # Keys do not count, or the text "Error" would match every report of an error.
-    values = re.sub(r'"\w+":|(?:^|&)[\w%.-]+=', " ", body)
-    return has_words(values, text) or has_words(unquote_plus(values), text)
 
 
 def _read_body(response: Response) -> str:

@@ -49,6 +49,10 @@ _HAS_ACCEPTED_TEXT_SCRIPT = build_script(r"""(field, [text, previous]) => {
     return value.trim() !== "" && (value !== previous || contains(field, focused))
         || isEditable(focused) && simplify(readValue(focused)).includes(simplify(text));
 }""")
+_READ_VALUE_SCRIPT = build_script("field => readValue(field)")
+_HAS_ACCEPTED_KEYS_SCRIPT = build_script("""(field, [text, previous]) => !field.isConnected
+    || !contains(field, getFocused())
+    || (readValue(field) === previous ? previous === text : !field.validity?.badInput)""")
 # True if nothing suggests that the element is clickable. A selected tab or item may rightly ignore another click.
 _IS_PLAIN_TEXT_SCRIPT = build_script("""element => getComputedStyle(element).cursor !== "pointer"
     && !element.isContentEditable && !listAncestors(element).some((each, depth) => each.matches(
@@ -179,7 +183,7 @@ def _accepts_pointer(element: Locator, kind: Kind) -> bool:
 
 
 def _quote(name: str) -> str:
-    return repr(_excerpts.redact_and_truncate(name, _MAX_NAME_LENGTH))
+    return repr(_excerpts.make_page_excerpt(name, _MAX_NAME_LENGTH))
 
 
 def describe_open_dialog(page: Page) -> str:
@@ -247,16 +251,30 @@ def click(window: Window, match: Match, button: Literal["left", "right"] = "left
 
 def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -> None:
     """Replace a field's text. Raises ActionFailed if the field does not take it and the page does not react."""
+    window.activity.add_typed_text(text)
+    field.fill(text)
+    _require_text_taken(window, field, _HAS_ACCEPTED_TEXT_SCRIPT, text, previous_value)
 
+
+def type_in_field(window: Window, text: str) -> None:
+    """Type into the focused field. Raises ActionFailed if it takes none of the text and the page does not react."""
+    field = get_focused_element(window.page)
+    previous_value = field.evaluate(_READ_VALUE_SCRIPT)
+    window.activity.add_typed_text(text)
+    window.page.keyboard.type(text)
+    if text.strip():
+        _require_text_taken(window, field, _HAS_ACCEPTED_KEYS_SCRIPT, text, previous_value)
+
+
+def _require_text_taken(window: Window, field: ElementHandle, script: str, text: str, previous: str) -> None:
     def has_taken_text() -> bool:
         with suppress(BrowserError):  # the field has submitted its form
-            is_accepted = field.evaluate(_HAS_ACCEPTED_TEXT_SCRIPT, [text, previous_value])
             # A field for tags or recipients moves the text into new elements.
-            return is_accepted or window.activity.has_reacted(window.page, ignore_attributes=True)
+            return field.evaluate(script, [text, previous]) or window.activity.has_reacted(
+                window.page, ignore_attributes=True
+            )
         return True
 
-    window.activity.typed_texts.add(text)
-    field.fill(text)
     if not wait_briefly(window, has_taken_text):
         raise ActionFailed("the field did not take the text")
 

@@ -50,11 +50,16 @@ def list_display_flags(*, headed: bool) -> list[str]:
     return ["--ozone-platform=wayland"] if headed and has_only_wayland else []
 
 
+def choose_tmpdir(folder: str, *, headed: bool) -> str:
+    """Return `folder`, or /tmp if the path is too long for the program that will run."""
+    is_full_browser = headed or not shutil.which(_HEADLESS_SHELL)
+    is_too_long = is_full_browser and len(os.fsencode(folder)) > _MAX_TMPDIR_BYTES
+    return "/tmp" if is_too_long else folder  # noqa: S108 - Chromium creates a private folder there
+
+
 def build_environment(folder: Path, *, headed: bool) -> dict[str, str]:
     """Return the environment of a Chromium that keeps its files in `folder`."""
-    environment = {**os.environ, "HOME": str(folder), "TMPDIR": str(folder)}
-    if headed and len(os.fsencode(folder)) > _MAX_TMPDIR_BYTES:
-        environment["TMPDIR"] = "/tmp"  # noqa: S108 - Chromium creates a private folder there
+    environment = {**os.environ, "HOME": str(folder), "TMPDIR": choose_tmpdir(str(folder), headed=headed)}
     if home := os.environ.get("HOME"):
         # X11 looks for its key in the home directory, which is replaced here. `ssh -X` relies on that default.
         environment.setdefault("XAUTHORITY", str(Path(home) / ".Xauthority"))

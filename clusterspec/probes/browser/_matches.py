@@ -94,6 +94,12 @@ def find_matches(
     return []
 
 
+def has_row(page: Page, text: str) -> bool:
+    """Return whether a page shows the text with which `next to` selects a row."""
+    frames = list_loaded_frames(page)
+    return any(frame.get_by_text(text, exact=True).filter(visible=True).count() for frame in frames)
+
+
 def _select(frame: Frame, kind: Kind, selector: str) -> Locator:
     locator = frame.locator(f"css={selector}")
     return locator if kind == "file field" else locator.filter(visible=True)

@@ -37,6 +37,7 @@ _READ_TEXT_SCRIPT = """([edge, withGenerated]) => {
     const read = element => {
         const style = getComputedStyle(element), name = element.localName;
         if (style.display === "none" || name === "textarea") return;
+        if (style.opacity === "0" && style.display !== "contents" && !withGenerated) return;
         const isVisible = style.visibility === "visible" && !element.isContentEditable;
         if (name === "select") {
             for (const option of element.options)
@@ -79,7 +80,8 @@ def list_loaded_frames(page: Page) -> list[Frame]:
 def read_page_texts(page: Page, *, with_generated: bool = False) -> Iterator[str]:
     """Yield the visible text of each frame, without input fields. Raises BrowserError during a navigation.
 
-    `with_generated` also yields each text together with what style sheets insert, and the selected options of lists.
+    `with_generated` also yields each text with what style sheets insert or make transparent, and with the selected
+    options of lists.
     """
     for frame in list_loaded_frames(page):
         for is_included in {False, with_generated}:  # one pass, or two with `with_generated`

@@ -1,4 +1,4 @@
-"""Raise the browser's CPU priority if the process has CAP_SYS_NICE.
+"""Raise the browser's CPU priority in the lab, if the process has CAP_SYS_NICE.
 
 The browser may compete for CPU with the lab. On two CPUs shared with the lab and five other scenarios, a Vault login
 took up to 77 s, but its OIDC authorization code expires after 60 s.

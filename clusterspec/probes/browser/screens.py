@@ -295,7 +295,9 @@ class Window:
             self.status, self.failure, self._read_count = response.status, "", 0
             self.was_redirected, self.failed_script_request = response.request.redirected_from is not None, ""
         elif response.request in self._pending and response.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            self.failed_script_request = strip_query(response.url)
+            # A scenario may allow a write to fail, so a write must not displace a failed read.
+            earlier = "" if response.request.method == "GET" else self.failed_script_request
+            self.failed_script_request = earlier or strip_query(response.url)
         if response.status >= HTTPStatus.BAD_REQUEST:
             self.error_responses.append(
                 f"{response.request.method} {strip_query(response.url)}: HTTP {response.status}"

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import re
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Self
 from urllib.parse import urlsplit
@@ -185,7 +185,7 @@ class Visitor:
 
     def _on_console_message(self, message: ConsoleMessage) -> None:
         if message.type in {"error", "warning"} and len(self._console) < _MAX_CONSOLE_LINES:
-            self._console.append(_excerpts.redact_and_truncate(f"{message.type}: {message.text}", 500))
+            self._console.append(_excerpts.make_page_excerpt(f"{message.type}: {message.text}", 500))
 
 
 class Browser:
@@ -194,14 +194,21 @@ class Browser:
     _stops_on_interrupt = True
 
     def __init__(
-        self, folder: Path, roots: Path | None, *, headed: bool = False, slowmo_ms: float = 0
+        self,
+        folder: Path,
+        roots: Path | None,
+        *,
+        headed: bool = False,
+        slowmo_ms: float = 0,
+        shares_lab: bool = False,
     ) -> None:
         """Prepare a browser that keeps its files in the empty directory `folder`.
 
-        A `headed` browser shows its windows, and `slowmo_ms` delays each action.
+        A `headed` browser shows its windows, and `slowmo_ms` delays each action. With `shares_lab`, the browser
+        competes with the lab for the CPU, and gets a higher priority.
         """
         self.folder, self.roots = folder, roots
-        self._headed, self._slowmo_ms = headed, slowmo_ms
+        self._headed, self._slowmo_ms, self._shares_lab = headed, slowmo_ms, shares_lab
         self._playwright: Playwright | None = None
         self._chromium: Chromium | None = None
         self._relays: list[tuple[Vantage, SocksRelay]] = []
@@ -272,7 +279,10 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", problem)
         if self._playwright is None:
             trust.create_trust_store(self.folder, self.roots or trust.export_private_cas(self.folder))
-            with _override_tmpdir(self.folder), priority.raise_priority():
+            with (
+                _override_tmpdir(self.folder),
+                priority.raise_priority() if self._shares_lab else nullcontext(),
+            ):
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
@@ -293,7 +303,8 @@ class Browser:
                 deadlines.record_expiry(_LAUNCH_SECONDS)
             reason = _launch.describe_failure(error.message)
             raise CannotObserve("anything in a browser", "this machine", reason) from error
-        priority.raise_autogroup_priority(self._chromium)
+        if self._shares_lab:
+            priority.raise_autogroup_priority(self._chromium)
         return self._chromium
 
 

@@ -18,7 +18,7 @@ from urllib.parse import urlencode
 import websocket
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.probes import deadlines
+from clusterspec.probes import _framing, deadlines
 from clusterspec.probes.cluster import _websockets
 from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
@@ -45,7 +45,7 @@ def run(api: Api, pod: Ref, container: str | None, argv: Sequence[str], timeout:
     """Run a program once. Return None if it did not start because the WebSocket was refused.
 
     Raises:
-        CannotObserve: the program could not start, timed out, or its exit status did not arrive.
+        CannotObserve: the program could not start, timed out, printed too much, or its exit status did not arrive.
 
     """
     command, location = relay.format_command(argv), f"the pod {pod.namespace}/{pod.name}"
@@ -70,6 +70,8 @@ def run(api: Api, pod: Ref, container: str | None, argv: Sequence[str], timeout:
             channels = _receive_channels(tunnel, timeout)
         except TimeoutError:
             raise CannotObserve(command, location, f"it timed out after {timeout:g} s") from None
+    if _exceeds_limit(channels):
+        raise CannotObserve(command, location, _framing.describe_output_limit(_framing.MAX_OUTPUT_BYTES))
     status = parse_json_object(bytes(channels[_STATUS])) or {}
     if (code := _parse_exit_code(status)) is None:
         reason = status.get("message") or "the connection closed before the exit status arrived"
@@ -94,7 +96,7 @@ def _receive_channels(tunnel: Any, timeout: float) -> dict[bytes, bytearray]:
     channels = {channel: bytearray() for channel in (_STDOUT, _STDERR, _STATUS)}
     deadline = deadlines.Deadline(timeout)
     with contextlib.suppress(websocket.WebSocketException, OSError):
-        while not channels[_STATUS] and (remaining := deadline.remaining):
+        while not (channels[_STATUS] or _exceeds_limit(channels)) and (remaining := deadline.remaining):
             tunnel.settimeout(min(remaining, _PING_SECONDS))
             try:
                 opcode, message = tunnel.recv_data(control_frame=True)
@@ -109,6 +111,10 @@ def _receive_channels(tunnel: Any, timeout: float) -> dict[bytes, bytearray]:
         deadline.record_expiry()
         raise TimeoutError
     return channels
+
+
+def _exceeds_limit(channels: dict[bytes, bytearray]) -> bool:
+    return len(channels[_STDOUT]) + len(channels[_STDERR]) > _framing.MAX_OUTPUT_BYTES
 
 
 def _parse_exit_code(status: JsonObject) -> int | None:

@@ -21,6 +21,7 @@ from clusterspec.jsonobjects import JsonObject, mapping_or_empty, parse_json_obj
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig, kubefiles
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+from clusterspec.text import take_end
 
 _EXPIRY_MARGIN_SECONDS = 10.0
 """kubectl renews a token only if it expires within this time."""
@@ -104,7 +105,9 @@ def _renew(config: Kubeconfig) -> Kubeconfig:
         for key in _SECRET_KEYS:
             if secret := _get_settings(latest).get(key):
                 errors = errors.replace(str(secret), f"[redacted: {key}]")
-        raise NotRenewed(f"kubectl did not renew it: {' '.join(errors.split())[-500:] or 'no reason given'}")
+        raise NotRenewed(
+            f"kubectl did not renew it: {' '.join(take_end(errors, 500).split()) or 'no reason given'}"
+        )
     return renewed
 
 

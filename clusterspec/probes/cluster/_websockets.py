@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 import websocket
 
 from clusterspec.probes import deadlines
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -38,4 +39,4 @@ def describe_error(error: Exception) -> str:
     if not isinstance(error, websocket.WebSocketBadStatusException):
         return f"{type(error).__name__}: {error}"
     body: bytes = getattr(error, "resp_body", None) or b""
-    return f"HTTP {error.status_code}: {' '.join(body.decode(errors='replace').split())[:400]}"
+    return f"HTTP {error.status_code}: {' '.join(take_start(body.decode(errors='replace'), 400).split())}"

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from clusterspec._json_limits import load_json
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -106,7 +107,7 @@ def api_health(
     if reply.status == _OK and text != _READY_BODY:
         return ApiHealth(
             answering=False,
-            outcome=Malformed(f"not a Kubernetes API response: {text[:100]!r}"),
+            outcome=Malformed(f"not a Kubernetes API response: {take_start(text, 100)!r}"),
             seconds=seconds,
         )
     return ApiHealth(reply.status == _OK, HttpStatus(reply.status, text), seconds)

@@ -16,6 +16,7 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_jso
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -220,7 +221,9 @@ def _read_revision(pod: Vantage, description: str, argv: tuple[str, ...], *key_p
     text = _run_command(pod, description, *argv)
     revision = get_mapping(parse_json_object(text.encode()) or {}, *key_path).get("revision")
     if not revision:
-        raise CannotObserve(description, pod.name, f"there is no revision in the output {text[:100]!r}")
+        raise CannotObserve(
+            description, pod.name, f"there is no revision in the output {take_start(text, 100)!r}"
+        )
     return Revision(int(revision))
 
 

@@ -30,6 +30,7 @@ from clusterspec import userfiles
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes import memory, sent
 from clusterspec.probes.cluster import _oidc_provider
+from clusterspec.text import take_end
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -308,4 +309,4 @@ def _has_terminal() -> bool:
 
 def _format_stderr(stderr: bytes | None) -> str:
     text = " ".join((stderr or b"").decode(errors="replace").split())
-    return f": {text[-500:]}" if text else ""
+    return f": {take_end(text, 500)}" if text else ""

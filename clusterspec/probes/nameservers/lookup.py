@@ -9,6 +9,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.outcomes import CannotObserve, CannotResolve, NetworkFailure
 from clusterspec.probes.vantage import LocalVantage, NamespaceVantage, Vantage
+from clusterspec.text import take_start
 
 _NOT_FOUND = 2
 """The exit status of getent for an unknown name."""
@@ -43,7 +44,7 @@ def addresses(vantage: Vantage, name: str) -> tuple[str, ...]:
         }
     except ValueError:
         raise CannotObserve(
-            f"the name {name}", vantage.name, f"getent prints {process.stdout[:100]!r}"
+            f"the name {name}", vantage.name, f"getent prints {take_start(process.stdout, 100)!r}"
         ) from None
     return tuple(sorted(map(str, resolved_addresses)))
 

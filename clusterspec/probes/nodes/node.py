@@ -25,6 +25,7 @@ from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.nodes import s6, talos
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -159,7 +160,7 @@ def list_interfaces(host: Host) -> tuple[Interface, ...]:
         for name, flags, mtu in _LINK.findall(text)
     ]
     if not node_interfaces:
-        raise CannotObserve(what, _describe_host(host), f"`ip` lists none: {text[:100]!r}")
+        raise CannotObserve(what, _describe_host(host), f"`ip` lists none: {take_start(text, 100)!r}")
     return tuple(sorted(node_interfaces, key=lambda interface: interface.name))
 
 

@@ -10,6 +10,7 @@ import re
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from clusterspec.findings.ref import Ref
@@ -37,4 +38,6 @@ def find_gap(body: JsonObject, server: Ref, vantage: str) -> CannotObserve | Non
 
 def _list_messages(body: JsonObject, *keys: str) -> list[str]:
     """Prometheus returns them in random order, which would make every poll look like a change."""
-    return sorted({" ".join(str(text).split())[:_MAX_LENGTH] for key in keys for text in body.get(key) or ()})
+    return sorted(
+        {take_start(" ".join(str(text).split()), _MAX_LENGTH) for key in keys for text in body.get(key) or ()}
+    )

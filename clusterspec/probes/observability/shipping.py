@@ -20,6 +20,7 @@ from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -256,7 +257,7 @@ class Pipeline:
                 return Finding.of(RATE_LIMITED, server.object, message, remediation="Raise that limit.")
             return Finding.of(LINES_REFUSED, server.object, message)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
-        error_lines = [line[:300] for line in log.splitlines() if _ERROR_PATTERN.search(line)]
+        error_lines = [take_start(line, 300) for line in log.splitlines() if _ERROR_PATTERN.search(line)]
         rate_limit_lines = [line for line in error_lines if _RATE_LIMIT_PATTERN.search(line)]
         if evidence := rate_limit_lines or self._read_rate_limit_counters(pod):
             return Finding.of(RATE_LIMITED, self._object, message, evidence[-1])

@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
 _MIB = 2**20
 MAX_BODY_BYTES = 16 * _MIB
-"""The default limit of a body, after decompression."""
+"""The limit of a body that a shipped step reads from a website, after decompression."""
 MAX_BULK_BYTES = 256 * _MIB
-"""The limit for responses that are normally large, such as metrics and image layers."""
+"""The default limit, which also fits downloads, metrics and image layers."""
 _CHUNK_BYTES = 65_536
 _COMPRESSIONS = frozenset({"br", "zstd", "compress", "x-compress", "dcb", "dcz"})
 """Content codings that urllib3 may be unable to decode. It returns such a body unchanged."""

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from urllib3.exceptions import InsecureRequestWarning
 
 from clusterspec.probes.web import http
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -40,5 +41,12 @@ def request(
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", InsecureRequestWarning)
         return http.request(
-            vantage, method, url, verify=False, headers=headers or {}, timeout=timeout, server=server
+            vantage,
+            method,
+            url,
+            verify=False,
+            headers=headers or {},
+            timeout=timeout,
+            server=server,
+            max_bytes=MAX_BODY_BYTES,
         )

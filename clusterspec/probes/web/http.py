@@ -171,7 +171,7 @@ def get(
     verify: bool | Path | None = None,
     headers: Mapping[str, str] = _NO_HEADERS,
     timeout: float = 10.0,
-    max_bytes: int = _bodies.MAX_BODY_BYTES,
+    max_bytes: int = _bodies.MAX_BULK_BYTES,
 ) -> Response | NetworkFailure:
     """Send one GET request. See `request`."""
     return request(vantage, "GET", url, verify=verify, headers=headers, timeout=timeout, max_bytes=max_bytes)
@@ -189,7 +189,7 @@ def request(
     timeout: float = 10.0,
     jar: RequestsCookieJar | None = None,
     server: str = "",
-    max_bytes: int = _bodies.MAX_BODY_BYTES,
+    max_bytes: int = _bodies.MAX_BULK_BYTES,
 ) -> Response | NetworkFailure:
     """Send one request and read the response within `timeout` seconds. Redirects are not followed.
 

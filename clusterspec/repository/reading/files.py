@@ -186,6 +186,13 @@ def _walk_files(root: Path, refused: dict[str, UnreadFile]) -> Iterator[str]:
         if "pyvenv.cfg" in files:
             subfolders.clear()
             continue
+        if (
+            subfolders and len(Path(folder).relative_to(root).parts) >= limits.MAX_DEPTH
+        ):  # os.walk is recursive
+            name = Path(folder).relative_to(root).as_posix()
+            reason = f"its folders are nested more than {limits.MAX_DEPTH} levels deep"
+            refused[name] = UnreadFile(FileLocation(name), "yaml", reason)
+            subfolders.clear()
         subfolders[:] = [entry for entry in subfolders if entry not in SKIPPED_FOLDERS]
         linked = (entry for entry in subfolders if Path(folder, entry).is_symlink())
         yield from (Path(folder, name).relative_to(root).as_posix() for name in (*files, *linked))

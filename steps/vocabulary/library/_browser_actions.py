@@ -62,7 +62,7 @@ def press_keys(browser_sessions: BrowserSessions, user: str | None, keys: str) -
     examples=['When she types "Test {unique}"'],
 )
 def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | None, value: str) -> None:
-    """Type into the focused element, key by key. If that is no field, the page must react to the keys."""
+    """Type into the focused element, key by key. A field must take the text, or the page must react to the keys."""
     session = browser_sessions.get_session(user)
     window = session.window
     # A click often moves the focus only after an animation.
@@ -76,12 +76,12 @@ def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | N
             # Single keys could reach the next page, or another host.
             field = _interactions.get_focused_element(window.page)
             text = expand_input(journey, window.page, field, value)
+            window.activity.writes.add_text(text)
             field.evaluate(
                 "(field, text) => field.ownerDocument.execCommand('insertText', false, text)", text
             )
         elif has_field:
-            window.activity.typed_texts.add(text := journey.expand_text(value))
-            window.page.keyboard.type(text)
+            _interactions.type_in_field(window, journey.expand_text(value))
         else:
             _interactions.type_outside_field(window, journey.expand_text(value))
 

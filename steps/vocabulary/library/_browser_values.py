@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from clusterspec.inventory.users import get_origin
 from clusterspec.probes.browser import elements, page_checks
 from clusterspec.probes.browser._dom import SECRET_FIELDS, build_script
+from clusterspec.probes.browser._matches import has_row
 from clusterspec.probes.browser._page_text import ELEMENT_EDGE, list_loaded_frames, read_page_texts
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.steps.vocabulary.library import placeholders
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
 _SAVED_AS = (
     rf"is saved as (?P<secret>the secret )?{capture_quoted('save_as')}(?: for {capture_quoted('host')})?"
 )
+_IS_OPAQUE_SCRIPT = "elements => elements.some(each => each.checkVisibility({opacityProperty: true}))"
 _READ_ELEMENT_SCRIPT = build_script("""(element, secretFields) => [
     element.matches("input, textarea, select") ? element.value : tidy(readText(element)),
     element.matches("input, textarea") && element.matches(secretFields),
@@ -56,17 +58,23 @@ def check_element(
     near: str | None,
     within: str | None,
 ) -> None:
-    """Wait until a visible element matches a CSS selector, or until none does on a fully loaded page."""
+    """Wait until a visible element matches a CSS selector, or until none does on a fully loaded page.
+
+    The row that `next to` selects must exist in both cases.
+    """
     session = browser_sessions.get_session(user)
     window, selector, row_text = session.window, journey.expand_text(name), journey.expand_text(near or "")
 
     def explain_problem(screen: Screen) -> str:
-        is_shown = elements.find_elements(window.page, "element", selector, row_text, is_selector=True)
+        matches = elements.find_elements(window.page, "element", selector, row_text, is_selector=True)
         if not absent:
+            is_shown = any(match.evaluate_all(_IS_OPAQUE_SCRIPT) for match in matches)
             is_working = is_shown and window.status < HTTPStatus.INTERNAL_SERVER_ERROR
             return "" if is_working else page_checks.describe_text(screen)
-        if is_shown:
+        if matches:
             return "the page shows that element"
+        if row_text and not has_row(window.page, row_text):
+            return f"no row has the text {row_text!r}; to check that it is gone, use `does not see` with that text"
         return page_checks.explain_no_content(
             window, screen, session.opened_url, signed_in=session.is_signed_in
         )

@@ -12,7 +12,8 @@ import pytest
 
 from clusterspec import suites
 from clusterspec.probes.browser import _interactions, elements, page_checks
-from clusterspec.probes.browser._page_text import may_have_words, read_page_texts, shows_result
+from clusterspec.probes.browser._page_text import has_words, may_have_words, read_page_texts, shows_result
+from clusterspec.probes.browser._writes import Write, WritePattern
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.steps.vocabulary.library._browser_elements import (
     ELEMENT,
@@ -20,6 +21,7 @@ from clusterspec.steps.vocabulary.library._browser_elements import (
     reject_blank,
     use_match,
 )
+from clusterspec.steps.vocabulary.library._write_check import describe_failure, list_failed_writes
 from clusterspec.steps.vocabulary.library.browser_access import ACTOR_OR_VISITOR, HOLD_SECONDS
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
 from clusterspec.steps.vocabulary.library.declaration import (
@@ -186,12 +188,21 @@ def upload_file(
     with browser_sessions.use_element(
         user, "file field", name, near, is_selector=bool(by_selector)
     ) as element:
+        browser_sessions.get_session(user).window.activity.writes.add_text(path.name)
         elements.choose_file(element, payload)
 
 
 def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:
     root = next(filter(suites.is_own, request.path.parents), request.config.rootpath).resolve()
-    file = (root / path).resolve()
+    file = root
+    # macOS and some archives decompose the accents in names, whereas editors write them composed.
+    for part in path.parts:
+        siblings = sorted(file.iterdir()) if file.is_dir() and not (file / part).exists() else ()
+        name = unicodedata.normalize("NFC", part)
+        file = next(
+            (entry for entry in siblings if unicodedata.normalize("NFC", entry.name) == name), file / part
+        )
+    file = file.resolve()
     if not (file.is_relative_to(root) and file.is_file()):
         raise ValueError(f"{path} is not a file in the suite's folder, {root}")
     return file.read_bytes()
@@ -209,23 +220,35 @@ def check_text_shown(
 ) -> None:
     """Wait until the page shows a text as whole words, in any case. Text in input fields does not count.
 
-    Neither does a text that the page has sent to the server, if every such request got a server error, or a
-    typed text that only a message such as "Saving …" or "Unable to …" repeats.
+    Neither does a transparent text, a text in a [failed write](browser.md#failed-writes), or a typed text that only
+    a message such as "Saving …" or "Unable to …" repeats.
     """
     session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
+
+    def find_failed_write() -> Write | None:
+        problems, _ = list_failed_writes(session.window, browser_sessions.allowed_failures)
+        # The clean-up must be able to find what the failed scenario has left on the page.
+        return next(
+            (
+                write
+                for write in reversed(problems)
+                if has_words(write.content, text) and not journey.is_cleaning_up
+            ),
+            None,
+        )
 
     def is_shown() -> bool:
         # The status is read last, because Playwright delivers the response event during its calls.
         return (
             shows_result(session.window.page, text, session.window.activity.typed_texts)
             and session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
-            and not session.window.activity.describe_failed_write(text)
+            and not find_failed_write()
         )
 
     def explain_problem(screen: Screen) -> str:
-        failed_write = session.window.activity.describe_failed_write(text)
+        failed_write = find_failed_write()
         if failed_write and elements.shows_text(session.window.page, text):
-            return f"the page shows that text, but saving it failed with {failed_write}"
+            return f"the page shows that text, but saving it failed with {describe_failure(failed_write)}"
         if is_shown():
             return ""
         is_working = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
@@ -263,6 +286,50 @@ def check_text_absent(
     browser_sessions.wait_until(
         session, f"the page does not show {text!r}", explain_problem, within, HOLD_SECONDS
     )
+
+
+@library_step(
+    rf"a write to {capture_quoted('text')} (?:(?P<is_optional>may fail)|fails)"
+    rf"(?: with HTTP (?P<status>[45]\d\d))?{WITHIN_SUFFIX}",
+    area="Browser",
+    effect=Effect.READS,
+    validate=reject_blank,
+    examples=[
+        'Given a write to "/api/usage/*" may fail',
+        'Then a write to "PUT /api/notes" fails with HTTP 403',
+    ],
+)
+def _allow_failed_write(
+    journey: Journey,
+    browser_sessions: BrowserSessions,
+    text: str,
+    is_optional: str | None,
+    status: str | None,
+    within: str | None,
+) -> None:
+    """Let the scenario pass despite a [failed write](browser.md#failed-writes). With `fails`, wait for one.
+
+    The argument is a path or a URL, optionally after a method. `*` stands for any text.
+    """
+    pattern = WritePattern(_expand_nonblank(journey, text), int(status or 0))
+    browser_sessions.allowed_failures.append(pattern)
+    if is_optional:
+        return
+    session = browser_sessions.get_session(None)
+    writes = session.window.activity.writes.writes
+
+    def explain_problem(_screen: Screen) -> str:
+        if any(write.action and pattern.matches(write) for write in writes):
+            return ""
+        others = [write for write in writes if write.action and write.has_failed]
+        return (
+            f"the last failed write is {others[-1].describe()}"
+            if others
+            else "no write failed after an action"
+        )
+
+    expected = f"a write to {pattern.target} fails{f' with HTTP {status}' if status else ''}"
+    browser_sessions.wait_until(session, expected, explain_problem, within)
 
 
 def _expand_nonblank(journey: Journey, written: str) -> str:

@@ -29,6 +29,7 @@ from clusterspec.probes.browser._interactions import ElementSearch, perform, wai
 from clusterspec.probes.browser._matches import Match
 from clusterspec.probes.browser._page_tokens import PageTokens
 from clusterspec.probes.browser._urls import format_url
+from clusterspec.probes.browser._writes import WritePattern
 from clusterspec.probes.browser.any_login import Outcome
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson
@@ -39,6 +40,7 @@ from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, never_give_up
+from clusterspec.steps.vocabulary.library import _write_check
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.people import UserWindows
@@ -90,6 +92,7 @@ class BrowserSessions:
         *,
         may_sign_out: bool,
     ) -> None:
+        self.allowed_failures: list[WritePattern] = []
         self._may_sign_out = may_sign_out
         self._journey = journey
         self._windows = windows
@@ -124,6 +127,7 @@ class BrowserSessions:
 
     def _register_session(self, session: BrowserSession) -> None:
         self._sessions[self._journey.current.name] = session
+        self._journey.final_checks.append(partial(self._require_writes, session.window))
         self._journey.current.get_cookie_header = partial(self._build_cookie_header, session.window)
         self._journey.current.get_token_headers = partial(self._build_token_headers, session)
 
@@ -223,6 +227,13 @@ class BrowserSessions:
                 vantage=window.visitor.vantage.name,
             )
 
+    def _require_writes(self, window: Window) -> None:
+        seconds = self._timeouts[_TIMEOUT].within
+        if write := _write_check.wait_for_failed_write(window, self.allowed_failures, seconds):
+            self._windows.register_secrets()
+            expected, actual = "the application accepts every write", _write_check.describe_failure(write)
+            self.require(window, _write_check.WRITE_FAILED, write.url, expected, actual, holds=False)
+
     def open_url(self, session: BrowserSession, url: str) -> None:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
         if _is_at(session, session.opened_url):
@@ -230,7 +241,7 @@ class BrowserSessions:
                 self._journey.current.name
             )
         window, session.opened_url = session.window, url
-        window.activity.begin_action()
+        window.activity.begin_action(opens_page=True)
         actual = _navigate(window, url)
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
         base_url = self._journey.current.base_url.rstrip("/")
@@ -273,6 +284,7 @@ class BrowserSessions:
         window, last_loading_at = session.window, time.monotonic()
 
         def check_page() -> PageCheck:
+            _write_check.forget_allowed_failure(window, self.allowed_failures)
             try:
                 if is_met and is_met():
                     problem = ""

@@ -29,7 +29,7 @@ from clusterspec.probes import refusals, sent
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_available
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES, read_available
 from clusterspec.probes.web._csrf import is_csrf_rejection
 from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.library import placeholders
@@ -295,6 +295,7 @@ def _send_unless_refused(
             headers=headers,
             body=request.body.content if request.body else None,
             timeout=_TIMEOUT_SECONDS,
+            max_bytes=MAX_BODY_BYTES,
             jar=jar,
         )
         # The probe replays an earlier refusal, which must not pass a check for the status 401.

@@ -21,6 +21,7 @@ from clusterspec.probes.web._body_text import decode_body, require_complete
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
 from clusterspec.probes.web._error_text import extract_page_text
 from clusterspec.probes.web.http import Response
+from clusterspec.redaction._excerpts import hide_possible_secrets
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library._csrf_checks import CSRF_ADVICE, is_csrf_check
 from clusterspec.steps.vocabulary.library._field_filters import OTHER_SPELLING
@@ -43,7 +44,6 @@ CANNOT_REPEAT_MESSAGE = (
 )
 _PART = rf"the response (?P<response_part>status|body|header|field|text matching)(?: {capture_quoted('selector')})?"
 _EXCERPT_LENGTH = 200
-_POSSIBLE_TOKEN = re.compile(r"(?<![\w+=-])(?=[\w+=-]*\d)[\w+=-]{20,}")
 _JSON_MEMBER = re.compile(r'("[\w-]+"\s*:\s*)"(?:[^"\\]|\\.)*"')
 _HIDDEN = "(not shown)"
 
@@ -122,7 +122,7 @@ def _format_excerpt(journey: Journey, value: object) -> str:
     """Shorten a value for the report. Secrets are hidden first, because a truncated one cannot be recognized."""
     text = journey.hide_secrets(placeholders.format_value(value))[: 50 * _EXCERPT_LENGTH]
     text = _JSON_MEMBER.sub(lambda match: match[1] + _HIDDEN if is_secret_name(match[1]) else match[0], text)
-    text = " ".join(_POSSIBLE_TOKEN.sub(_HIDDEN, text).split())
+    text = " ".join(hide_possible_secrets(text).split())
     text = text if len(text) <= _EXCERPT_LENGTH else f"{text[:_EXCERPT_LENGTH]} …"
     return f"“{text}”" if isinstance(value, str) else text
 

@@ -106,6 +106,8 @@ class Journey:
         self.sentence = sentence
         self.current = Actor("")
         self.cleanups: list[tuple[str, Callable[[], object]]] = []
+        self.final_checks: list[Callable[[], None]] = []
+        """Run after the last step. A failure counts as that of the step."""
         self.is_cleaning_up = False
         self.has_failed = False
         self.is_csrf_scenario = False

@@ -7,8 +7,9 @@ from dataclasses import dataclass
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.redaction.shapes import redact_patterns
 from clusterspec.steps.vocabulary.library.journey import Journey
+from clusterspec.text import sanitize_text
 
-_EXCERPT_LENGTH = 1000
+_EXCERPT_LENGTH, _MAX_SEARCHED_LENGTH = 1000, 50_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,5 +34,5 @@ def get_timeouts(journey: Journey, within: str | None, default: str = "service_a
 
 def format_excerpt(journey: Journey, text: str) -> str:
     """Shorten a text for the report. Secrets are hidden first, because a truncated one cannot be recognized."""
-    text = redact_patterns(journey.hide_secrets(text))
+    text = redact_patterns(journey.hide_secrets(sanitize_text(text[:_MAX_SEARCHED_LENGTH])))
     return text if len(text) <= _EXCERPT_LENGTH else f"{text[:_EXCERPT_LENGTH]} …"

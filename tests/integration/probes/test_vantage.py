@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.probes import vantage
 from clusterspec.probes.outcomes import (
     CannotObserve,
 )
@@ -59,3 +60,10 @@ def test_the_shorter_of_two_timeouts_applies(here: LocalVantage, limit: float, a
 def test_arguments_for_ssh_are_joined_and_quoted() -> None:
     through_shell = ExecVantage("the VPS", ("sh", "-c"), joined=True)
     assert through_shell.run(("echo", "a  b", "$HOME")).stdout == "a  b $HOME\n"
+
+
+def test_a_program_is_stopped_when_its_output_exceeds_the_limit() -> None:
+    assert vantage.run("here", ["printf", "12345"], timeout=60, max_bytes=5).stdout == "12345"
+    for argv in (["printf", "123456"], ["sh", "-c", "printf 123456; sleep 600"]):
+        with pytest.raises(CannotObserve, match="its output is larger than the limit"):
+            vantage.run("here", argv, timeout=60, max_bytes=5)

@@ -195,3 +195,12 @@ def test_a_missing_renderer_is_named_with_how_to_provide_it(tmp_path, monkeypatc
     )
     monkeypatch.setattr(conda, "programs", lambda name: tmp_path / name)
     assert programs.render_command("helm") == (f"{tmp_path}/helm/helm", "template")
+
+
+@pytest.mark.parametrize(("depth", "is_read"), [(100, True), (101, False)])
+def test_a_folder_beyond_the_depth_limit_is_reported_as_unread(tmp_path, depth, is_read):
+    folder = tmp_path.joinpath(*["a"] * depth)
+    folder.mkdir(parents=True)
+    (folder / "map.yaml").touch()
+    files = discover(tmp_path)
+    assert (len(files.names), len(files.refused)) == (is_read, not is_read)

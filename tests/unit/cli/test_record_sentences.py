@@ -1,10 +1,12 @@
 """The recorder's steps must parse back to the text that was recorded, and contain no secret."""
 
 import re
+from unittest.mock import Mock
 
 import pytest
 
-from clusterspec._recorder.sentences import Reference, Step, Value, Writer
+from clusterspec._recorder.sentences import Reference, Step, Value, Writer, strip_possible_secrets
+from clusterspec._recorder.transcript import Event, Transcript
 from clusterspec.cli import main
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.steps.vocabulary.library.declaration import capture_quoted, unescape_quotes
@@ -113,3 +115,30 @@ def test_an_invalid_inventory_is_reported_by_its_key(tmp_path, monkeypatch, caps
     (tmp_path / "inventory.toml").write_text('[cluster]\nname = "app"\nprovider = "nothing"\n')
     assert main(["record", BASE, "--list", f"--inventory={tmp_path / 'inventory.toml'}"]) == 4
     assert "cluster.provider" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("rest", "expected"),
+    [
+        ("/invite?token=short&tab=files", "/invite?tab=files"),
+        ("/invite?i=tK8invite4410Zq7Lm2Xw9Rb", "/invite"),
+        ("/invite/tK8invite4410Zq7Lm2Xw9Rb/accept", "/invite/TOKEN/accept"),
+        ("/#access_token=short", "/"),
+        ("/#/join/tK8invite4410Zq7Lm2Xw9Rb", "/#/join/TOKEN"),
+        ("/search?filter=assigned-to-me1&q=notes+from+the+year+2030", None),
+    ],
+)
+@pytest.mark.parametrize("base", ["https://a-long-name-with-1-digit.example.org", "{extra.app.url}"])
+def test_the_url_of_the_first_step_loses_only_possible_secrets(base, rest, expected):
+    assert strip_possible_secrets(base + rest) == base + (expected or rest)
+
+
+@pytest.mark.parametrize("is_secret", [True, False])
+def test_a_typed_password_is_not_written_when_it_is_repeated_in_an_ordinary_field(is_secret):
+    transcript = Transcript(Mock(find_reference=lambda _kind: Reference("Field")))
+    writer = Writer(Redactor(), list_typed_secrets=transcript.list_typed_secrets)
+    transcript.add(Event("fill", id="1", text="plum tree gate", is_secret=is_secret))
+    transcript.add(Event("fill", id="2", text="plum tree gate"))
+    assert (
+        "plum" in "\n".join(writer.format_steps(transcript.list_steps(is_complete=True)))
+    ) is not is_secret

@@ -100,3 +100,10 @@ def test_another_attempt_is_allowed_only_if_the_program_cannot_have_started():
 def test_the_default_container_is_selected_as_by_kubectl(annotation, container):
     pod = POD | {"metadata": {"annotations": {"kubectl.kubernetes.io/default-container": annotation}}}
     assert f"?container={container}&" in run(encode_status(SUCCESS), pod=pod)[1]
+
+
+def test_output_beyond_the_limit_is_unknown(monkeypatch):
+    monkeypatch.setattr(_direct_exec._framing, "MAX_OUTPUT_BYTES", len("answernote"))
+    assert run(OUTPUT + encode_status(SUCCESS))[0].stdout == "answer"
+    with pytest.raises(CannotObserve, match="its output is larger than the limit"):
+        run(OUTPUT + encode(1, b"!"), hangs=True)

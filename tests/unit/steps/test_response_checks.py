@@ -151,6 +151,7 @@ def test_answers_with_step_matches_the_displayed_text(body, text, is_found):
         ("exception", "Exception", False),
     ],
 )
+@pytest.mark.filterwarnings("ignore:Page.has returns")
 def test_page_has_method_matches_a_case_sensitive_substring(body, text, is_found):
     assert Page(URL, respond(body)).has(text) is is_found
 
