@@ -77,7 +77,7 @@ class Style:
 
         ``first`` is the prefix of the first line, and ``further`` is the prefix of all other lines.
         """
-        words = " ".join(text.sanitize_text(words).split())
+        words = text.collapse_lines(text.sanitize_text(words))
         if not self.width:
             yield self.colorize(f"{first}{words}", style)
             return
@@ -226,7 +226,7 @@ def format_since(stamp: str, now: datetime) -> str:
 
 def shorten_message(message: str, limit: int = _MESSAGE_LENGTH) -> str:
     """Shorten a message for the first screen, keeping the reason for the failure."""
-    message = " ".join(message.split())
+    message = text.collapse_lines(message)
     if len(message) > limit:
         message = _LOG_TIMESTAMP.sub("", message)
     return text.shorten_error(message, limit)
