@@ -7,6 +7,7 @@ shell completion need it.
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 import os
 import re
 import sys
@@ -48,6 +49,7 @@ NO_CACHE = ("-p", "no:cacheprovider")
 """Options without which pytest would leave a cache in the working folder."""
 ID_TAG_PATTERN = re.compile(r"@id:([a-z0-9-]+)")
 _OUR_PROJECT = re.compile(r'^name = "clusterspec"$', re.MULTILINE)
+_MAX_DEPTH = 100
 _VOLUME_DATA = re.compile(r"\.\.(data|\d{4}_[\d_.]+)")
 """The kubelet stores a ConfigMap's files in a folder with such a name, and links to them from the mount point."""
 
@@ -139,11 +141,14 @@ def lacks_cluster(inventory: Path) -> bool:  # pyright: ignore[reportUnusedFunct
 
 def list_files(folder: Path, pattern: str = "*.feature") -> list[Path]:
     """Return the matching files below a folder, sorted, without their duplicates in a ConfigMap volume."""
-    return sorted(
-        file
-        for file in folder.rglob(pattern)
-        if not any(_VOLUME_DATA.fullmatch(part) for part in file.relative_to(folder).parts)
-    )
+    files: list[Path] = []
+    for parent, folders, names in os.walk(folder):
+        depth = len(Path(parent).relative_to(folder).parts)
+        # os.walk is recursive. Collecting the scenarios reports a folder that is too deep.
+        folders[:] = [name for name in folders if depth < _MAX_DEPTH and not _VOLUME_DATA.fullmatch(name)]
+        entries = fnmatch.filter((*folders, *names), pattern)
+        files += [Path(parent, name) for name in entries if not _VOLUME_DATA.fullmatch(name)]
+    return sorted(files)
 
 
 def resolve_path(path: Path) -> Path:

@@ -45,6 +45,7 @@ SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _ACTIVE_SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}
 """The pyproject.toml settings that affect verdicts and their messages."""
+_MAX_DEPTH = 100
 
 
 def get_suites(config: pytest.Config) -> tuple[Suite, ...]:
@@ -187,6 +188,10 @@ def _load_conftest(config: pytest.Config, root: Path) -> None:
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     """Do not collect the shared steps in ``steps/vocabulary``: they are plugins, not test modules."""
+    suite = find_suite(config, collection_path)
+    if suite and len(collection_path.parts) - len(suite.root.parts) > _MAX_DEPTH:
+        start = Path(*collection_path.parts[: len(suite.root.parts) + 2])
+        raise pytest.Collector.CollectError(f"{start} is nested more than {_MAX_DEPTH} levels deep")
     return True if collection_path == get_suites(config)[0].steps / "vocabulary" else None
 
 

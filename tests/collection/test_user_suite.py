@@ -85,3 +85,11 @@ def test_browser_scenario_is_unsupported_without_certutil(
     own.run("features")
     (scenario,) = own.record()["scenarios"]
     assert (scenario["verdict"], scenario["reason"][:25]) == ("unsupported", "certutil is not installed")
+
+
+@pytest.mark.parametrize("depth", [90, 110])
+def test_folders_that_are_nested_too_deeply_are_named(own: Suite, depth: int) -> None:
+    add_feature(own, "kettle", "When it is filled")
+    own.root.joinpath("features", *["a"] * depth).mkdir(parents=True)
+    result = own.pytester.runpytest("--collect-only")
+    assert ("features/a is nested more than 100 levels deep" in result.stdout.str()) is (depth > 100)
