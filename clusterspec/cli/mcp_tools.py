@@ -198,6 +198,7 @@ class Verify(Tool):
                 **_STRING_ARRAY,
                 "description": "Problems that the change resolved or that disappeared.",
             },
+            "reverted": {**_STRING_ARRAY, "description": "Reverted problems that were not checked again."},
             "still_there": {
                 **_STRING_ARRAY,
                 "description": "Problems that existed before the change and remain.",

@@ -365,3 +365,9 @@ def test_the_json_output_adds_verification_fields_to_the_short_report():
         "coverage": ONLY_READY.to_json(),
         "pending": [*"abcde"],
     }
+
+
+def test_a_reverted_problem_is_listed_apart_from_the_resolved_ones():
+    verification, name = make_verification(reverted=(CRASH,)), f"{WEB}: CrashLoopBackOff"
+    assert list(verification.remarks()) == [f"reverted, not checked again: {name}"]
+    assert (verification.document()["reverted"], verification.document()["mended"]) == ([name], [])
