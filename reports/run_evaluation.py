@@ -26,7 +26,16 @@ from dataclasses import dataclass, replace
 from clusterspec import text
 from clusterspec.findings.catalogue import list_names
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import _failed_step, _selection, api_permissions, changes, findings, pins, trends
+from clusterspec.reports import (
+    _failed_step,
+    _selection,
+    _throwaway,
+    api_permissions,
+    changes,
+    findings,
+    pins,
+    trends,
+)
 from clusterspec.reports.changes import Changes
 from clusterspec.reports.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.past import PastRun
@@ -108,7 +117,8 @@ class RunEvaluation:
 def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
     """Evaluate a run. ``history`` holds earlier runs of the same cluster and target, newest first."""
     results = tuple(
-        _mark_known(evaluate_scenario(scenario), run.pins.get(scenario.id)) for scenario in run.scenarios
+        _mark_known(evaluate_scenario(scenario), run.pins.get(scenario.id))
+        for scenario in _throwaway.attribute_skipped_scenarios(run)
     )
     known = tuple(result for result in results if result.known)
     counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
@@ -124,9 +134,10 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
             *notes,
         ]
     verdict = _decide_run_verdict(counts, run_reasons)
+    summary = _summarize_counts(counts, run_reasons, 0 if run.kind == CHECK else run.left_out, len(known))
     return RunEvaluation(
         verdict=verdict,
-        sentence=_summarize_counts(counts, run_reasons, 0 if run.kind == CHECK else run.left_out, len(known)),
+        sentence=_throwaway.extend_sentence(summary, run),
         why_red=(*run_reasons, *_describe_failure_counts(counts)),
         run_reasons=tuple(run_reasons),
         attention=tuple(notes),
@@ -240,9 +251,10 @@ def _check_run(
     for phase in run.phases:
         if phase.outcome == "failed":
             detail = f": {phase.detail}" if phase.detail else ""
-            reasons.append(
-                text.ensure_full_stop(f"The unit {phase.unit} of {phase.layer} did not become ready{detail}")
-            )
+            subject = f"The unit {phase.unit} of {phase.layer} did not become ready"
+            if run.provider == _throwaway.PROVIDER:
+                subject = f"{_throwaway.BLOCKED.capitalize()} {phase.unit}"
+            reasons.append(text.ensure_full_stop(f"{subject}{detail}"))
     accepted = [result.scenario for result in results if result.known and is_accepted(result.scenario)]
     if not results:
         reasons.append("The run is empty: no scenario was recorded.")

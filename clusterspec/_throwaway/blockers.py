@@ -2,67 +2,86 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from clusterspec import health
-from clusterspec._throwaway import states
+from clusterspec._throwaway import waits
 from clusterspec._throwaway.states import Blame, State
-from clusterspec._throwaway.workspace import Workspace
 from clusterspec.findings.finding import Finding
-from clusterspec.findings.rule import Rule
-from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.waiting import SYSTEM_CLOCK
+from clusterspec.findings.ref import Ref
 from clusterspec.text import shorten_error
 from clusterspec.tracing import objects
 
 _MAX_TRACED = 30
 _MAX_MESSAGE_LENGTH = 400
-_ATTEMPT_SECONDS = 10.0
+
+_ADVICE = {
+    waits.CYCLE: "Remove one of these dependencies.",
+    "NoApplications": "Declare what the generators select, such as a cluster Secret with these labels, in the "
+    "repository, or add the ApplicationSet to throwaway.skip.",
+    "Pending": "Check that its controller is deployed. If it cannot run here, add the object to throwaway.skip.",
+}
 
 
-def find_blockers(api: Api, workspace: Workspace, rule: Rule) -> list[Finding]:
-    """Return the root causes of the objects that are not ready, starting with the first blocked object.
+def explain_pending(
+    pending: Sequence[State], snapshot: health.Snapshot, owners: Mapping[str, str]
+) -> list[Finding]:
+    """Return the root causes of the objects that are not ready, starting with the one that blocks the most.
 
-    An object that the diagnosis cannot explain is reported under `rule`, with its controller's message.
-    Raises CannotObserve.
+    `owners` has the Kustomization that applies each object. A finding that only quotes a controller has no rule.
     """
-    observation, deadline = states.observe(api), SYSTEM_CLOCK.now() + _ATTEMPT_SECONDS
-    while any(map(states.is_mid_attempt, observation.states)) and SYSTEM_CLOCK.now() < deadline:
-        SYSTEM_CLOCK.sleep(1.0)
-        observation = states.keep_failures(observation, states.observe(api))
-    pending = states.Observation([*observation.states, *states.read_custom_states(api)]).pending
-    owners = json.loads(workspace.owners_file.read_text(encoding="utf-8"))
-    findings = explain_pending(pending, health.capture_snapshot(api), rule)
-    return [explain_late_object(finding, pending, owners) for finding in findings]
-
-
-def explain_pending(pending: Sequence[State], snapshot: health.Snapshot, rule: Rule) -> list[Finding]:
-    """See `find_blockers`."""
+    awaits = {state.ref: state.awaits for state in pending}
     # After a permanent failure the run ends early, and the other objects may merely have had too little time.
-    permanent = [state for state in pending if state.blame is Blame.PERMANENT]
-    not_waiting = [state for state in pending if state.blame is not Blame.WAITING]
-    findings: list[Finding] = []
-    for state in (permanent or not_waiting or pending)[:_MAX_TRACED]:
-        causes = [cause for cause in objects.find_causes_behind(snapshot, state.ref) if not cause.suspect]
-        # The diagnosis only warns about a recent failure, but this run has shown that the failure persists.
-        # In a new cluster, the preceding change is always the object's creation.
-        findings += [replace(cause, level="problem", change="") for cause in causes]
-        if not causes:
-            message = shorten_error(state.message, _MAX_MESSAGE_LENGTH)
-            advice = f"Run again with --keep, then `{state.ref.kubectl('describe')}`."
-            findings.append(Finding.of(rule, state.ref, message, reason=state.reason, remediation=advice))
-    return list(dict.fromkeys(findings))
+    origins = [state for state in pending if state.blame is Blame.PERMANENT]
+    if not origins:
+        if cycle := waits.find_cycle(awaits):
+            first = next(state for state in pending if state.ref == cycle[0])
+            origins = [replace(first, message=waits.describe_cycle(cycle), reason=waits.CYCLE)]
+        origins += (state for state in pending if awaits.keys().isdisjoint(state.awaits))
+        origins = [state for state in origins if state.blame is not Blame.WAITING] or origins
+    blocked = Counter[Finding]()
+    for state in origins[:_MAX_TRACED]:
+        count = sum(state.ref in _list_reachable(awaits, ref) for ref in awaits)
+        for cause in _find_causes(state, snapshot):
+            blocked[_explain_late_object(cause, state, pending, owners)] += count
+    return [finding for finding, _ in blocked.most_common()]
 
 
-def explain_late_object(finding: Finding, pending: Sequence[State], owners: Mapping[str, str]) -> Finding:
-    """Correct the advice for a missing object that the repository defines. `owners` is from `owners_file`."""
+def _find_causes(state: State, snapshot: health.Snapshot) -> Iterator[Finding]:
+    # A Service that has no pod explains a client that calls it.
+    subjects = (*(ref for ref in state.awaits if ref.kind == "Service"), state.ref)
+    for subject in () if state.reason in {waits.CYCLE, waits.SUSPENDED_DEPENDENCY} else subjects:
+        if causes := [cause for cause in objects.find_causes_behind(snapshot, subject) if not cause.suspect]:
+            # The diagnosis only warns about a recent failure, but this run has shown that the failure persists.
+            # In a new cluster, the preceding change is always the object's creation.
+            yield from (replace(cause, level="problem", change="") for cause in causes)
+            return
+    message = shorten_error(state.message, _MAX_MESSAGE_LENGTH)
+    advice = _ADVICE.get(state.reason, f"Run again with --keep, then `{state.ref.kubectl('describe')}`.")
+    yield Finding(state.ref, state.reason or "UnitNotReady", message, advice)
+
+
+def _list_reachable(awaits: Mapping[Ref, Sequence[Ref]], start: Ref) -> list[Ref]:
+    """Return an object, and all for which it waits directly or indirectly."""
+    reached = [start]
+    for ref in reached:
+        reached += (other for other in awaits.get(ref, ()) if other not in reached)
+    return reached
+
+
+def _explain_late_object(
+    finding: Finding, blocked: State, pending: Sequence[State], owners: Mapping[str, str]
+) -> Finding:
+    """Correct the advice for a missing object that the repository defines."""
     owner = next((state for state in pending if state.ref == owners.get(finding.object)), None)
     if finding.reason != "NotFound" or owner is None or owner.reason != "DependencyNotReady":
         return finding
+    is_cycle = blocked.ref in _list_reachable({state.ref: state.awaits for state in pending}, owner.ref)
+    obstacle = f"waits for {blocked.ref}: a dependency cycle" if is_cycle else f"its {owner.message}"
     return replace(
         finding,
-        message=f"{finding.message}; {owner.ref} would create it, but its {owner.message}",
+        message=f"{finding.message}; {owner.ref} would create it, but {obstacle}",
         remediation=f"Change dependsOn so that {owner.ref} is applied before what needs {finding.object}.",
     )

@@ -26,6 +26,7 @@ from clusterspec._throwaway.restrictions import Guard
 from clusterspec._throwaway.routing import IngressVantage
 from clusterspec._throwaway.surroundings import Surroundings
 from clusterspec._throwaway.timeline import Timeline
+from clusterspec._throwaway.verdict import Verdict
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory import Inventory, Strict
 from clusterspec.inventory._throwaway import Throwaway
@@ -84,7 +85,8 @@ class ThrowawayProvider:
         self.inventory, self._options, self._session = inventory, options, session
         self._settings, self._workspace = inventory.throwaway or Throwaway(), session.workspace
         self._engine = Engine(self._workspace, self._settings)
-        self._timeline, self._started = Timeline(options, self._settings), time.time()
+        self._verdict = Verdict(self._workspace, self._settings)
+        self._timeline, self._started = Timeline(options, self._verdict), time.time()
 
     def units(self) -> list[Unit]:
         """Return the phases so far: only the cluster knows which objects the repository creates."""
@@ -118,6 +120,7 @@ class ThrowawayProvider:
         (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
         workspace.owners_file.write_text(json.dumps(owners), encoding="utf-8")
+        self._verdict.record_plan(plan)
         session.plan = plan
 
     def build(self) -> Target:
@@ -196,7 +199,7 @@ class ThrowawayProvider:
 
         with self._timeline.record_phase("isolation"):
             self._isolate(api, plan, surroundings, guard)
-        watcher = self._timeline.create_watcher(api, layer, update)
+        watcher = self._timeline.create_watcher(api, layer, update, lambda seen: guard.rescue(seen.pods))
         for step in self._session.steps:
             with self._timeline.record_phase(step.name):
                 surroundings.update(states.observe(api))
@@ -216,7 +219,7 @@ class ThrowawayProvider:
             )
             result = watcher.wait([*roots])
         guard.record_drops()
-        self._timeline.report_result(layer, result)
+        self._timeline.report_result(api, layer, result)
         (workspace.folder / "trusted.crt").write_text("".join(_collect_cas(api, plan)), encoding="ascii")
         (workspace.folder / "identity").write_text(identity, encoding="ascii")
 

@@ -1,19 +1,26 @@
-"""Read the readiness of the GitOps objects and workloads of a cluster that is being bootstrapped."""
+"""Read the readiness of the objects of a cluster that is being bootstrapped, with the code of `check` and `verify`."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import IntEnum
 
 from clusterspec.findings.ref import Ref
+from clusterspec.health.operators import conditions
+from clusterspec.health.operators.suspensions import is_suspended
+from clusterspec.health.snapshots.files import snapshot_from_objects
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube import argocd, flux
+from clusterspec.kube._pods import is_pod_ready
 from clusterspec.kube.conditions import get_condition, is_observed, list_conditions
 from clusterspec.kube.objects import qualify_kind
+from clusterspec.kube.routes import iter_parent_refs
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.workloads.availability import count_pods
+from clusterspec.verify import argo_sets
 
 REQUESTED_AT = "reconcile.fluxcd.io/requestedAt"
 GITOPS_KINDS = {
@@ -28,6 +35,8 @@ _PERMANENT_ERRORS = re.compile(
     r"|dry-run failed \(Invalid\)|field not declared in schema"
 )
 """Errors that depend only on the files."""
+_GATEWAY_CONDITIONS = {"GatewayClass": ("Accepted",), "Gateway": ("Accepted", "Programmed")}
+SUSPENDED = "it is suspended"
 
 
 class Blame(IntEnum):
@@ -44,9 +53,11 @@ class State:
     """The readiness of one object.
 
     Attributes:
-        path: The object's API path.
-        message: The reason why it is not ready; "" if it is.
+        path: The API path of a GitOps object or another custom resource.
+        message: The reason why it is not ready; "" if it is, or if it is not tested.
         reason: The one-word reason that its controller gives.
+        untested: The reason why its readiness does not count.
+        awaits: The objects that it waits for.
 
     """
 
@@ -56,6 +67,18 @@ class State:
     message: str = ""
     reason: str = ""
     blame: Blame = Blame.UNREADY
+    untested: str = ""
+    awaits: tuple[Ref, ...] = ()
+
+    @property
+    def is_gitops(self) -> bool:
+        """Whether this is an object with which Flux or Argo CD applies others."""
+        return self.ref.kind in GITOPS_KINDS
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether the object was tested and is ready."""
+        return not (self.message or self.untested)
 
     def __str__(self) -> str:
         return f"{self.ref}: {self.message}"
@@ -75,7 +98,7 @@ class Observation:
     def pending(self) -> list[State]:
         """The objects that are not ready, the most likely origin first."""
         unready = [state for state in self.states if state.message]
-        return sorted(unready, key=lambda state: (state.blame, state.ref))
+        return sorted(unready, key=lambda state: (state.blame, bool(state.awaits), state.ref))
 
 
 def observe(api: Api) -> Observation:
@@ -88,23 +111,31 @@ def observe(api: Api) -> Observation:
                 api_root = versions[group][0]
                 for item in api.list(f"the {plural}", f"{api_root}/{plural}"):
                     ref = get_ref(kind, item)
-                    path = f"{api_root}/namespaces/{ref.namespace}/{plural}/{ref.name}"
-                    states.append(_read_gitops_state(ref, path, item))
+                    states.append(_read_gitops_state(ref, _build_path(api_root, plural, ref), item, states))
         for kind, plural in _WORKLOAD_KINDS.items():
             workloads = api.list(f"the {plural}", f"/apis/apps/v1/{plural}")
             states += (_read_workload_state(kind, workload) for workload in workloads)
-        jobs = api.list("the Jobs", "/apis/batch/v1/jobs")
-        states += (
-            _read_job_state(job) for job in jobs if not _is_owned(job) and not job["spec"].get("suspend")
-        )
+        jobs, pods = api.list("the Jobs", "/apis/batch/v1/jobs"), api.list("the pods", "/api/v1/pods")
+        states += (_read_job_state(job) for job in jobs if not _is_owned(job))
+        states += (_read_pod_state(pod) for pod in pods if _is_standalone_server(pod))
         namespaces = api.list("the namespaces", "/api/v1/namespaces", metadata=True)
         return Observation(
-            states,
-            api.list("the pods", "/api/v1/pods"),
+            [*map(_apply_suspension, states)],
+            pods,
             api.list("the warnings", "/api/v1/events", fieldSelector="type=Warning"),
             api.list("the Services", "/api/v1/services"),
             frozenset(namespace["metadata"]["name"] for namespace in namespaces),
         )
+
+
+def _build_path(api_root: str, plural: str, ref: Ref) -> str:
+    return "/".join(
+        filter(None, (api_root, ref.namespace and f"namespaces/{ref.namespace}", plural, ref.name))
+    )
+
+
+def _apply_suspension(state: State) -> State:
+    return replace(state, message="", untested=SUSPENDED) if is_suspended(state.item) else state
 
 
 def _list_custom_kinds(api: Api) -> set[str]:
@@ -115,16 +146,52 @@ def _list_custom_kinds(api: Api) -> set[str]:
 
 
 def read_custom_states(api: Api) -> Iterator[State]:
-    """Yield the other custom resources that have a Ready condition. This lists every kind, so it is done rarely."""
+    """Yield the other custom resources. This lists every kind, so it is done rarely. Raises CannotObserve."""
     kinds = _list_custom_kinds(api) - {f"{plural}.{group}" for group, plural in GITOPS_KINDS.values()}
-    for _, item in objects.iter_objects(api, kinds):
-        kind = qualify_kind(str(item.get("kind")), item.get("apiVersion"))
-        # Skip owned objects: the owner reports their state, and may keep failed attempts as a history.
-        is_dependent = _is_owned(item) and kind != "Certificate"
-        ready = get_condition(item, "Ready")
-        if ready and not is_dependent and not get_mapping(item, "spec").get("suspend"):
-            message = "" if ready.get("status") == "True" else str(ready.get("message") or "it is not Ready")
-            yield State(get_ref(kind, item), "", item, message, str(ready.get("reason", "")))
+    items = [*objects.iter_objects(api, kinds)]
+    snapshot = snapshot_from_objects([item for _, item in items if item.get("status")], complete={})
+    failures = {
+        finding.object: finding.message
+        for finding in conditions.analyze(snapshot)
+        if finding.check == "conditions" and not (finding.warning or finding.latent)
+    }
+    for resource, item in items:
+        ref = get_ref(qualify_kind(item["kind"], item.get("apiVersion")), item)
+        # The owner reports the state of an owned object, and may keep failed attempts as a history.
+        if not _is_owned(item) or ref.kind == "Certificate":
+            message, reason = next(_list_unmet_conditions(ref, item), (failures.get(ref, ""), ""))
+            path = _build_path(f"/apis/{item.get('apiVersion')}", resource.partition(".")[0], ref)
+            parents = tuple(parent for parent, _ in iter_parent_refs(ref, item))
+            yield _apply_suspension(State(ref, path, item, message, reason, awaits=parents))
+
+
+def _list_unmet_conditions(ref: Ref, item: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield the message and reason of each condition that must be True. `check` tolerates them while they are new."""
+    required = [(name, get_condition(item, name)) for name in _GATEWAY_CONDITIONS.get(ref.kind, ())]
+    required += [("Ready", ready) for ready in filter(None, [get_condition(item, "Ready")])]
+    reports = {
+        parent: get_condition({"status": entry}, "Accepted")
+        for entry in get_list(item, "status", "parents")
+        for parent, _ in iter_parent_refs(ref, {"spec": {"parentRefs": [entry.get("parentRef")]}})
+    }
+    required += [
+        (f"accepted by {parent}", reports.get(parent, {})) for parent, _ in iter_parent_refs(ref, item)
+    ]
+    for name, condition in required:
+        if condition.get("status") != "True":
+            detail = f": {condition['message']}" if condition.get("message") else ""
+            yield f"it is not {name}{detail}", str(condition.get("reason", ""))
+
+
+def get_workload(pod: JsonObject) -> Ref:
+    """Return the Deployment, StatefulSet, DaemonSet or Job of a pod, or else the pod."""
+    metadata = pod["metadata"]
+    for owner in get_list(metadata, "ownerReferences"):
+        if owner["kind"] == "ReplicaSet" and "pod-template-hash" in get_mapping(metadata, "labels"):
+            return Ref("Deployment", metadata["namespace"], owner["name"].rpartition("-")[0])
+        if owner["kind"] in {*_WORKLOAD_KINDS, "Job"}:
+            return Ref(owner["kind"], metadata["namespace"], owner["name"])
+    return get_ref("Pod", pod)
 
 
 def get_ref(kind: str, item: JsonObject) -> Ref:
@@ -136,9 +203,17 @@ def _is_owned(item: JsonObject) -> bool:
     return bool(get_list(item, "metadata", "ownerReferences"))
 
 
-def _read_gitops_state(ref: Ref, path: str, item: JsonObject) -> State:
-    argo_explainers = {"Application": _explain_application, "ApplicationSet": _explain_application_set}
-    message, reason, blame = argo_explainers.get(ref.kind, _explain_flux)(item)
+def _is_standalone_server(pod: JsonObject) -> bool:
+    is_server = pod["spec"].get("restartPolicy", "Always") == "Always"
+    return is_server and get_workload(pod).kind == "Pod" and not pod["metadata"].get("deletionTimestamp")
+
+
+def _read_gitops_state(ref: Ref, path: str, item: JsonObject, earlier: Sequence[State]) -> State:
+    if ref.kind == "ApplicationSet":
+        has_applications = any(argo_sets.owns(ref, state.item) for state in earlier)
+        message, reason, blame = _explain_application_set(item, has_applications=has_applications)
+    else:
+        message, reason, blame = (_explain_application if ref.kind == "Application" else _explain_flux)(item)
     if blame is Blame.FAILING and _PERMANENT_ERRORS.search(message):
         blame = Blame.PERMANENT
     return State(ref, path, item, message, reason, blame)
@@ -146,17 +221,17 @@ def _read_gitops_state(ref: Ref, path: str, item: JsonObject) -> State:
 
 def _explain_flux(item: JsonObject) -> tuple[str, str, Blame]:
     """Return the message, reason and blame for a `State`, as the two functions for Argo CD below also do."""
-    ready, stalled = get_condition(item, "Ready"), get_condition(item, "Stalled")
-    is_done = ready.get("status") == "True" and is_observed(item) and not is_request_open(item)
-    if is_done or get_mapping(item, "spec").get("suspend"):
+    resource = flux.Resource(item)
+    if resource.is_ready and not is_request_open(item):
         return "", "", Blame.WAITING
-    reason = str(ready.get("reason", ""))
-    message = str(ready.get("message") or "its controller has not reconciled it")
-    if stalled.get("status") == "True":
+    reason = str(resource.ready.get("reason", ""))
+    message = str(resource.ready.get("message") or "its controller has not reconciled it")
+    if resource.is_stalled:
+        stalled = get_condition(item, "Stalled")
         return f"{stalled.get('message')}; {message}", str(stalled.get("reason", "")), Blame.PERMANENT
-    is_waiting = reason in {"DependencyNotReady", "HealthCheckFailed"} and "not found" not in message
-    if ready.get("status") != "False":
+    if not resource.has_failed:
         return str(get_condition(item, "Reconciling").get("message") or message), reason, Blame.WAITING
+    is_waiting = reason in {"DependencyNotReady", "HealthCheckFailed"} and "not found" not in message
     return message, reason, Blame.WAITING if is_waiting else Blame.FAILING
 
 
@@ -179,35 +254,49 @@ def keep_failures(earlier: Observation, later: Observation) -> Observation:
 
 def is_request_open(item: JsonObject) -> bool:
     """Return whether Flux has not finished the reconciliation that was last requested."""
-    requested = get_mapping(item, "metadata", "annotations").get(REQUESTED_AT)
-    return requested is not None and requested != get_mapping(item, "status").get("lastHandledReconcileAt")
+    return flux.get_string(item, "metadata", "annotations", REQUESTED_AT) not in {
+        "",
+        flux.Resource(item).last_request,
+    }
 
 
 def _explain_application(item: JsonObject) -> tuple[str, str, Blame]:
-    status = get_mapping(item, "status")
-    operation = get_mapping(status, "operationState")
-    sync, health = (get_mapping(status, key).get("status", "Unknown") for key in ("sync", "health"))
-    is_running = bool(item.get("operation")) or operation.get("phase") == "Running"
-    if sync == "Synced" and health in {"Healthy", "Suspended"} and not is_running:
+    application = argocd.Application(item)
+    operation, (stage, why) = application.operation, application.stage(lags=False)
+    sync, health = (flux.get_string(item, "status", key, "status") or "Unknown" for key in ("sync", "health"))
+    if stage == "applied" and health in {"Healthy", "Suspended"}:
         return "", "", Blame.WAITING
-    for condition in list_conditions(item):
-        if str(condition.get("type")).endswith("Error"):
-            return str(condition.get("message")), str(condition["type"]), Blame.FAILING
+    failed_tasks = (
+        f"{task.get('kind')} {task.get('name')}: {task.get('message')}"
+        for task in get_list(application.result, "resources")
+        if task.get("hookPhase") in {"Failed", "Error"}
+    )
+    message = "; ".join(filter(None, (operation.get("message"), *failed_tasks)))
+    errors = [entry for entry in list_conditions(item) if str(entry.get("type")).endswith("Error")]
     # Argo CD does not sync a revision again once its retries are used up.
-    if not is_running and operation.get("phase") in {"Failed", "Error"}:
-        return str(operation.get("message")), "SyncFailed", Blame.PERMANENT
-    if is_running and operation.get("retryCount"):
-        return str(operation.get("message")), "SyncFailed", Blame.FAILING
-    detail = f": {operation['message']}" if is_running and operation.get("message") else ""
-    return f"it is {sync} and {health}{detail}", str(health if sync == "Synced" else sync), Blame.WAITING
+    if stage == "failed" and all(error["type"] == "SyncError" for error in errors):
+        return message or why, "SyncFailed", Blame.PERMANENT
+    if errors:
+        return str(errors[0].get("message")), str(errors[0]["type"]), Blame.FAILING
+    if stage == "syncing" and operation.get("retryCount"):
+        return message or why, "SyncFailed", Blame.FAILING
+    detail = message if stage == "syncing" else why
+    summary = ": ".join(filter(None, (f"it is {sync} and {health}", detail)))
+    return summary, health if sync == "Synced" else sync, Blame.WAITING
 
 
-def _explain_application_set(item: JsonObject) -> tuple[str, str, Blame]:
+def _explain_application_set(item: JsonObject, *, has_applications: bool) -> tuple[str, str, Blame]:
     condition = get_condition(item, "ResourcesUpToDate")
-    if condition.get("status") == "True":
+    if condition.get("status") != "True":
+        message = str(condition.get("message") or "its controller has not reconciled it")
+        return message, str(condition.get("reason", "")), Blame.FAILING if condition else Blame.WAITING
+    if has_applications:
         return "", "", Blame.WAITING
-    message = str(condition.get("message") or "its controller has not reconciled it")
-    return message, str(condition.get("reason", "")), Blame.FAILING if condition else Blame.WAITING
+    return (
+        "its generators match nothing in a new cluster, so it has no Application",
+        "NoApplications",
+        Blame.UNREADY,
+    )
 
 
 def _read_workload_state(kind: str, item: JsonObject) -> State:
@@ -221,3 +310,7 @@ def _read_job_state(job: JsonObject) -> State:
     failure = get_condition(job, "Failed")
     message = "" if get_condition(job, "Complete") else str(failure.get("message") or "it has not completed")
     return State(get_ref("Job", job), "", job, message, str(failure.get("reason", "")))
+
+
+def _read_pod_state(pod: JsonObject) -> State:
+    return State(get_ref("Pod", pod), "", pod, "" if is_pod_ready(pod) else "it is not Ready")

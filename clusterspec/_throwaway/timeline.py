@@ -8,13 +8,11 @@ from collections.abc import Callable, Generator
 
 from clusterspec._throwaway import states, watching
 from clusterspec._throwaway.states import Observation
+from clusterspec._throwaway.verdict import Verdict
 from clusterspec.findings.ref import Ref
-from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.provisioning.events import Outcome, PhaseEvent, WaitEvent
 from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.text import pluralize, shorten_error
@@ -27,33 +25,35 @@ _MAX_DETAIL_LENGTH = 400
 class Timeline:
     """The phases of one build. `finished` has their names, in order."""
 
-    def __init__(self, options: ProviderOptions, settings: Throwaway) -> None:
-        self._options, self._settings = options, settings
+    def __init__(self, options: ProviderOptions, verdict: Verdict) -> None:
+        self._options, self._verdict, self._settings = options, verdict, verdict.settings
         self.finished: dict[str, None] = {}
         self._first_seen: dict[Ref, float] = {}
         self._started, self._reported = time.time(), 0.0
 
-    def create_watcher(self, api: Api, layer: str, update: Callable[[Observation], None]) -> watching.Watcher:
-        """Return a watcher that passes each observation to `update`, and reports it."""
+    def create_watcher(
+        self,
+        api: Api,
+        layer: str,
+        update: Callable[[Observation], None],
+        rescue: Callable[[Observation], bool],
+    ) -> watching.Watcher:
+        """Return a watcher that passes each observation to `update`, and reports it. See `before_giving_up`."""
 
         def on_observation(observation: Observation) -> None:
             update(observation)
             self._report(layer, observation)
 
-        deadline = SYSTEM_CLOCK.now() + self._settings.deadline
-        return watching.Watcher(api, self._settings.quiet, deadline, on_observation)
+        return self._verdict.create_watcher(api, on_observation, rescue)
 
     def apply_again(self, api: Api) -> None:
         """Let the controllers apply the same commit again, and wait for them. Raises CannotObserve."""
-        settings = self._settings
         with self.record_phase("second apply"):
             for state in states.observe(api).states:
-                if state.path and not get_mapping(state.item, "spec").get("suspend"):
+                if state.is_gitops and not state.untested and state.ref.kind != "ApplicationSet":
                     watching.request_reconciliation(api, state, sync=True)
-            result = watching.Watcher(
-                api, settings.quiet, SYSTEM_CLOCK.now() + settings.deadline, lambda _: None
-            ).wait()
-        self.report_result("second apply", result)
+            result = self._verdict.create_watcher(api, lambda _: None).wait()
+        self.report_result(api, "second apply", result)
 
     @contextlib.contextmanager
     def record_phase(self, unit: str) -> Generator[None]:
@@ -77,11 +77,11 @@ class Timeline:
         self._options.listener.finished(event)
 
     def _report(self, layer: str, observation: Observation) -> None:
-        """Report each GitOps object that has become ready as a finished phase. Only GitOps objects have a `path`."""
+        """Report each GitOps object that has become ready as a finished phase."""
         now = time.time()
         for state in observation.states:
             started = self._first_seen.setdefault(state.ref, now)
-            if state.path and not state.message and state.ref not in self.finished:
+            if state.is_gitops and state.is_ready and state.ref not in self.finished:
                 self._finish(layer, state.ref, started, Outcome.READY)
         if (pending := observation.pending) and now - self._reported >= _WAIT_EVENT_SECONDS:
             self._reported, expected = now, f"{pluralize(len(pending), 'more object')} ready"
@@ -90,19 +90,21 @@ class Timeline:
             )
             self._options.listener.waiting(wait)
 
-    def report_result(self, layer: str, result: watching.Result) -> None:
-        """Report the objects of a blocked bootstrap."""
+    def report_result(self, api: Api, layer: str, result: watching.Result) -> None:
+        """Report the main cause of a blocked bootstrap as a failed phase. Raises CannotObserve."""
+        causes = self._verdict.record_result(api, result)
         if not result.why:
             return
-        pending = result.observation.pending
-        if not pending:
-            self._finish(
-                layer, "root objects", self._started, Outcome.FAILED, f"they have vanished, and {result.why}"
-            )
-        for state in pending:
-            started = self._first_seen.get(state.ref, time.time())
-            message = shorten_error(" ".join(state.message.split()), _MAX_DETAIL_LENGTH)
-            if state is pending[0]:
-                self._finish(layer, state.ref, started, Outcome.FAILED, f"{message} ({result.why})")
-            elif state.path:
-                self._finish(layer, state.ref, started, Outcome.ABANDONED, message)
+        unit, message = (
+            (causes[0].object, causes[0].message) if causes else ("root objects", "they have vanished")
+        )
+        started = self._first_seen.get(Ref.read(unit), self._started)
+        self._finish(layer, unit, started, Outcome.FAILED, f"{_shorten(message)} ({result.why})")
+        for state in result.observation.pending:
+            if state.is_gitops and state.ref not in self.finished:
+                started = self._first_seen.get(state.ref, time.time())
+                self._finish(layer, state.ref, started, Outcome.ABANDONED, _shorten(state.message))
+
+
+def _shorten(message: str) -> str:
+    return shorten_error(" ".join(message.split()), _MAX_DETAIL_LENGTH)

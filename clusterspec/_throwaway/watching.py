@@ -3,25 +3,39 @@
 from __future__ import annotations
 
 import contextlib
+import math
+import re
 import time
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
 
-from clusterspec._throwaway import states
-from clusterspec._throwaway.plan import is_automated
-from clusterspec._throwaway.progress import ProgressTracker
+from clusterspec._throwaway import states, waits
+from clusterspec._throwaway.containers import Uptime
+from clusterspec._throwaway.progress import INSPECTION_SECONDS, ProgressTracker
 from clusterspec._throwaway.states import Blame, Observation, State
 from clusterspec._throwaway.surroundings import send
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import get_mapping
-from clusterspec.kube.conditions import get_condition
+from clusterspec.kube import argocd, flux
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Clock
 
 POLL_SECONDS = 2.0
-_INSPECTION_SECONDS = 10.0
+_API_OUTAGE_SECONDS = 120.0
+_STATUS_LAG_SECONDS = 10.0
 _SYNC_RETRIES = 5
+_RETRY_ANNOTATIONS = {
+    f"/apis/*.{flux.FLUX_GROUP}/*": (states.REQUESTED_AT, ""),
+    "/apis/external-secrets.io/*": ("force-sync", ""),
+    "/apis/argoproj.io/*/namespaces/*/applications/*": ("argocd.argoproj.io/refresh", "hard"),
+    "/apis/argoproj.io/*/namespaces/*/applicationsets/*": (
+        "argocd.argoproj.io/application-set-refresh",
+        "true",
+    ),
+}
+"""The annotation that makes a controller process an object at once, by its API path. "" is the time."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,11 +47,11 @@ class Result:
 
 
 def request_reconciliation(api: Api, state: State, *, sync: bool = False) -> None:
-    """Ask the controller to process an object now. With `sync`, Argo CD applies it. Raises CannotObserve."""
-    if state.ref.kind in {"Kustomization", "HelmRelease"}:
-        annotations = {states.REQUESTED_AT: str(time.time_ns())}
-        send(api, "PATCH", state.path, {"metadata": {"annotations": annotations}})
-    elif state.ref.kind == "Application" and sync:
+    """Ask the controller to process an object now, if it has a way. With `sync`, Argo CD applies it.
+
+    Raises CannotObserve.
+    """
+    if state.ref.kind == "Application" and sync:
         policy = get_mapping(state.item, "spec", "syncPolicy")
         operation = {
             "initiatedBy": {"username": "clusterspec"},
@@ -45,8 +59,10 @@ def request_reconciliation(api: Api, state: State, *, sync: bool = False) -> Non
             "retry": policy.get("retry") or {"limit": _SYNC_RETRIES},
         }
         send(api, "PATCH", state.path, {"operation": operation})
-    elif state.ref.kind == "Application":
-        send(api, "PATCH", state.path, {"metadata": {"annotations": {"argocd.argoproj.io/refresh": "hard"}}})
+        return
+    for api_pattern, (key, value) in _RETRY_ANNOTATIONS.items():
+        if fnmatchcase(state.path, api_pattern):
+            send(api, "PATCH", state.path, {"metadata": {"annotations": {key: value or str(time.time_ns())}}})
 
 
 @dataclass(slots=True)
@@ -54,9 +70,11 @@ class Watcher:
     """Polls the cluster.
 
     Attributes:
-        quiet: The seconds without progress after which the bootstrap is blocked.
+        quiet: The seconds without progress after which the bootstrap is blocked, unless something still runs.
         deadline: The time on `clock` at which the wait ends in any case.
         on_observation: Receives every observation.
+        before_giving_up: Returns True if it has changed something, so that the wait goes on.
+        exempt: Returns the reason why an object is not tested, or "".
 
     """
 
@@ -65,61 +83,87 @@ class Watcher:
     deadline: float
     on_observation: Callable[[Observation], None]
     clock: Clock = SYSTEM_CLOCK
+    before_giving_up: Callable[[Observation], bool] = lambda _: False
+    exempt: Callable[[State], str] = lambda _: ""
     _retried: dict[Ref, float] = field(default_factory=dict[Ref, float])
+    _last_activity: float = -math.inf
+    _is_inspected: bool = False  # whether the latest observation has fresh custom resources and logs
 
-    def wait(self, required: Collection[Ref] = ()) -> Result:
-        """Wait until the `required` objects exist and all objects are ready. Raises CannotObserve.
+    def wait(self, required: Collection[Ref] = (), uptime: Uptime | None = None) -> Result:
+        """Wait until the `required` objects exist, all objects are ready, and all containers have reached `uptime`.
 
-        Give up, with `Result.why`, at a permanent failure, at the deadline, or after `quiet` seconds without progress.
+        Give up, with `Result.why`, at a permanent failure, at the deadline, or when `ProgressTracker` finds that
+        nothing can change any more. Raises CannotObserve.
         """
-        tracker, custom_states = ProgressTracker(self.clock.now()), list[State]()
-        last_response_at = last_inspection_at = self.clock.now()
-        previous_outcome: object = None
-        observation = Observation([])
+        tracker = ProgressTracker(self.clock.now(), uptime)
+        polls, previous_outcome = self._poll(tracker, required), object()
         while True:
-            try:
-                observation = states.keep_failures(observation, states.observe(self.api))
-                now = self.clock.now()
-                self.on_observation(observation)
-                is_complete = _is_complete(observation, required)
-                tracker.update(observation, now)
-                should_inspect = now - max(tracker.last_progress, last_inspection_at) >= _INSPECTION_SECONDS
-                is_quiet_too_long = now - tracker.last_progress >= self.quiet
-                # Inspecting custom resources and pods is slow, so do it only after a lull or before a decision.
-                if is_complete or should_inspect or is_quiet_too_long:
-                    custom_states, last_inspection_at = list(states.read_custom_states(self.api)), now
-                    tracker.inspect_pods(self.api, observation, now)
-                observation = replace(observation, states=[*observation.states, *custom_states])
-                tracker.update(observation, now)
-                last_response_at = now
-            except CannotObserve:
-                # The API server of a new cluster is busy, and an APIService may not be available yet.
-                if self.clock.now() - last_response_at > max(self.quiet, 120.0):
-                    raise
-                self.clock.sleep(POLL_SECONDS)
-                continue
+            observation, now = next(polls)
             failed = [state.ref for state in observation.pending if state.blame is Blame.PERMANENT]
-            ready_count = len(observation.states) if is_complete and not observation.pending else 0
             # Two polls in a row must agree, since a controller may be about to create more objects.
-            outcome = failed or ready_count  # 0 while the bootstrap is in progress
-            if outcome and outcome == previous_outcome:
-                return Result(observation, "its controller will not get past this" if failed else "")
-            if not outcome and (why := self._explain_giving_up(tracker, observation, now)):
+            outcome = failed or (_is_complete(observation, required) and len(observation.states))
+            if outcome and outcome == previous_outcome and not failed:
+                return Result(observation)
+            if now >= self.deadline:
+                return Result(observation, "the wait has reached throwaway.deadline")
+            if outcome:
+                why = (
+                    _explain_permanent_failure(observation.pending[0]) if outcome == previous_outcome else ""
+                )
+            else:
+                why = self._explain_standstill(tracker, observation, now)
+            if why and not self.before_giving_up(observation):
                 return Result(observation, why)
+            if why:
+                tracker.last_progress = tracker.last_ready = now
             previous_outcome = outcome
             self._retry(observation, tracker.last_ready, now)
             self.clock.sleep(POLL_SECONDS)
 
-    def _explain_giving_up(self, tracker: ProgressTracker, observation: Observation, now: float) -> str:
-        if now >= self.deadline:
-            return "the bootstrap has reached throwaway.deadline"
-        if now - tracker.last_progress >= self.quiet and not tracker.explain_patience(observation, now):
-            return f"nothing has made progress for {now - tracker.last_progress:.0f} s"
-        return ""
+    def _poll(
+        self, tracker: ProgressTracker, required: Collection[Ref]
+    ) -> Iterator[tuple[Observation, float]]:
+        """Yield an observation and its time whenever one is asked for."""
+        basic, custom_states = Observation([]), list[State]()
+        responded = inspected = self.clock.now()
+
+        def combine() -> Observation:
+            combined = replace(basic, states=waits.link_states([*basic.states, *custom_states], self.exempt))
+            tracker.update(combined, now)
+            return tracker.annotate(combined, now)
+
+        while True:
+            try:
+                basic, now = states.keep_failures(basic, states.observe(self.api)), self.clock.now()
+                observation = combine()
+                # Inspecting custom resources and pods is slow, so do it only now and then, and before a decision.
+                is_due = now - inspected >= INSPECTION_SECONDS * (1 if now > tracker.last_progress else 3)
+                if is_due or _is_complete(observation, required):
+                    custom_states, inspected = [*states.read_custom_states(self.api)], now
+                    tracker.inspect_pods(self.api, basic, now)
+                    observation = combine()
+                self.on_observation(observation)
+            except CannotObserve:
+                # The API server of a new cluster is busy, and an APIService may not be available yet.
+                if self.clock.now() - responded > max(self.quiet, _API_OUTAGE_SECONDS):
+                    raise
+                self.clock.sleep(POLL_SECONDS)
+            else:
+                responded, self._is_inspected = now, inspected == now
+                yield observation, now
+
+    def _explain_standstill(self, tracker: ProgressTracker, observation: Observation, now: float) -> str:
+        if any(tracker.list_reasons_to_wait(observation, now)):
+            self._last_activity = now
+        seconds = now - tracker.last_progress
+        # The status of a workload and of its Kustomization lags behind that of the pods.
+        if seconds < self.quiet or now - self._last_activity < _STATUS_LAG_SECONDS or not self._is_inspected:
+            return ""
+        return f"nothing has made progress for {seconds:.0f} s; throwaway.quiet extends this wait"
 
     def _retry(self, observation: Observation, last_ready: float, now: float) -> None:
         """Sync each manual Application once, and request now the retries that a controller may delay for an hour."""
-        ready = {state.ref for state in observation.states if not state.message}
+        ready = {state.ref for state in observation.states if state.is_ready}
         for state in observation.pending:
             needs_sync = _needs_first_sync(state)
             may_succeed_now = self._retried.get(state.ref, 0.0) < last_ready and _awaits_retry(state, ready)
@@ -133,22 +177,23 @@ def _is_complete(observation: Observation, required: Collection[Ref]) -> bool:
     return not observation.pending and {state.ref for state in observation.states}.issuperset(required)
 
 
+def _explain_permanent_failure(state: State) -> str:
+    if state.ref.kind == "HelmRelease" and re.search("timed out|timeout|deadline exceeded", state.message):
+        return "Flux will not try again; the release's spec.timeout extends its wait"
+    return "no retry will get past this"
+
+
 def _needs_first_sync(state: State) -> bool:
-    if state.ref.kind != "Application" or is_automated(state.item):
-        return False
-    status = get_mapping(state.item, "status")
-    has_synced = state.item.get("operation") or status.get("operationState")
-    return get_mapping(status, "sync").get("status") == "OutOfSync" and not has_synced
+    application = argocd.Application(state.item)
+    is_out_of_sync = flux.get_string(state.item, "status", "sync", "status") == "OutOfSync"
+    has_synced = state.item.get("operation") or application.operation
+    return state.ref.kind == "Application" and is_out_of_sync and not (application.is_automated or has_synced)
 
 
 def _awaits_retry(state: State, ready: Collection[Ref]) -> bool:
     if state.ref.kind == "Application":
         return state.reason in {"ComparisonError", "InvalidSpecError"}
-    if state.ref.kind not in {"Kustomization", "HelmRelease"} or states.is_request_open(state.item):
-        return False
-    dependencies = (
-        Ref(state.ref.kind, entry.get("namespace") or state.ref.namespace, entry["name"])
-        for entry in get_mapping(state.item, "spec").get("dependsOn") or ()
-    )
-    has_failed = get_condition(state.item, "Ready").get("status") == "False"
-    return has_failed and all(dependency in ready for dependency in dependencies)
+    if state.ref.kind not in flux.APPLIER_KINDS:
+        return not states.is_request_open(state.item)
+    has_failed = flux.Resource(state.item).has_failed and not states.is_request_open(state.item)
+    return has_failed and all(dependency in ready for dependency in waits.list_dependencies(state))

@@ -23,6 +23,7 @@ Destination = Annotated[
     kinds.Network | kinds.Domain,
     Field(description='a DNS name such as "api.example.org", or an IPv4 network such as "203.0.113.0/24"'),
 ]
+RestartCount = Annotated[int, Field(strict=True, ge=0, description="a whole number, 0 or more")]
 TestValue = Annotated[str, Field(strict=True, description="a string")]
 
 
@@ -129,9 +130,14 @@ class Throwaway(Table):
     host_address: kinds.Address | None = None
     """the address at which the cluster reaches this machine; default: the source address of the route to the nodes"""
     quiet: kinds.Duration = 45.0
-    """the time without any progress after which the bootstrap counts as blocked"""
+    """the time without any progress after which the bootstrap counts as blocked, unless a container is still
+    starting or a retry is pending"""
     deadline: kinds.Duration = 3600.0
-    """the maximum duration of the cluster's creation, and of the bootstrap"""
+    """the maximum duration of the cluster's creation, of the bootstrap, and of the final watch"""
+    min_uptime: kinds.Duration = 120.0
+    """the time for which every container must run without exiting"""
+    max_restarts: RestartCount | None = None
+    """the most restarts from which a container may recover without failing the run; default: they are only warnings"""
 
 
 def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:

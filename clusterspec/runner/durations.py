@@ -25,6 +25,7 @@ from clusterspec.provisioning.terminal import reference
 from clusterspec.provisioning.terminal.forecast import compute_slowdown
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.runner import concurrency, lab_subset, options, scenarios
+from clusterspec.runner._restart_check import RESTART_CHECK
 from clusterspec.runner.scenarios import PHASES
 from clusterspec.runner.shared import SelectedScenario
 from clusterspec.state import atomic
@@ -101,6 +102,8 @@ def make_selected_task(config: pytest.Config, selected: SelectedScenario) -> Tas
 
 def make_task(config: pytest.Config, node: str, scenario_id: str, phase: str, tags: Collection[str]) -> Task:
     """Create the task for a scenario. ``node`` is its pytest node id."""
+    if (scenario_id, phase) == (RESTART_CHECK, "conformance"):
+        return Task(node, phase, None, estimate_seconds(config, scenario_id))
     touches, is_conformance = scenarios.get_exclusive_resources(phase, tags), phase == "conformance"
     group = scenarios.BROWSER if touches == {scenarios.BROWSER} else ""
     if is_conformance and _get_provider(config) != "none" and _uses_snapshot(scenario_id):

@@ -22,6 +22,7 @@ from clusterspec.inventory import Inventory, needs
 from clusterspec.reports.run_evaluation import BUILT_TAG, PLANNED, profiles_for_tags
 from clusterspec.runner import feature_files, layout, rows
 from clusterspec.runner._gherkin import FeatureParser
+from clusterspec.runner._restart_check import PHASE_HERE
 from clusterspec.suites import list_files
 
 PHASES = ("decision", "bootstrap", "conformance", "disruptive")
@@ -166,7 +167,8 @@ def get_tags(item: pytest.Item) -> frozenset[str]:
 
 def get_phase(item: pytest.Item) -> str:
     """Return the phase of a scenario. A scenario without a phase marker belongs to "conformance"."""
-    return next((phase_name for phase_name in PHASES if item.get_closest_marker(phase_name)), "conformance")
+    marked = (phase_name for phase_name in PHASES if item.get_closest_marker(phase_name))
+    return item.stash.get(PHASE_HERE, "") or next(marked, "conformance")
 
 
 def get_profile(item: pytest.Item) -> str:

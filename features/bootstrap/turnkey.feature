@@ -28,6 +28,7 @@ Feature: One command bootstraps the platform from scratch
   @id:bootstrap-without-crash-loop
   Scenario: Nothing crash-loops during the bootstrap
     Two restarts of one container count as a crash loop. Control-plane containers may restart while the cluster forms.
+    A throwaway cluster is instead watched until every container has stayed up, and restarts that end are warnings.
 
     Then no container has crashed repeatedly
 

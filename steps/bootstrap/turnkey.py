@@ -6,23 +6,25 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING
 
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec._throwaway import blockers
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.gitops import settling
 from clusterspec.inventory import Planned
+from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.inventory.timeouts import DEFAULT_TIMEOUTS
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.workloads import restarts
+from clusterspec.probes.workloads._control_plane import is_control_plane
 from clusterspec.steps.bootstrap.rules import (
     BOOTSTRAP_TOO_SLOW,
     FLUX_NOT_SETTLED,
@@ -46,12 +48,13 @@ from clusterspec.steps.vocabulary.rules import (
 from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_name_ref, first_object_ref
 from clusterspec.steps.wiring import Bootstrap, ListNodeServices, Target, Wait
 
+if TYPE_CHECKING:
+    from clusterspec._throwaway.verdict import Verdict
+
 scenarios("bootstrap/turnkey.feature")
 
 _CRASH_LOOP_RESTARTS = 2
 """The kubelet restarts a container at once after its first crash, and backs off from the second."""
-_CONTROL_PLANE_CONTAINERS = frozenset({"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"})
-"""These restart while a cluster forms, whatever the repository deploys."""
 _EVENT_AGE = timedelta(minutes=59)
 
 
@@ -74,14 +77,20 @@ def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
 
 @then("every bootstrap unit was ready at the first attempt")
 @then("every unit of the plan was ready at the first attempt")  # former text
-def check_units(bootstrap: Bootstrap, target: Target, api: Api, record: Recorder) -> None:
-    if _is_throwaway(target) and list_unit_problems(bootstrap):
-        no_findings(blockers.find_blockers(api, Workspace(target.kubeconfig.parent), UNIT_NOT_READY))
+def check_units(bootstrap: Bootstrap, target: Target, api: Api, record: Recorder) -> None:  # noqa: ARG001
+    if verdict := _get_throwaway_verdict(target):
+        no_findings(replace(cause, rule=cause.rule or UNIT_NOT_READY) for cause in verdict.read_findings())
     every_unit_was_ready(bootstrap, record)
 
 
-def _is_throwaway(target: Target) -> bool:
-    return getattr(target, "provider", "") == "throwaway"
+def _get_throwaway_verdict(target: Target) -> Verdict | None:
+    if getattr(target, "provider", "") != "throwaway":
+        return None
+    # This module needs the optional `repository` extra.
+    from clusterspec._throwaway.verdict import Verdict  # noqa: PLC0415
+
+    settings = to_plain_inventory(target.inventory).throwaway
+    return Verdict(Workspace(target.kubeconfig.parent), settings or Throwaway())
 
 
 def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
@@ -106,6 +115,17 @@ def check_nodes(api: Api, inventory: Planned, eventually: Wait) -> None:
 
 
 @then("everything that the bootstrap deploys is Ready")
+def check_deployed_objects(
+    target: Target, bootstrap: Bootstrap, api: Api, inventory: Planned, eventually: Wait
+) -> None:
+    if _get_throwaway_verdict(target):
+        # Its bootstrap has waited for more than this step would, and the last scenario checks that it lasts.
+        with blaming(UNIT_NOT_READY, get_failed_unit(bootstrap)):
+            assert not (problems := list_unit_problems(bootstrap)), "\n".join(problems)
+    else:
+        wait_for_deployed_objects(api, inventory, eventually)
+
+
 def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) -> None:
     if to_plain_inventory(inventory).gitops:
         flux_has_finished(api, inventory, eventually)
@@ -190,6 +210,14 @@ def no_container_restarted(api: Api, record: Recorder) -> None:
 
 
 @then("no container has crashed repeatedly")
+def check_crash_loops(target: Target, api: Api, record: Recorder) -> None:
+    if verdict := _get_throwaway_verdict(target):
+        findings = record("the containers that have exited", verdict.watch_containers(api))
+        no_findings(replace(finding, rule=finding.rule or START_NOT_CLEAN) for finding in findings)
+    else:
+        no_container_crash_looped(api, record)
+
+
 def no_container_crash_looped(api: Api, record: Recorder) -> None:
     crashes = record("the crash loops", dict(_list_crash_loops(api)))
     with blaming(START_NOT_CLEAN, first_name_ref("Pod", crashes)):
@@ -200,10 +228,9 @@ def _list_crash_loops(api: Api) -> Iterator[tuple[str, str]]:
     """Yield the name of each pod that has crashed repeatedly, and a description."""
     containers = require_any("container", restarts.list_containers(api))
     for container in containers:
-        is_control_plane = (
-            container.namespace == "kube-system" and container.name in _CONTROL_PLANE_CONTAINERS
-        )
-        if container.restarts >= _CRASH_LOOP_RESTARTS and not is_control_plane:
+        if container.restarts >= _CRASH_LOOP_RESTARTS and not is_control_plane(
+            container.namespace, container.name
+        ):
             yield f"{container.namespace}/{container.pod}", str(container)
     # Events also cover pods that have since been replaced.
     pods = {container.pod for container in containers}

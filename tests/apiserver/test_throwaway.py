@@ -45,6 +45,7 @@ SETTINGS = (
     "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: settings, namespace: default}}\ndata: {{state: {}}}\n"
 )
 BACKUP = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: backup, namespace: default}\n"
+WIKI = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: wiki, namespace: default}\n"
 FEATURE = """@conformance
 Feature: The settings are deployed
   @id:settings-exist
@@ -100,6 +101,7 @@ class Owner:
             "install.yaml": yaml.safe_dump_all(definitions),
             "cluster/gotk-sync.yaml": SYNC,
             "cluster/backup.yaml": BACKUP,
+            "cluster/wiki.yaml": WIKI,
             "cluster/settings.yaml": SETTINGS.format("committed"),
             "../create": CREATE,
         }
@@ -201,7 +203,7 @@ def add_node_and_pod(server):
         "restartCount": 0,
         "image": "app:1",
         "imageID": "",
-        "state": {"running": {}},
+        "state": {"running": {"startedAt": "2020-01-01T00:00:00Z"}},
     }
     server.set_status(
         f"{pods}/app", {"phase": "Running", "conditions": ready, "containerStatuses": [container]}
@@ -222,6 +224,8 @@ def test_a_working_tree_is_bootstrapped_without_production_and_its_cluster_is_de
     assert list_verdicts(record) == dict.fromkeys((*general, "settings-exist"), "pass"), owner.read("output")
     assert (run.returncode, record.cluster, record.provider) == (0, "home-throwaway", "throwaway")
     assert "Kustomization flux-system/flux-system" in {phase.unit for phase in record.phases}
+    last = max(record.scenarios, key=lambda scenario: scenario.started)
+    assert (last.id, record.facts["watched_seconds"] > 0) == ("bootstrap-without-crash-loop", True)
     assert "uncommitted" in owner.read("fetched/cluster/settings.yaml")
     assert "git.home.example" not in owner.read("fetched/cluster/gotk-sync.yaml")
     assert "Not tested: CronJob default/backup: left out: it writes or prunes backups." in record.limits
@@ -258,6 +262,10 @@ def test_the_next_run_deletes_a_killed_runs_cluster_and_a_permanent_failure_name
     (failed,) = (scenario for scenario in record.scenarios if scenario.verdict.value == "fail")
     assert [str(cause.object) for cause in failed.diagnosis] == ["Kustomization flux-system/flux-system"]
     assert "path not found" in failed.reason
+    assert "Cause unknown" not in owner.read("runs/index.html")
+    assert "The bootstrap is blocked at Kustomization flux-system/flux-system" in owner.read(
+        "runs/index.html"
+    )
     # The command to repeat the run must not lead to the inventory's own cluster.
     assert "clusterspec run --inventory" not in owner.read("runs/index.html")
     assert "not for your current context" in " ".join(owner.read("output").split())

@@ -172,13 +172,16 @@ def test_fault_fails_the_bootstrap_with_its_object_and_cause(faulty_run: Result,
     assert fault.cause in messages.get(fault.blamed, ""), messages
 
 
-def test_crash_loop_and_contested_field_fail_although_everything_becomes_ready(
+def test_contested_field_and_restarts_above_the_limit_fail_although_everything_becomes_ready(
     engine: Engine, tmp_path: Path
 ) -> None:
     checkout = create_flux_checkout(tmp_path / "checkout", "infrastructure", "sso", "operations", "homepage")
     (checkout / "clusters/prod/recovering.yaml").write_text(render_recovering_objects())
 
-    result = create_suite(engine, checkout).run_bootstrap("--numprocesses=2")
+    suite, inventory = create_suite(engine, checkout), checkout / "inventory.toml"
+    inventory.write_text(inventory.read_text().replace("[throwaway]\n", "[throwaway]\nmax_restarts = 1\n"))
+
+    result = suite.run_bootstrap("--numprocesses=2")
 
     failed = {name for name, verdict in result.verdicts.items() if verdict != "pass"}
     assert failed == {"bootstrap-without-crash-loop", "second-apply-changes-nothing"}, result.log

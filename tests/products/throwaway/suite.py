@@ -12,7 +12,10 @@ from clusterspec.reports import store
 from clusterspec.reports.model import Run, Scenario
 from tests.products.throwaway.engine import HERE, NODE_IMAGE, Engine
 
-_KIND_SETTINGS = f'[throwaway]\nimage = "{NODE_IMAGE}"\nkind_config = "{HERE / "node/kind.yaml"}"\n'
+SHORT_WATCH = 'min_uptime = "20s"\n'
+_KIND_SETTINGS = (
+    f'[throwaway]\nimage = "{NODE_IMAGE}"\nkind_config = "{HERE / "node/kind.yaml"}"\n{SHORT_WATCH}'
+)
 _SSO_SETTINGS = """
 [throwaway.credentials.alice]
 kubernetes_secret = { namespace = "keycloak", name = "users", key = "ALICE_PASSWORD" }

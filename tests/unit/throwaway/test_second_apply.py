@@ -2,7 +2,7 @@
 
 from clusterspec._throwaway import second_apply
 from clusterspec.probes.cluster import objects
-from tests.unit.throwaway.test_watching import Cluster
+from tests.unit.throwaway.scripted import Cluster
 
 
 def test_a_namespace_that_only_the_first_sync_created_does_not_count_as_applied(monkeypatch):

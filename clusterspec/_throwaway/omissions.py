@@ -1,0 +1,60 @@
+"""Keep the copy's changes from falsifying the verdict: find the faults that they hide, and those that they cause."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+
+from clusterspec._throwaway.plan import Plan
+from clusterspec._throwaway.states import State
+from clusterspec.findings.finding import Evidence, Finding
+from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import Level
+from clusterspec.inventory.problem import UserError
+from clusterspec.repository import checking, stored, waivers
+
+_COVERING_RULES: dict[str, Level] = {
+    "secrets-are-decrypted": "problem",
+    # Production may get these objects from outside the repository.
+    "stores-resolve": "warning",
+    "issuers-exist": "warning",
+    "storage-classes-exist": "warning",
+}
+"""The repository rules about what the copy replaces: encrypted files, secret stores, issuers and StorageClasses."""
+
+
+def list_left_out(plan: Plan) -> set[str]:
+    """Return the objects of the repository that the copy does not deploy."""
+    return {*map(str, plan.original.objects)} - {*map(str, plan.deployment.objects)}
+
+
+def find_hidden_faults(plan: Plan) -> Iterator[Finding]:
+    """Yield the violations in the original of the deployed manifests, unless they are waived. Raises UserError."""
+    root, deployment = plan.copy.root, plan.deployment
+    try:
+        config = checking.load_audit_config(root, root / waivers.WAIVERS_FILE_NAME, None, _COVERING_RULES)
+    except stored.BadFile as error:
+        raise UserError(str(error), "") from None
+    config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in _COVERING_RULES))
+    roots = [deployment.cluster.root.object] if deployment.cluster else []
+    files, left_out = {obj.file for obj in (*roots, *deployment.objects)}, list_left_out(plan)
+    for slug, result in config.run_audit(plan.original.repository).judgements.items():
+        for violation in result.findings:
+            if violation.place.file in files and violation.object not in left_out:
+                yield Finding(
+                    Ref.read(violation.object),
+                    slug,
+                    violation.found,
+                    f"In {violation.place}, use {violation.would_satisfy}.",
+                    (Evidence("", "The copy has a substitute, so only the repository shows this."),),
+                    level=_COVERING_RULES[slug],
+                )
+
+
+def explain_exemption(state: State, left_out: Collection[str], restricted: Collection[str]) -> str:
+    """Return why an object's readiness says nothing about the repository, or "" if it does."""
+    if state.ref in restricted:
+        return "it runs without its access to this machine"
+    if state.ref.kind.endswith("Route") and state.awaits and all(ref in left_out for ref in state.awaits):
+        return f"{state.awaits[0]} is left out"
+    return ""
