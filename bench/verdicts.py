@@ -15,7 +15,6 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -30,7 +29,7 @@ from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.products.throwaway import images
-from tests.products.throwaway.cases import Case, select_half
+from tests.products.throwaway.cases import REPORTED, Case, add_case, select_half
 from tests.products.throwaway.engine import start_engine
 from tests.products.throwaway.repositories import create_flux_checkout
 from tests.products.throwaway.suite import create_suite
@@ -59,19 +58,6 @@ class NamespaceView:
         return [
             item for item in items if item["metadata"].get("namespace", self._namespace) == self._namespace
         ]
-
-
-def _list_roots(case: Case) -> Iterator[dict[str, Any]]:
-    yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": case.name}}
-    source = {"kind": "GitRepository", "name": "flux-system", "namespace": "flux-system"}
-    for name in case.manifests:
-        spec = {"interval": "1h", "path": f"./cases/{case.name}/{name}", "prune": True, "wait": True}
-        yield {
-            "apiVersion": "kustomize.toolkit.fluxcd.io/v1",
-            "kind": "Kustomization",
-            "metadata": {"namespace": case.name, "name": name},
-            "spec": {**spec, "targetNamespace": case.name, "sourceRef": source, **case.specs.get(name, {})},
-        }
 
 
 def _evaluate_case(case: Case, kubeconfig: Path, deadline: float) -> bool:
@@ -111,13 +97,7 @@ def _run_cluster(cases: list[Case]) -> None:
         # Each case must have workers of its own.
         components.write_text(components.read_text().replace("--concurrent=10", "--concurrent=80"))
         suite, roots = create_suite(engine, checkout), Path(folder, "roots.yaml")
-        for case in cases:
-            for name, manifests in case.manifests.items():
-                (checkout / "cases" / case.name / name).mkdir(parents=True)
-                (checkout / "cases" / case.name / name / "objects.yaml").write_text(
-                    yaml.safe_dump_all(manifests)
-                )
-        roots.write_text(yaml.safe_dump_all(root for case in cases for root in _list_roots(case)))
+        roots.write_text(yaml.safe_dump_all([root for case in cases for root in add_case(checkout, case)]))
         log = suite.run_bootstrap("--keep", "-k", "from_scratch_succeeds").log
         if not (kept := re.search(r"export KUBECONFIG=(\S+)", log)):
             raise SystemExit(log)
@@ -130,11 +110,12 @@ def _run_cluster(cases: list[Case]) -> None:
 def main() -> None:
     """Print the result of each case, and the totals."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("halves", nargs="+", type=int, choices=(0, 1), help="0 was used for development")
+    groups = {"development": select_half(0), "blind": select_half(1), "reported": REPORTED}
+    parser.add_argument("groups", nargs="+", choices=groups)
     parser.add_argument("--deadline", type=float, default=900.0, help="throwaway.deadline, in seconds")
     parser.add_argument("--kubeconfig", type=Path, help=argparse.SUPPRESS)  # set inside the engine's network
     arguments = parser.parse_args()
-    cases = [case for half in arguments.halves for case in select_half(half)]
+    cases = [case for name in arguments.groups for case in groups[name]]
     if arguments.kubeconfig is None:
         _run_cluster(cases)
         return
@@ -142,11 +123,14 @@ def main() -> None:
         results = [
             *pool.map(lambda case: _evaluate_case(case, arguments.kubeconfig, arguments.deadline), cases)
         ]
-    for label, is_broken in (("healthy and green", False), ("broken and red, with the cause first", True)):
-        group = [
-            result for case, result in zip(cases, results, strict=True) if bool(case.headline) == is_broken
-        ]
-        sys.stdout.write(f"{label}: {sum(group)} of {len(group)}\n")
+    right = {case.name for case, is_right in zip(cases, results, strict=True) if is_right}
+    for name in arguments.groups:
+        for label, is_broken in (
+            ("healthy and green", False),
+            ("broken and red, with the cause first", True),
+        ):
+            group = {case.name for case in groups[name] if bool(case.headline) == is_broken}
+            sys.stdout.write(f"{name}, {label}: {len(group & right)} of {len(group)}\n")
 
 
 if __name__ == "__main__":

@@ -4,10 +4,14 @@
 
 from __future__ import annotations
 
+import json
 import random
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
+
+import yaml
 
 Manifest = dict[str, Any]
 SEED = 20270104
@@ -259,7 +263,58 @@ BROKEN = (
         "deployer",
     ),
 )
+_ENCRYPTED = "ENC[AES256_GCM,data:tXafoPFIP5WpDZ3yMNYP,iv:zwS9k/UK5pUU2oxlnOKxDMza6/mQ0Zg4sNfsCz6XgY4=,tag:y5bE262+FyKW1SNKQrJMaw==,type:str]"
+REPORTED = (
+    Case("late-crash", {"tracker": [_workload("tracker", "for i in $(seq 10); do echo database is not reachable, attempt $i; sleep 3; done; exit 1", readinessProbe=None)]}, "Deployment .*/tracker.*database is not reachable"),
+    Case("restarts-until-database-is-up", {"db": _server("db", "echo initializing; sleep 25"), "shop": [_workload("shop", f"{_require('db')}; {_SERVE}")]}),
+    Case("numbered-progress", {"shop": _server("shop", "for i in $(seq 45); do echo Applying migration $i of 45; sleep 2; done")}),
+    Case("job-back-off", {"db": _server("db", "sleep 88", startupProbe=_PROBE | {"failureThreshold": 60}), "schema": [_job("schema", _require("db"))]}),
+    Case(
+        "blocked-at-the-client",
+        {
+            "store": [_object("Secret", "store", stringData={"POSTGRES_PASSWORD": "test"}), *_server("store", env=[{"name": "PW", "valueFrom": {"secretKeyRef": {"name": "store", "key": "password"}}}])],
+            "accounts": _server("accounts", _require("store")),
+        },
+        r"^(Secret|Deployment) \S*/store",
+    ),
+    Case(
+        "dependency-cycle",
+        {name: _server(name) for name in ("albums", "proxy", "routes")},
+        r"^Kustomization \S*/proxy.*cycle",
+        {"albums": _after("proxy"), "proxy": _after("routes"), "routes": _after("proxy")},
+    ),
+)
+"""The cases whose wrong verdicts were reported for release 0.4.0."""
+HIDDEN = Case(
+    "no-decryption-and-suspended",
+    {
+        "ledger": [_object("Secret", "ledger", stringData={"password": _ENCRYPTED}, sops={"mac": _ENCRYPTED}), *_server("ledger", envFrom=[{"secretRef": {"name": "ledger"}}])],
+        "media": _server("media", "exit 1"),
+    },
+    "ledger.*spec.decryption",
+    {"media": {"suspend": True}},
+)
+"""A fault that the copy of the repository hides, so only a whole run shows it."""
 # fmt: on
+
+
+def add_case(checkout: Path, case: Case) -> list[Manifest]:
+    """Write a case's manifests into a checkout. Return its Namespace and its Kustomizations."""
+    roots = [_object("Namespace", case.name)]
+    for name, manifests in case.manifests.items():
+        folder = checkout / "cases" / case.name / name
+        folder.mkdir(parents=True)
+        (folder / "objects.yaml").write_text("---\n".join(map(_dump, manifests)))
+        spec = _CHILD | {"path": f"./cases/{case.name}/{name}", "targetNamespace": case.name, "wait": True}
+        root = _object("Kustomization", name, "kustomize.toolkit.fluxcd.io/v1", spec=spec)
+        root["metadata"]["namespace"] = case.name
+        root["spec"] |= case.specs.get(name, {})
+        roots.append(root)
+    return roots
+
+
+def _dump(manifest: Manifest) -> str:
+    return yaml.safe_dump(json.loads(json.dumps(manifest)))  # without aliases
 
 
 def select_half(half: int) -> list[Case]:
