@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import _selection, pins
+from clusterspec.reports import _selection, _throwaway, pins
 from clusterspec.reports._working_hosts import LOGIN_FAILURES
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
@@ -200,7 +200,7 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
         unsupported=tuple(group_unsupported(judged.results)),
         accepted=_collect_accepted(judged),
         notes=judged.attention,
-        passes=_format_counts(judged),
+        passes=_format_counts(judged, _throwaway.describe_extent(run)),
         scope=_describe_scope(run, judged),
         to_pin=pins.summarize_outdated(run),
         unproved=_format_neutral_counts(judged),
@@ -334,9 +334,9 @@ def _format_neutral_counts(judged: RunEvaluation) -> str:
     return ", ".join(f"{count:,} {word}" for word, count in others.items() if count)
 
 
-def _format_counts(judged: RunEvaluation) -> str:
+def _format_counts(judged: RunEvaluation, extent: Sequence[str]) -> str:
     passed, rest = judged.counts[Verdict.PASS], _format_neutral_counts(judged)
     decided = passed + sum(result.red for result in judged.results)
     none_decided = "no scenario passed" if judged.known else "no scenario was decided"
     passes = f"{passed:,} of {text.pluralize(decided, 'scenario')} passed" if decided else none_decided
-    return f"{passes}; {rest}" if rest else passes
+    return "; ".join(filter(None, (passes, *extent, rest)))
