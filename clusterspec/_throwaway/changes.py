@@ -7,14 +7,14 @@ manifest. To find those, `record_lost_objects` compares each new render with the
 from __future__ import annotations
 
 import json
-import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
 from clusterspec._throwaway.deployment import Deployment, name_release
+from clusterspec._throwaway.kustomize_patches import NAME_HASH
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import flux
 from clusterspec.repository.values import get, iter_mappings
@@ -22,8 +22,6 @@ from clusterspec.text import join_with_and
 
 REFERENCE_KEYS = ("dependsOn", "healthChecks")
 _LEFT_OUT = "left out: "
-_NAME_HASH = re.compile(r"-[bcdfghkmt2456789]{10}\b")
-"""The suffix that Kustomize derives from the content of a generated object."""
 _SOURCE_KEYS = frozenset({"sourceRef", "chartRef", "targetRevision", "revision"})
 _MAX_PATH_STEPS = 4
 
@@ -57,6 +55,7 @@ class ChangeLog:
         self._original = original
         self._accept = {*accept}
         self._replaced: set[Change] = set()
+        self._unselected: set[str] = set()
         self.changes: set[Change] = set()
         self.accepted: set[Change] = set()
         self.gone: set[str] = set()
@@ -92,6 +91,20 @@ class ChangeLog:
         if name not in self.gone:
             self.gone.add(name)
             self.record(name, f"{_LEFT_OUT}{why}", is_outside=is_outside)
+
+    def find_reason(self, name: str) -> Change | None:
+        """Return the change by which an object is left out."""
+        reasons = (
+            change for change in self.changes if change.subject == name and change.what.startswith(_LEFT_OUT)
+        )
+        return min(reasons, default=None)
+
+    def forget(self, names: Collection[str]) -> None:
+        """Stop recording objects that the user has not selected. The report names their applications instead."""
+        self._unselected.update(names)
+        self.accepted = {change for change in self.accepted if change.subject not in names}
+        self._accept -= {*names}
+        self.gone.update(names)
 
     def record_lost_objects(self, deployment: Deployment) -> None:
         """Record the objects missing from a new render. An object whose parent is missing too gets no entry."""
@@ -130,7 +143,7 @@ class ChangeLog:
                 )
         for name, bodies in new_bodies.items():
             for body in bodies:
-                if name not in old_bodies or body in old_bodies[name]:
+                if name not in old_bodies or body in old_bodies[name] or name in self._unselected:
                     continue
                 fields = [*dict.fromkeys(self._explain_differences(name, old_bodies[name], body, url))]
                 if fields and name in must_not_change:
@@ -144,7 +157,7 @@ class ChangeLog:
 
     def _is_still_relevant(self, change: Change) -> bool:
         """For a left-out object, only the reason or its replacement matters."""
-        return (
+        return change.subject not in self._unselected and (
             change.subject not in self.gone or change.what.startswith(_LEFT_OUT) or change in self._replaced
         )
 
@@ -161,7 +174,10 @@ class ChangeLog:
             elif path[-1] in REFERENCE_KEYS and isinstance(old, list) and isinstance(new, list):
                 names = [str(entry.get("name")) for entry in iter_mappings(old) if entry not in new]
                 self.record(name, f"does not wait for {join_with_and(names)}")
-            else:
+            elif "requests" not in path and path[1::2] != (
+                "generators",
+                "selector",
+            ):  # other changes cover these
                 yield ".".join(path[:_MAX_PATH_STEPS])
 
 
@@ -177,7 +193,7 @@ def _index_bodies(deployment: Deployment) -> dict[str, list[Any]]:
 
 
 def _drop_hashes(text: str) -> str:
-    return _NAME_HASH.sub("", text)
+    return NAME_HASH.sub("", text)
 
 
 def _normalize(body: Any) -> Any:

@@ -1,40 +1,42 @@
-"""Draft the `[throwaway]` table from the repository alone."""
+"""Draft the `[throwaway]` table from the repository alone, and summarize what can run."""
 
 from __future__ import annotations
 
 import json
+import re
 import tempfile
-from collections import Counter
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+import textwrap
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from clusterspec._throwaway import installing, outside, serving, yaml_files
-from clusterspec._throwaway.deployment import Deployment, SeveralRoots, name_release
-from clusterspec._throwaway.isolating import classify_release
-from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN
-from clusterspec._throwaway.plan import Plan, draft_plan
+from clusterspec._throwaway import first_steps, isolating, outside, serving, working_tree, yaml_files
+from clusterspec._throwaway.applications import Application, is_workload
+from clusterspec._throwaway.deployment import Deployment, SeveralRoots
+from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, Placeholders
+from clusterspec._throwaway.plan import Plan, build_plan
+from clusterspec._throwaway.rewriting import Rewriter
+from clusterspec._throwaway.selection import Request, Slice
+from clusterspec._throwaway.viability import KIND_STORAGE_CLASS, Obstacle
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.reading.clusters import decode_data
-from clusterspec.repository.values import RenderedObject, get, iter_mappings
-from clusterspec.text import join_with_and, pluralize, sanitize_text
+from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
+from clusterspec.repository.values import RenderedObject, iter_mappings
+from clusterspec.text import join_with_and, pluralize, sanitize_text, truncate_end
 
-_DEVICE_RESOURCES = (
-    "nvidia.com/",
-    "amd.com/",
-    "gpu.intel.com/",
-    "squat.ai/",
-    "devic.es/",  # codespell:ignore devic
-)
-_KIND_STORAGE_CLASS = "standard"
+_WIDTH = 120
+_MAX_ENTRIES = 5
+"""The most lines that one part of the summary takes."""
 
 
 @dataclass(frozen=True, slots=True)
 class ThrowawayDraft:
-    """The TOML text of the table, and the lines for the terminal."""
+    """The TOML text of the table, the lines for the terminal, and the application to try first."""
 
     text: str
     notes: list[str]
+    first: str = ""
 
 
 def draft_settings(checkout: Path) -> ThrowawayDraft:
@@ -47,53 +49,129 @@ def draft_settings(checkout: Path) -> ThrowawayDraft:
 
 
 def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> ThrowawayDraft:
-    with tempfile.TemporaryDirectory(prefix="clusterspec-draft-") as folder:
-        plan = draft_plan(checkout, Path(folder), settings, serving.make_url())
-        installation = installing.find_installation(plan.deployment)
-    deployment = plan.deployment
-    unavailable = dict(sorted(_list_unavailable(deployment)))
-    outside_access = {
-        change.subject: change.what
-        for change in plan.changes
-        if change.is_outside and change.subject not in unavailable
-    }
-    lines = list(_format_head(deployment, other_roots, installation))
+    def complete_settings(original: Deployment) -> Throwaway:
+        classes = sorted(_list_missing_classes(original))
+        return replace(settings, skip=tuple(_list_skips(original)), storage_classes=tuple(classes))
+
+    with tempfile.TemporaryDirectory(prefix="clusterspec-draft-") as temporary:
+        folder = Path(temporary)
+        copy = working_tree.copy_working_tree(checkout, folder / "copy")
+        rewriter = Rewriter(copy, settings, Placeholders(folder, {}), serving.make_url(), complete_settings)
+        plan = build_plan(rewriter, Request())
+        original = plan.original
+        existing = ExistingObjects(original.repository, original.objects)
+        # A script or a guide creates these Secrets in the real cluster.
+        manual = {
+            obstacle: obstacle.target
+            for obstacle in plan.selection.obstacles
+            if obstacle.target and obstacle.target.kind == "Secret" and existing.has(obstacle.target)
+        }
+        steps, to_do = first_steps.draft_lines(original)
+        lines = [*_format_head(original, other_roots), *steps]
+        first = _choose_first(plan, manual)
     lines += _format_list(
-        "domains", "Pods resolve every name in these zones to the ingress.", _guess_domains(deployment)
+        "domains", "Pods resolve every name in these zones to the ingress.", _guess_domains(original)
     )
-    lines += _format_list("skip", "A throwaway cluster cannot provide what these objects need.", unavailable)
-    classes = dict.fromkeys(sorted(_list_missing_classes(deployment, unavailable) - plan.storage_classes), "")
+    lines += _format_list(
+        "skip", "A throwaway cluster cannot provide what these objects need.", _list_skips(original)
+    )
+    lines += [
+        "# Pods reach only the cluster and these hostnames or networks. A run reports what else they tried.",
+        "internet = []",
+    ]
+    classes = dict.fromkeys(rewriter.settings.storage_classes, "")
     lines += _format_list(
         "storage_classes", "These become copies of the cluster's default StorageClass.", classes
     )
-    comment = "These reach the outside. Remove the # before an object only if it may act on production."
-    lines += _format_list("accept", comment, outside_access, prefix="# ")
+    if manual:
+        lines += [
+            "",
+            "# The repository creates these Secrets by hand. A run generates the keys that workloads read.",
+        ]
+        lines += (
+            f"[throwaway.secrets.{_quote(f'{target.namespace}/{target.name}')}]" for target in manual.values()
+        )
     variables = list(_format_variables(plan))
-    notes = [
-        f"throwaway cluster: {deployment.controller} deploys {deployment.root}",
-        *(f"  skipped: {name} ({why})" for name, why in unavailable.items()),
-        *(f"  {name}: {what}" for name, what in outside_access.items()),
-    ]
-    notes += (f"  to do: add a skip or a patch: {defect}" for defect in plan.defects)
+    notes = list(
+        _summarize(plan, [obstacle for obstacle in plan.selection.obstacles if obstacle not in manual])
+    )
+    notes += (f"  to do: {note}" for note in to_do)
     if variables:
         notes.append("  to do: check the generated variables under [throwaway.secrets], such as the domain")
-    notes.append(
-        f"  {pluralize(len(plan.changes) + len(unavailable), 'item')} will be reported as not tested"
+    return ThrowawayDraft(
+        "\n".join([*lines, *variables, ""]), [*map(sanitize_text, notes)], first.name if first else ""
     )
-    return ThrowawayDraft("\n".join([*lines, *variables, ""]), [*map(sanitize_text, notes)])
 
 
-def _format_head(deployment: Deployment, other_roots: list[str], installation: list[str]) -> Iterator[str]:
+def _choose_first(plan: Plan, solved: Iterable[Obstacle]) -> Application | None:
+    """Return the application with a website that has the fewest obstacles, and then the fewest prerequisites."""
+    viability, ignored = plan.viability, {*solved}
+
+    def measure(application: Application) -> tuple[int, ...]:
+        if viability is None:
+            return ()
+        chosen = Slice(viability)
+        chosen.add_request(Request((application.name,), is_derived=True))
+        targets = {obstacle.target for obstacle in chosen.summarize().obstacles} - {o.target for o in ignored}
+        # A chart for one product, such as a monitoring stack, usually has several workloads.
+        charts = [release.chart for member in chosen.members for release in member.releases]
+        size = sum(map(is_workload, chosen.members)) + 3 * sum(
+            "app-template" not in chart for chart in charts
+        )
+        return len(targets), size, len(chosen.members)
+
+    deployed = [
+        app for app in plan.selection.applications if app.name in plan.selection.deployed and app.workloads
+    ]
+    return min([app for app in deployed if app.hosts] or deployed, key=measure, default=None)
+
+
+def _summarize(plan: Plan, obstacles: list[Obstacle]) -> Iterator[str]:
+    selection, original = plan.selection, plan.original
+    yield (
+        f"throwaway cluster: {original.controller} deploys {original.root}; "
+        f"{len(selection.deployed)} of {pluralize(len(selection.applications), 'application')} can run"
+    )
+    names = ", ".join(sorted(selection.deployed))
+    wrapper = textwrap.TextWrapper(
+        _WIDTH, "  can run: ", "    ", break_on_hyphens=False, max_lines=_MAX_ENTRIES + 2
+    )
+    yield from wrapper.wrap(names)
+    by_reason = defaultdict[str, list[str]](list)
+    for name, obstacle in sorted(selection.unavailable.items()):
+        by_reason[obstacle.what].append(name)
+    groups = sorted(by_reason.items(), key=lambda group: -len(group[1]))
+    reasons = [f"{join_with_and(names, limit=4)}: {why}" for why, names in groups]
+    yield from _list_some("cannot run", reasons, 2 * _MAX_ENTRIES, "--application=NAME gives the reason")
+    cut_off = {change.subject for change in plan.changes if change.is_outside}
+    if cut_off:
+        yield f"  {pluralize(len(cut_off), 'object')} would reach production; a run lists what it leaves out or changes"
+    unread = {
+        entry.place.file: f"{entry.place}: {entry.why}"
+        for entry in original.repository.unread
+        if entry.kind in {"yaml", "rendered"}
+        and not entry.elsewhere
+        and not re.search("is a template|is not fetched", entry.why)
+    }
+    yield from _list_some("not read", [*unread.values()], _MAX_ENTRIES, "`clusterspec decisions` lists them")
+    problems = [*plan.defects, *(obstacle.what for obstacle in obstacles)]
+    yield from _list_some(
+        "obstacle", problems, _MAX_ENTRIES, "a run lists those of its applications, with advice"
+    )
+
+
+def _list_some(label: str, entries: list[str], limit: int, rest: str) -> Iterator[str]:
+    shown = entries if len(entries) <= limit else entries[: limit - 1]
+    yield from (truncate_end(f"  {label}: {' '.join(entry.split())}", 2 * _WIDTH) for entry in shown)
+    if len(shown) < len(entries):
+        yield f"  {label}: {len(entries) - len(shown)} more; {rest}"
+
+
+def _format_head(deployment: Deployment, other_roots: list[str]) -> Iterator[str]:
     yield "[throwaway]"
     yield f"root = {_quote(deployment.root)}"
     if other_roots:
         yield f"# Other roots: {sanitize_text(join_with_and(other_roots))}"
-    if installation:
-        yield f"install = [{_quote(installation[0])}]"
-    elif deployment.cluster:
-        yield "# The repository has no manifests of Flux, so a run needs the flux CLI."
-    else:
-        yield '# install = ["https://…/install.yaml"]  # required: the manifests that install Argo CD'
 
 
 def _quote(text: str) -> str:
@@ -113,39 +191,31 @@ def _guess_domains(deployment: Deployment) -> dict[str, str]:
     return {parent: "" for parent, count in sorted(parents.items()) if count > 1 and "." in parent}
 
 
-def _list_unavailable(deployment: Deployment) -> Iterator[tuple[str, str]]:
-    for release in deployment.releases:
-        if need := classify_release("unavailable", release) or _find_device(release.values):
-            yield name_release(release), f"needs {need}"
-    for obj in deployment.objects:
-        has_manifest = obj.source or obj.template
-        if has_manifest and obj.kind != "CustomResourceDefinition" and (need := _find_unmet_need(obj)):
-            yield str(obj), f"needs {need}"
+def _list_skips(original: Deployment) -> dict[str, str]:
+    """Return what cannot run, with the reasons. A custom resource stands for all of its kind."""
+    custom = {
+        str(obj): f"{obj.kind} *"
+        for obj in original.objects
+        if outside.classify_kind("unavailable", obj.body)
+    }
+    kinds = Counter(f"{obj.kind} *" for obj in original.objects)
+    patterns = Counter(custom[str(obj)] for obj in original.objects if str(obj) in custom)
+    return {
+        custom[name]
+        if name in custom and 1 < patterns[custom[name]] == kinds[custom[name]]
+        else name: f"needs {need}"
+        for name, need in sorted(isolating.list_unavailable(original))
+        if need != isolating.RAW_DISKS  # every run leaves these out
+    }
 
 
-def _find_unmet_need(obj: RenderedObject) -> str:
-    if need := outside.classify_kind("unavailable", obj.body):
-        return need
-    if obj.kind in {"Deployment", "StatefulSet", "DaemonSet", "Job"}:
-        return outside.classify_containers("unavailable", obj.body) or _find_device(obj.body)
-    provisioner = str(obj.get("provisioner")) if obj.kind == "StorageClass" else ""
-    return "raw disks" if "ceph" in provisioner or "longhorn" in provisioner else ""
-
-
-def _find_device(body: object) -> str:
-    limits = (
-        key for mapping in yaml_files.iter_nested_mappings(body) for key in get(mapping, "limits", default={})
-    )
-    return next((f"the device {key}" for key in limits if key.startswith(_DEVICE_RESOURCES)), "")
-
-
-def _list_missing_classes(deployment: Deployment, skipped: Mapping[str, str]) -> set[str]:
+def _list_missing_classes(deployment: Deployment) -> set[str]:
     """Return the StorageClasses that PVCs request and that no deployed manifest defines."""
     bodies = [*(obj.body for obj in deployment.objects), *(release.values for release in deployment.releases)]
     requested = {name for body in bodies for name in _list_requested_classes(body)}
-    provided = {_KIND_STORAGE_CLASS}
+    provided = {KIND_STORAGE_CLASS}
     for obj in deployment.objects:
-        if obj.kind == "StorageClass" and str(obj) not in skipped:
+        if obj.kind == "StorageClass":
             provided.add(obj.name)
         elif obj.kind == "PersistentVolume":
             provided.add(obj.get("spec", "storageClassName"))
@@ -177,13 +247,17 @@ def _format_variables(plan: Plan) -> Iterator[str]:
         for obj in deployment.objects
         for source in iter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
     }
+    by_name = defaultdict[str, list[RenderedObject]](list)
     for obj in {str(obj): obj for obj in deployment.objects if str(obj) in generated}.values():
+        by_name[obj.name] += [obj] if (obj.namespace, obj.name) in sources else []
+    for obj, *others in filter(None, by_name.values()):
         settings = {
             key: value for key, value in decode_data(obj).items() if value and _is_setting(value, plan)
         }
-        if settings and (obj.namespace, obj.name) in sources:
+        if settings:
+            namespace = ANY_NAMESPACE if others else obj.namespace
             yield f"\n# Flux substitutes these generated values. Replace {DEFAULT_DOMAIN} by your domain."
-            yield f"# [throwaway.secrets.{_quote(f'{obj.namespace}/{obj.name}')}]"
+            yield f"# [throwaway.secrets.{_quote(f'{namespace}/{obj.name}')}]"
             yield from (f"# {_quote(key)} = {_quote(value)}" for key, value in settings.items())
 
 

@@ -5,17 +5,22 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from copy import deepcopy
+from functools import partial
 from typing import Any
 
 from clusterspec._throwaway import kustomize_patches, yaml_files
 from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, Deployment
 from clusterspec._throwaway.working_tree import Copy
+from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import charts
+from clusterspec.repository.reading.argo_generators import GeneratorExpander
+from clusterspec.repository.reading.argo_templates import fill_template
 from clusterspec.repository.reading.helm import HelmRelease
-from clusterspec.repository.reading.kustomizations import to_builtin_types
-from clusterspec.repository.values import Document, RenderedObject, get, iter_mappings
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
+from clusterspec.repository.reading.paths import join_path
+from clusterspec.repository.values import Document, RenderedObject, get, iter_mappings, walk_values
 
 Edit = Callable[[dict[str, Any]], object]
 """Changes a manifest in place. An emptied manifest is removed from its file."""
@@ -36,6 +41,7 @@ class Editor:
         self._document_edits = defaultdict[tuple[str, ...], list[Edit]](list)
         self._template_edits = defaultdict[str, defaultdict[str, list[Edit]]](lambda: defaultdict(list))
         self._removed_fields: set[kustomize_patches.Field] = set()  # patches must stop referring to them
+        self._late_patches = defaultdict[str, list[dict[str, Any]]](list)  # by kustomization file
 
     def edit_document(self, document: Document, edit: Edit) -> None:
         """Change a document, and so every object that is rendered from it."""
@@ -49,6 +55,71 @@ class Editor:
             self.edit_document(obj.source, edit)
         return bool(obj.template or obj.source)
 
+    def edit_inputs(self, obj: RenderedObject, releases: Iterable[HelmRelease], edit: Edit) -> None:
+        """Change the manifest of an object, and the values files of its releases or of the chart that renders it."""
+        if obj.source and obj.api_version:
+            self.edit_document(obj.source, edit)
+        parents = (
+            release
+            for release in self._deployment.releases
+            if obj.template and obj in (release.rendered or ())
+        )
+        files = {layer.at().file for release in (*releases, *parents) for layer in release.layers}
+        for document in self._deployment.repository.documents:
+            if document.file in files and (
+                get(document.body, "helmCharts") or not get(document.body, "kind")
+            ):
+                self.edit_document(document, edit)
+
+    def edit_rendered(self, obj: RenderedObject, edit: Edit) -> None:
+        """Change an object after all overlays, by a patch in the folder that renders it."""
+        before, after = to_builtin_types(obj.body), to_builtin_types(obj.body)
+        edit(after)
+        if before == after:
+            return
+        if obj.template:
+            self.edit(obj, edit)
+            return
+        is_ambiguous = any(
+            (other.kind, other.name, other.renderer) == (obj.kind, obj.name, obj.renderer) and other != obj
+            for other in self._deployment.objects
+        )
+        patch = kustomize_patches.build_patch(obj, before, after, by_namespace=is_ambiguous)
+        cluster = self._deployment.cluster
+        namespace, _, name = obj.renderer.partition("/")
+        owner = cluster.by_key.get((namespace, name)) if cluster else None
+        folder = (owner.path or "") if owner else obj.renderer
+        files = [join_path(folder, name) for name in KUSTOMIZATION_FILE_NAMES]
+        file = next((file for file in files if file in self._copy.names), "")
+        if owner and not file:
+            self.edit(owner.object, lambda manifest: _append(manifest["spec"], "patches", patch))
+        elif file:
+            self._late_patches[file].append(patch)
+
+    def leave_out_generated(self, application_set: RenderedObject, name: str) -> None:
+        """Keep an ApplicationSet from generating one Application, by a selector on its generators. Raises UserError."""
+        files = self._deployment.repository.files
+        template = application_set.get("spec", "template", "metadata", "name")
+        for index, generator in enumerate(iter_mappings(application_set.get("spec", "generators"))):
+            labels = defaultdict[bool, list[dict[str, str]]](list)
+            for parameters in GeneratorExpander(files.folders, files).parameters([generator]):
+                values = {".".join(map(str, path)): value for path, value in walk_values(parameters)}
+                if not application_set.get("spec", "goTemplate"):
+                    values.pop("path.path", None)  # Argo CD then has another name for it
+                labels[str(fill_template(template, parameters)) == name].append(
+                    {key: value for key, value in values.items() if isinstance(value, str)}
+                )
+            for own in labels[True]:
+                keys = [key for key in own if all(other.get(key) != own[key] for other in labels[False])]
+                keys.sort(key=lambda key: (key not in {"path.basename", "name"}, key.startswith("path.")))
+                if not keys and labels[False]:
+                    raise UserError(
+                        f"Application {name} cannot be left out: no parameter of {application_set} identifies it",
+                        "remove it from the generator in throwaway.patches",
+                    )
+                for key in keys[:1]:
+                    self.edit(application_set, partial(_exclude, index=index, key=key, value=own[key]))
+
     def leave_out(self, obj: RenderedObject) -> bool:
         """Keep an object from being deployed. Return False if Kustomize generates it."""
         # Kustomize fails if the target of a patch is missing, but drops an annotated object after patching it.
@@ -57,9 +128,17 @@ class Editor:
     def leave_out_release(self, release: HelmRelease) -> None:
         """Omit a release's object or, for a chart without one, its entry in `dependencies` or `helmCharts`."""
         obj = release.object
-        if obj.api_version or obj.source is None:
+        if obj.kind == "ApplicationSet":
+            for output in self._deployment.repository.synced:
+                if output.release is release:
+                    self.leave_out_generated(obj, output.source.name)
+        elif obj.api_version or obj.source is None:
             self.leave_out(obj)
-            return
+        else:
+            self._remove_chart_entry(release)
+
+    def _remove_chart_entry(self, release: HelmRelease) -> None:
+        obj = release.object
 
         def remove_entry(manifest: dict[str, Any]) -> None:
             for key in {"dependencies", "helmCharts"} & manifest.keys():
@@ -84,12 +163,14 @@ class Editor:
 
     def save(self) -> bool:
         """Write the edits. Return whether there were any."""
-        has_edits = bool(self._document_edits or self._template_edits)
+        has_edits = bool(self._document_edits or self._template_edits or self._late_patches)
         while self._template_edits:
             self._save_template(*self._template_edits.popitem())
         for file in {key[0] for key in self._document_edits} & {*self._copy.names}:
             self._save_file(file)
         kustomize_patches.drop_operations(self._copy, self._removed_fields)
+        for file, patches in self._late_patches.items():
+            kustomize_patches.add_last_patches(self._copy, file, patches)
         return has_edits
 
     def _save_file(self, file: str) -> None:
@@ -123,6 +204,15 @@ class Editor:
         for release in releases:
             if any(str(obj) in edits for obj in release.rendered or ()):
                 self.leave_out_release(release)
+
+
+def _append(parent: dict[str, Any], key: str, entry: object) -> None:
+    parent[key] = [*get(parent, key, default=[]), entry]
+
+
+def _exclude(application_set: dict[str, Any], index: int, key: str, value: str) -> None:
+    selector = yaml_files.ensure_mapping(application_set["spec"]["generators"][index], "selector")
+    _append(selector, "matchExpressions", {"key": key, "operator": "NotIn", "values": [value]})
 
 
 def _is_archive_of(name: str, chart: str) -> bool:

@@ -10,6 +10,7 @@ from clusterspec._throwaway import editing, outside, secret_stores, yaml_files
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec._throwaway.editing import Editor
+from clusterspec._throwaway.overrides import name_application
 from clusterspec._throwaway.trimming import Trimmer
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.repository.reading import flux
@@ -19,6 +20,8 @@ from clusterspec.repository.reading.paths import file_name_of, folder_of, is_wit
 from clusterspec.repository.reading.sources import normalize_repo_url
 from clusterspec.repository.values import Document, RenderedObject, get, walk_values
 from clusterspec.text import join_with_and
+
+RAW_DISKS = "raw disks"
 
 
 def classify_release(table: outside.Table, release: HelmRelease) -> str:
@@ -30,6 +33,21 @@ def classify_release(table: outside.Table, release: HelmRelease) -> str:
     by_values = outside.explain_writer(release.values) if table == "outside" else ""
     by_chart_name = outside.classify_name(table, release.chart)
     return by_chart_name or by_values or outside.classify_image(table, release.values)
+
+
+def list_unavailable(deployment: Deployment) -> Iterator[tuple[str, str]]:
+    """Yield the releases and objects that a throwaway cluster cannot run, each with what it needs."""
+    for release in deployment.releases:
+        if need := classify_release("unavailable", release):
+            is_generated = release.object.kind == "ApplicationSet"
+            outputs = (output for output in deployment.repository.synced if output.release is release)
+            yield name_application(next(outputs).source) if is_generated else name_release(release), need
+    for obj in deployment.objects:
+        if (obj.source or obj.template) and obj.kind != "CustomResourceDefinition":
+            is_workload = obj.kind in {"Deployment", "StatefulSet", "DaemonSet", "Job"}
+            by_image = outside.classify_containers("unavailable", obj.body) if is_workload else ""
+            if need := outside.classify_kind("unavailable", obj.body) or by_image:
+                yield str(obj), need
 
 
 def _classify_foreign_sources(deployment: Deployment) -> dict[str, str]:

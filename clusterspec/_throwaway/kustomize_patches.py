@@ -10,11 +10,13 @@ from typing import Any, NamedTuple
 from clusterspec._throwaway import yaml_files
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.repository.reading.paths import folder_of, join_path
-from clusterspec.repository.values import get, iter_mappings
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 PatchEdit = Callable[[Mapping[str, Any], Any], object]
 """Gets the `target` of a patch and one of its documents, and changes the document in place."""
 _PATCH_LISTS = ("patches", "patchesJson6902", "patchesStrategicMerge")
+NAME_HASH = re.compile(r"-[bcdfghkmt2456789]{10}\b")
+"""The suffix that Kustomize derives from the content of a generated object."""
 _NO_OPERATION = {"op": "copy", "from": "/kind", "path": "/kind"}
 
 
@@ -91,6 +93,39 @@ def add_targets(copy: Copy, file: str, kustomization: dict[str, Any]) -> None:
         patches += [] if documents else [entry]
     if patches:
         kustomization["patches"] = patches
+
+
+def build_patch(obj: RenderedObject, before: Any, after: Any, *, by_namespace: bool) -> dict[str, Any]:
+    """Return the entry of `patches` that turns one version of a rendered object into another."""
+    operations: list[dict[str, Any]] = []
+    for path, old, new in yaml_files.iter_differences(before, after):
+        pointer = "".join(f"/{step.replace('~', '~0').replace('/', '~1')}" for step in path)
+        if new is yaml_files.MISSING:
+            operations.append({"op": "remove", "path": pointer})
+        else:
+            operations.append(
+                {"op": "add" if old is yaml_files.MISSING else "replace", "path": pointer, "value": new}
+            )
+    # Variables are substituted, and the hash of a generated name is added, after all patches.
+    names = {
+        NAME_HASH.sub("", obj.name),
+        str(get(obj.source and obj.source.body, "metadata", "name", default=obj.name)),
+    }
+    target = {"kind": obj.kind, "name": "|".join(map(re.escape, sorted(names)))}
+    if by_namespace:
+        target["namespace"] = obj.namespace
+    return {"target": target, "patch": yaml_files.format_documents([operations])}
+
+
+def add_last_patches(copy: Copy, file: str, patches: list[dict[str, Any]]) -> None:
+    """Add patches as transformers, which Kustomize runs after `patches`, `replicas` and `images`."""
+    for kustomization in iter_mappings(copy.load(file)):
+        transformers = list(get(kustomization, "transformers", default=[]))
+        for patch in patches:
+            metadata = {"name": f"clusterspec-{len(transformers)}"}
+            transformer = {"apiVersion": "builtin", "kind": "PatchTransformer", "metadata": metadata, **patch}
+            transformers.append(yaml_files.format_documents([transformer]))
+        copy.save(file, [{**kustomization, "transformers": transformers}])
 
 
 def _is_selected(target: Mapping[str, Any], field: Field) -> bool:

@@ -17,6 +17,8 @@ from clusterspec.provisioning.lab import certificates
 CA_NAME = "clusterspec-test-ca"
 """The name of the Secret and of the ConfigMap with the test CA."""
 DEFAULT_DOMAIN = "throwaway.test"
+USERNAME = "throwaway"
+ANY_NAMESPACE = "*"
 _MAIN_DOMAIN_KEY = re.compile(r"((secret|cluster|base|public|external|root|main|primary)_)*domain(_?name)?")
 _SECRET_KEY = re.compile(r"(pass(word|wd|phrase)?|token|secret|key|salt|pepper|credentials?)$")
 _VALUES_BY_KEY = tuple(
@@ -32,7 +34,7 @@ _VALUES_BY_KEY = tuple(
         (r"domain", "{slug}.test"),
         (r"(^|_)(host|hostname|server|fqdn)$", "{slug}.invalid"),
         (r"(^|_)(tz|time_?zone)$", "UTC"),
-        (r"user(_?name)?$", "throwaway"),
+        (r"user(_?name)?$", USERNAME),
     )
 )
 """Values for keys that name a setting, which must have the right form to be substituted into manifests."""
@@ -63,6 +65,7 @@ class Placeholders:
     domain: str = DEFAULT_DOMAIN
     password: str = field(default_factory=generate_password)
     _addresses: dict[str, int] = field(default_factory=dict[str, int])
+    _keys: dict[str, str] = field(default_factory=dict[str, str])
 
     def __post_init__(self) -> None:
         certificates.create_ca(self.folder / "ca", "clusterspec test CA")
@@ -73,8 +76,8 @@ class Placeholders:
         is_namespace_unknown = not namespace or "${" in namespace
         entries = [
             entry
-            for entry in self.given
-            if entry in {name, f"{namespace}/{name}"}
+            for entry in sorted(self.given, key=lambda entry: not entry.startswith(ANY_NAMESPACE))
+            if entry in {name, f"{namespace}/{name}", f"{ANY_NAMESPACE}/{name}"}
             or (is_namespace_unknown and entry.partition("/")[2] == name)
         ]
         return {key: value for entry in entries for key, value in self.given[entry].items()}
@@ -85,9 +88,9 @@ class Placeholders:
         if normalized_key in {"tls_crt", "ca_crt", "tls_key"}:
             return self.read_pair("ca")["tls.key" if normalized_key == "tls_key" else "tls.crt"]
         if re.search(r"(^|_)age_?key(_txt)?$", normalized_key):
-            return generate_age_key()
+            return self.get_age_key()
         if re.search(r"private_?key$|^identity$|_pem$|^id_(rsa|ed25519)$", normalized_key):
-            return generate_private_key()
+            return self.get_private_key()
         if _MAIN_DOMAIN_KEY.fullmatch(normalized_key):
             return self.domain
         template = _find_setting(normalized_key)
@@ -95,6 +98,16 @@ class Placeholders:
             return self.password
         number = self._addresses.setdefault(normalized_key, len(self._addresses) % 250 + 1)
         return template.format(slug=normalized_key.replace("_", "-")[:60].strip("-"), number=number)
+
+    def get_age_key(self) -> str:
+        """Return the age identity of this run. Like every generated value, it is the same in each copy."""
+        return self._keys.setdefault("age", generate_age_key())
+
+    def get_private_key(self) -> str:
+        """Return the RSA key of this run."""
+        if "private" not in self._keys:
+            self._keys["private"] = generate_private_key()
+        return self._keys["private"]
 
     def read_pair(self, name: str) -> dict[str, str]:
         """Return a certificate and its key, as the data of a TLS Secret."""

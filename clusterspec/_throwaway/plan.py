@@ -7,28 +7,33 @@ operator would apply by hand, the root objects and some Secrets, and lists how t
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from clusterspec._throwaway import sops, working_tree
+from clusterspec._throwaway.applications import Layout, list_changed
 from clusterspec._throwaway.changes import Change
-from clusterspec._throwaway.deployment import Deployment
-from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN, Placeholders
+from clusterspec._throwaway.deployment import Deployment, name_release, read_deployment
+from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, Placeholders
 from clusterspec._throwaway.rewriting import Rewriter
+from clusterspec._throwaway.selection import Request, Selection
 from clusterspec._throwaway.sources import Redirection
+from clusterspec._throwaway.viability import Obstacle, Viability
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
+from clusterspec.repository.against import revision
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.reading.sources import FLUX_SYSTEM, get_source_path
 from clusterspec.repository.values import RenderedObject, get
+from clusterspec.text import join_with_and
 
 ARGO_NAMESPACE = "argocd"
-_SECRET_NAME = re.compile(r"([a-z0-9-]+)/([a-z0-9.-]+)")
+_SECRET_NAME = re.compile(r"([a-z0-9-]+|\*)/([a-z0-9.-]+)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +50,8 @@ class Plan:
         changes: How the copy differs from the repository. The run does not test these parts.
         accepted: The objects that access systems outside the cluster with the user's permission.
         defects: The errors that the rewriting has caused. Only a plan for a draft can have any.
+        viability: What could run without the selection.
+        node_labels: The labels that the workloads select.
 
     """
 
@@ -60,6 +67,19 @@ class Plan:
     accepted: tuple[Change, ...]
     placeholders: Placeholders
     defects: tuple[str, ...] = ()
+    selection: Selection = field(default_factory=Selection)
+    viability: Viability | None = None
+    node_labels: Mapping[str, str] = field(default_factory=dict[str, str])
+
+    @property
+    def applications(self) -> tuple[str, ...]:
+        """The names of all applications of the repository."""
+        return tuple(application.name for application in self.selection.applications)
+
+    @property
+    def deployed_applications(self) -> tuple[str, ...]:
+        """The names of the applications that the copy deploys."""
+        return self.selection.deployed
 
     @property
     def namespace(self) -> str:
@@ -67,30 +87,69 @@ class Plan:
         return str(self.roots[-1]["metadata"]["namespace"])
 
 
-def make_plan(checkout: Path, folder: Path, settings: Throwaway, url: str, domain: str | None = None) -> Plan:
-    """Like `draft_plan`, but reject a plan with defects, whose bootstrap would fail only because of the rewriting."""
-    plan = draft_plan(checkout, folder, settings, url, domain)
+def make_plan(
+    checkout: Path,
+    folder: Path,
+    settings: Throwaway,
+    url: str,
+    domain: str | None = None,
+    request: Request | None = None,
+) -> Plan:
+    """Write the copy below the private `folder`, for a cluster that fetches it from `url`. Raises UserError."""
+    placeholders = Placeholders(folder, settings.secrets, domain or DEFAULT_DOMAIN)
+    rewriter = Rewriter(
+        working_tree.copy_working_tree(checkout, folder / "copy"), settings, placeholders, url
+    )
+    request = request or Request(settings.applications)
+    if request.changed_since is not None:
+        tree = export_revision(checkout, request.changed_since, folder / "revision")
+        earlier = read_layout(tree, folder / "earlier", rewriter.original.root, placeholders)
+        request = replace(request, names=tuple(list_changed(earlier, rewriter.layout)), is_derived=True)
+    plan = build_plan(rewriter, request)
     if plan.defects:
+        # The bootstrap would fail only because of the rewriting.
         advice = "add the object that applies it to throwaway.skip, or change it in throwaway.patches"
-        raise UserError(plan.defects[0], advice)
+        raise UserError("\n  ".join(plan.defects), advice)
     return plan
 
 
-def draft_plan(
-    checkout: Path, folder: Path, settings: Throwaway, url: str, domain: str | None = None
-) -> Plan:
-    """Write the copy below the private `folder`, for a cluster that fetches it from `url`. Raises UserError."""
-    copy = working_tree.copy_working_tree(checkout, folder / "copy")
-    placeholders = Placeholders(folder, settings.secrets, domain or DEFAULT_DOMAIN)
-    rewriter = Rewriter(copy, settings, placeholders, url)
-    deployment = rewriter.rewrite()
-    if cluster := deployment.cluster:
+def export_revision(checkout: Path, reference: str, folder: Path) -> Path:
+    """Write the files of the merge base with a Git revision to a new folder. Raises UserError."""
+    try:
+        revision.write(checkout, revision.find(checkout, reference), folder)
+    except revision.NoRevision as error:
+        raise UserError(str(error), "") from None
+    return folder
+
+
+def read_layout(tree: Path, folder: Path, root: str, placeholders: Placeholders) -> Layout:
+    """Render a tree with the same generated values as a plan, for `list_changed`. Raises UserError."""
+    copy = working_tree.copy_working_tree(tree, folder / "copy")
+    sops.replace_encrypted_values(copy, placeholders)
+    try:
+        return Layout(read_deployment(copy, root))
+    except UserError as error:
+        raise UserError(
+            f"the earlier revision cannot be compared: {error.says}", "select with --application"
+        ) from None
+
+
+def build_plan(rewriter: Rewriter, request: Request) -> Plan:
+    """Rewrite a copy, and return its plan even if it has defects. Raises UserError."""
+    copy, placeholders = rewriter.copy, rewriter.placeholders
+    rendered, viability, selection = rewriter.rewrite(request)
+    if cluster := rendered.cluster:
         roots = _build_flux_roots(cluster, rewriter.redirection)
         artifact_folder = (cluster.root.path or "").removesuffix(get_source_path(cluster.root.object))
     else:
-        roots, artifact_folder = tuple(_list_argo_roots(deployment)), ""
-    secrets = _build_manual_secrets(deployment, placeholders, rewriter.replaced_files)
-    changes = set(_list_changes(rewriter, deployment, secrets))
+        roots, artifact_folder = tuple(_list_argo_roots(rendered)), ""
+    deployment = _drop_undeployed(rendered, rewriter.log.gone)
+    secrets = _build_manual_secrets(viability, deployment, placeholders, rewriter.replaced_files)
+    changes = {*_list_changes(rewriter, deployment, secrets), *_list_selection_changes(selection)}
+    obstacles = (
+        *selection.obstacles,
+        *_list_deadlocks(Layout(rewriter.restrict(deployment), rewriter.layout)),
+    )
     return Plan(
         copy=copy,
         original=rewriter.original,
@@ -103,8 +162,49 @@ def draft_plan(
         changes=tuple(sorted(changes)),
         accepted=tuple(sorted(rewriter.log.accepted)),
         placeholders=placeholders,
-        defects=tuple(rewriter.list_defects(deployment)),
+        defects=tuple(rewriter.list_defects(rendered)),
+        selection=replace(selection, obstacles=obstacles),
+        viability=viability,
+        node_labels=rewriter.node_labels,
     )
+
+
+def _drop_undeployed(deployment: Deployment, gone: Collection[str]) -> Deployment:
+    """The render of an Argo CD repository also has the objects of the Applications that are left out."""
+    if deployment.cluster:
+        return deployment
+    members = Layout(deployment).members
+    objects, releases = (
+        {id(m.object) for m in members},
+        {id(release) for m in members for release in m.releases},
+    )
+    return replace(
+        deployment,
+        objects=tuple(obj for obj in deployment.objects if id(obj) in objects or str(obj) not in gone),
+        releases=tuple(r for r in deployment.releases if id(r) in releases or name_release(r) not in gone),
+    )
+
+
+def _list_deadlocks(layout: Layout) -> Iterator[Obstacle]:
+    for deadlock in layout.simulation.deadlocks:
+        if deadlock.certain and all(layout.get_unit(step.stage) for step, _ in deadlock.chain if step.stage):
+            links = " → ".join(need.text for _, need in deadlock.chain if need.text)
+            yield Obstacle(f"the bootstrap deadlocks: {links}", deadlock.advice)
+
+
+def _list_selection_changes(selection: Selection) -> Iterator[Change]:
+    others = sorted({application.name for application in selection.applications} - {*selection.deployed})
+    if selection.requested and others:
+        yield Change(
+            f"{len(others)} other applications" if others[1:] else "1 other application",
+            f"not selected: {join_with_and(others, limit=len(others))}",
+        )
+    for target in selection.substituted:
+        if target.kind in {"IngressClass", "GatewayClass"}:
+            yield Change(
+                f"{target.kind} {target.name or '(default)'}",
+                "its routes are served by Traefik, a substitute",
+            )
 
 
 def _build_flux_roots(cluster: Cluster, redirection: Redirection) -> tuple[dict[str, Any], ...]:
@@ -135,19 +235,20 @@ def _list_argo_roots(deployment: Deployment) -> Iterator[dict[str, Any]]:
 
 
 def _build_manual_secrets(
-    deployment: Deployment, placeholders: Placeholders, encrypted_files: Collection[str]
+    viability: Viability, deployment: Deployment, placeholders: Placeholders, encrypted_files: Collection[str]
 ) -> dict[str, dict[str, Any]]:
     """Return the decryption Secrets, which are empty, and the user's test Secrets that the repository lacks."""
     values_by_name: dict[tuple[str, str], dict[str, str]] = {}
     for kustomization in deployment.cluster.kustomizations if deployment.cluster else ():
         if name := kustomization.object.get("spec", "decryption", "secretRef", "name"):
             values_by_name[kustomization.key[0], str(name)] = {}
-    for entry, test_values in placeholders.given.items():
-        if entry in encrypted_files:
-            continue
-        namespace, name = _parse_secret_name(entry)
-        if not any(_creates_secret(obj, namespace, name) for obj in deployment.objects):
-            values_by_name[namespace, name] = dict(test_values)
+    all_namespaces = {item.namespace for item in (*deployment.objects, *deployment.releases)} - {""}
+    for entry in (entry for entry in placeholders.given if entry not in encrypted_files):
+        pattern, name = _parse_secret_name(entry)
+        for namespace in sorted(all_namespaces) if pattern == ANY_NAMESPACE else [pattern]:
+            if not any(_creates_secret(obj, namespace, name) for obj in viability.layout.deployment.objects):
+                generated = {key: placeholders.generate(key) for key in sorted(viability.expected_keys[name])}
+                values_by_name[namespace, name] = generated | placeholders.find_given(namespace, name)
     secrets: dict[str, dict[str, Any]] = {}
     for (namespace, name), values in values_by_name.items():
         secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"namespace": namespace, "name": name}}

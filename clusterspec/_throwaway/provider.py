@@ -24,6 +24,8 @@ from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
 from clusterspec._throwaway.restrictions import Guard
 from clusterspec._throwaway.routing import IngressVantage
+from clusterspec._throwaway.selection import Request
+from clusterspec._throwaway.substitutes import Substitutes
 from clusterspec._throwaway.surroundings import Surroundings
 from clusterspec._throwaway.timeline import Timeline
 from clusterspec._throwaway.verdict import Verdict
@@ -62,6 +64,7 @@ class Session:
         resources: Releases the workspace, the Git server and the test CA when the process ends.
         plan: The rewritten repository; None before `ThrowawayProvider.check`, and in a worker process.
         installation: The manifests that install the GitOps controller.
+        request: The applications to deploy; None for those of the inventory.
         steps: What runs before the controller is installed.
 
     """
@@ -70,6 +73,7 @@ class Session:
     checkout: Path
     resources: contextlib.ExitStack
     url: str = field(default_factory=serving.make_url)
+    request: Request | None = None
     plan: Plan | None = None
     installation: list[JsonObject] = field(default_factory=list[JsonObject])
     steps: list[first_steps.Action] = field(default_factory=list[first_steps.Action])
@@ -110,7 +114,12 @@ class ThrowawayProvider:
             ) from None
         self._engine.check()
         plan = make_plan(
-            session.checkout, workspace.folder, self._settings, session.url, self.inventory.cluster.domain
+            session.checkout,
+            workspace.folder,
+            self._settings,
+            session.url,
+            self.inventory.cluster.domain,
+            session.request,
         )
         serving.commit_copy(workspace, plan)
         session.installation = installing.render_installation(
@@ -192,13 +201,16 @@ class ThrowawayProvider:
             identity = self._identify_new_cluster(api)
         surroundings = Surroundings(api, plan, self._settings.ingress)
         guard = Guard(api, workspace, self._engine, self._settings)
+        substitutes = Substitutes(api, plan, self._settings)
 
         def update(observation: states.Observation) -> None:
             guard.update(observation.pods)
             surroundings.update(observation)
+            substitutes.update()
 
         with self._timeline.record_phase("isolation"):
             self._isolate(api, plan, surroundings, guard)
+            substitutes.prepare(workspace, self._engine)
         watcher = self._timeline.create_watcher(api, layer, update, lambda seen: guard.rescue(seen.pods))
         for step in self._session.steps:
             with self._timeline.record_phase(step.name):

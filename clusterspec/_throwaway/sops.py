@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
-from clusterspec._throwaway.placeholders import Placeholders, generate_age_key, generate_private_key
+from clusterspec._throwaway.placeholders import Placeholders
 from clusterspec._throwaway.working_tree import AGE_KEY, PRIVATE_KEY, TLS_KEY, Copy, describe_access
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of, join_path
@@ -27,7 +27,7 @@ def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str
     """Write generated values in place of encrypted values and decryption keys. Return what changed, by file."""
     replaced: dict[str, str] = {}
     for name, original in copy.iter_texts():
-        text = AGE_KEY.sub(lambda _: generate_age_key(), original)
+        text = AGE_KEY.sub(lambda _: placeholders.get_age_key(), original)
         if "ENC[AES256_GCM," in text and "lastmodified" in text:  # a key of the SOPS metadata
             copy.write(name, _replace_in_file(name, text, placeholders))
             replaced[name] = "its encrypted values are replaced by placeholders"
@@ -55,7 +55,7 @@ def _replace_keys_in_secrets(name: str, text: str, placeholders: Placeholders) -
                 set_secret_values(secret, {key: placeholders.generate(key)})
                 is_changed = True
             elif access_kind and not is_pair:  # a key that must match its certificate stays
-                set_secret_values(secret, {key: generate_private_key()})
+                set_secret_values(secret, {key: placeholders.get_private_key()})
                 is_changed = True
     return yaml_files.format_file(name, documents) if is_changed else text
 

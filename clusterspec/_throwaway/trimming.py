@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec._throwaway import outside, yaml_files
+from clusterspec._throwaway import outside, secret_stores, yaml_files
 from clusterspec.repository.values import get, iter_mappings
 
 LEFT_OUT_HOST = "left-out.invalid"
@@ -69,7 +69,7 @@ _SENDING_KEYS = {
 _GATUS_PROVIDERS = frozenset(
     {"custom", "discord", "email", "gotify", "matrix", "ntfy", "pushover", "slack", "telegram"}
 )
-_VOLUME_FOLDER = "/var/local/clusterspec"
+VOLUME_FOLDER = "/var/local/clusterspec"
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +81,7 @@ class Trimmer:
 
     hosts: Collection[str] = ()
     namespaces: Collection[str] = ()
+    replacer: secret_stores.Replacer | None = None
 
     def trim(self, body: Any) -> list[str]:
         """Change a manifest or Helm values in place. Return what was removed."""
@@ -89,6 +90,7 @@ class Trimmer:
         removed = [*_trim_persistent_volume(body), *_trim_database(body)]
         for mapping in yaml_files.iter_nested_mappings(body):
             removed += (*_trim_volume(mapping), *_trim_sidecars(mapping), *self._trim_senders(mapping))
+            removed += (*_trim_backups(mapping), *self._trim_embedded(mapping))
         removed += self._trim_texts(body, "")
         if get(body, "kind") == "Secret":
             removed += self._trim_encoded(get(body, "data", default={}))
@@ -113,6 +115,25 @@ class Trimmer:
         host = match["host"].lower()
         is_service = host.partition(".")[2] in self.namespaces and "https" not in match["before"]
         return not (is_service or host in self.hosts or outside.is_internal_host(host))
+
+    def _trim_embedded(self, mapping: dict[str, Any]) -> Iterator[str]:
+        """Leave out or replace the manifests in a value such as `extraObjects`, like any other."""
+        parents: list[Any] = [mapping, *(value for value in mapping.values() if isinstance(value, list))]
+        for parent in parents:
+            for key, value in reversed(_list_children(parent)):
+                for manifest in list_embedded(value) if key != "patch" else ():
+                    label = f"{manifest['kind']} {get(manifest, 'metadata', 'name', default='')}".strip()
+                    if outside.explain_writer(manifest):
+                        del parent[key]
+                        if key == "manifest":  # the chart app-template requires one
+                            mapping.update(enabled=False, manifest={"apiVersion": "v1", "kind": "ConfigMap"})
+                        yield label
+                    elif self.replacer and secret_stores.describe_replacement(manifest):
+                        self.replacer.replace(manifest)
+                        parent[key] = (
+                            yaml_files.format_documents([manifest]) if isinstance(value, str) else manifest
+                        )
+                        yield f"real {label}"
 
     def _trim_senders(self, mapping: dict[str, Any]) -> Iterator[str]:
         for key in [key for key in _SENDING_KEYS if _is_set(mapping.get(key))]:
@@ -186,6 +207,32 @@ class Trimmer:
         return f"{match['before']}{LEFT_OUT_HOST}{match['port'] or ''}{match['after']}", labels[:1]
 
 
+def list_embedded(value: Any) -> list[dict[str, Any]]:
+    """Return the manifest that a value is, as a mapping or as text, in a list of at most one."""
+    is_text = isinstance(value, str) and "apiVersion:" in value and "\n---" not in value
+    candidates = yaml_files.parse_if_valid(value) if is_text else [value]
+    return [
+        body
+        for body in iter_mappings(candidates)
+        if {"apiVersion", "kind"} <= body.keys() and {"metadata", "spec"} & body.keys()
+    ]
+
+
+def _trim_backups(mapping: dict[str, Any]) -> Iterator[str]:
+    """Switch off the section of a chart's values that archives to an object store, and the recovery from it."""
+    for key in ("backup", "backups"):
+        section = get(mapping, key, default={})
+        if str(section.get("enabled")).lower() == "true" and re.search(
+            r"(?i)://|bucket|objectstore", str(section)
+        ):
+            mapping[key] = {"enabled": False}
+            yield "backup store"
+    if mapping.get("mode") == "recovery" and get(mapping, "recovery", default={}):
+        del mapping["recovery"]
+        mapping["mode"] = "standalone"
+        yield "recovery from a backup"
+
+
 def _list_children(parent: Any) -> list[tuple[Any, Any]]:
     """Return the keys and values of a mapping, or the indexes and items of a list."""
     if isinstance(parent, dict):
@@ -206,7 +253,7 @@ def _trim_persistent_volume(body: Any) -> Iterator[str]:
         for key in (*keys, "mountOptions"):
             spec.pop(key, None)
         spec["hostPath"] = {
-            "path": f"{_VOLUME_FOLDER}/{get(body, 'metadata', 'name')}",
+            "path": f"{VOLUME_FOLDER}/{get(body, 'metadata', 'name')}",
             "type": "DirectoryOrCreate",
         }
         yield "network volume"
@@ -251,6 +298,13 @@ def _trim_volume(mapping: dict[str, Any]) -> Iterator[str]:
         yield "recovery from a backup"
 
 
+def _drop_dependencies(container: dict[str, Any], removed: Collection[str]) -> None:
+    """The chart app-template rejects a `dependsOn` that names no container."""
+    names = container.pop("dependsOn", None) or []
+    if kept := [name for name in ([names] if isinstance(names, str) else names) if name not in removed]:
+        container["dependsOn"] = kept
+
+
 def _trim_sidecars(mapping: dict[str, Any]) -> Iterator[str]:
     """Remove the containers that reach external systems, unless no main container would remain."""
     if all(map(outside.classify_container, outside.list_containers(mapping.get("containers")))):
@@ -260,6 +314,8 @@ def _trim_sidecars(mapping: dict[str, Any]) -> Iterator[str]:
             containers = mapping[key]
             if isinstance(containers, dict):
                 mapping[key] = {name: other for name, other in containers.items() if other is not container}
+                for other in iter_mappings([*mapping[key].values()]):
+                    _drop_dependencies(other, containers.keys() - mapping[key].keys())
             else:
                 mapping[key] = [other for other in containers if other is not container]
             yield f"container that {outside.classify_container(container)}"

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import os
+import shlex
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterspec import userfiles
-from clusterspec.text import first_line
 
 if TYPE_CHECKING:
+    from clusterspec._throwaway.draft import ThrowawayDraft
     from clusterspec.inventory import Inventory
+
+_COMMAND = ("pytest", "-m", "bootstrap", "--target=throwaway")
+_TRY = "  first run: "
 
 
 def draft_table(checkout: Path | None) -> tuple[str, list[str]]:
@@ -25,10 +29,10 @@ def draft_table(checkout: Path | None) -> tuple[str, list[str]]:
         draft = draft_settings(checkout)
     except UserError as error:
         return "", [f"[throwaway] was not drafted: {error.says}"]
-    return f"\n{draft.text}", draft.notes
+    return f"\n{draft.text}", _list_notes(draft)
 
 
-def draft_without_cluster(checkout: Path, file: Path, why: Exception) -> tuple[str, list[str]]:
+def draft_without_cluster(checkout: Path, file: Path) -> tuple[str, list[str]]:
     """Return an inventory with only the repository, and the notes. Raises UserError."""
     import tomli_w
 
@@ -37,10 +41,20 @@ def draft_without_cluster(checkout: Path, file: Path, why: Exception) -> tuple[s
     draft = draft_settings(checkout)
     # A relative path also holds in another checkout, such as that of a pull request.
     head = tomli_w.dumps({"schema": 1, "repository": {"path": os.path.relpath(checkout, file.parent)}})
-    return f"{head}\n{draft.text}", [
-        f"drafted from the repository alone: {first_line(str(why))}",
-        *draft.notes,
-    ]
+    return f"{head}\n{draft.text}", _list_notes(draft)
+
+
+def _list_notes(draft: ThrowawayDraft) -> list[str]:
+    selection = [f"--application={draft.first}"] if draft.first else []
+    return [*draft.notes, f"{_TRY}{shlex.join([*_COMMAND, *selection])}"]
+
+
+def take_command(notes: list[str]) -> list[str]:
+    """Remove the first throwaway run from the notes, and return its words; without one, a run of everything."""
+    for note in (note for note in notes if note.startswith(_TRY)):
+        notes.remove(note)
+        return shlex.split(note.removeprefix(_TRY))
+    return [*_COMMAND]
 
 
 def add_to_file(checkout: Path | None, existing: Inventory, file: Path) -> list[str]:

@@ -244,17 +244,23 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     contents = _load_suite_templates(folder)
     existing, errors = _load_existing(file)
     draft, text, notes, updated = None, "", list[str](), list[Path]()
+    # A throwaway run needs no cluster, so its user is not asked for one.
+    is_repository_only = bool(args.repository) and not _names_cluster(args)
     if existing:
         draft, notes = _complete_if_reachable(args, existing, file)
+        is_repository_only &= not existing.names_cluster
+        notes = [] if is_repository_only and draft is None else notes
         throwaway_notes = _throwaway_draft.add_to_file(args.repository, existing, file)
         notes += throwaway_notes
         updated = [file] if draft or throwaway_notes else []
     if not _exists(file):
         draft, text, notes = _draft_new_inventory(args, file)
-    has_no_cluster = bool(text) and draft is None  # the new inventory comes from the repository alone
+    has_no_cluster = is_repository_only and draft is None
+    command = _throwaway_draft.take_command(notes) if has_no_cluster else []
     contents = {file: text, **contents}
     written = [path for path, text in contents.items() if _create_file(path, text)]
     features = _draft_features(args, file)
+    feature_notes = [] if has_no_cluster else features.notes
     contents |= features.files
     written += [path for path, text in features.files.items() if _create_file(path, text)]
     if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
@@ -262,7 +268,7 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     unchanged_paths = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
     lines = [f"{verbs.get(path, 'kept ')}  {path}" for path in contents]
-    lines += [*notes, *features.notes]
+    lines += [*notes, *feature_notes]
     lines += [*list_draft_notes(draft), *_suggest_addition(draft, file)] if draft else []
     run_options = _list_run_options(folder, file)
     if not suites.is_own(folder):
@@ -270,7 +276,7 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     if errors:
         lines.append(f"{errors}\nto do: fix {file} and run this command again")
     elif has_no_cluster:
-        lines.append(f"next: {shlex.join(['pytest', '-m', 'bootstrap', '--target=throwaway', *run_options])}")
+        lines.append(f"next: {shlex.join([*command, *run_options])}")
     else:
         lines.append(f"next: {shlex.join(['clusterspec', 'run', *run_options, '--profile', 'readonly'])}")
     data: dict[str, object] = {"written": written, "completed": updated, "kept": unchanged_paths}
@@ -278,6 +284,10 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     data["feature_notes"] = features.notes
     data["unsupported"] = draft.unsupported if draft else ()
     return CommandResult("\n".join(lines), data, _get_exit_status(draft))
+
+
+def _names_cluster(args: argparse.Namespace) -> bool:
+    return bool(args.kubeconfig or args.context or args.talosconfig or args.ssh)
 
 
 def _draft_new_inventory(args: argparse.Namespace, file: Path) -> tuple[Draft | None, str, list[str]]:
@@ -288,10 +298,13 @@ def _draft_new_inventory(args: argparse.Namespace, file: Path) -> tuple[Draft | 
     try:
         draft = draft_inventory(args, file)
     except (UserError, CannotObserve) as error:
-        names_cluster = args.kubeconfig or args.context or args.talosconfig or args.ssh
-        if names_cluster or isinstance(error, Refusal) or not (args.repository and args.repository.is_dir()):
+        if (
+            _names_cluster(args)
+            or isinstance(error, Refusal)
+            or not (args.repository and args.repository.is_dir())
+        ):
             raise
-        return None, *_throwaway_draft.draft_without_cluster(args.repository, file, error)
+        return None, *_throwaway_draft.draft_without_cluster(args.repository, file)
     table, notes = _throwaway_draft.draft_table(args.repository)
     return draft, draft.text + table, notes
 

@@ -83,6 +83,9 @@ class Throwaway(Table):
     root: RepositoryPath | None = None
     """the folder that Flux' root Kustomization applies, or the file or folder with Argo CD's root Applications;
     required if the repository has several"""
+    applications: tuple[kinds.Text, ...] = ()
+    """the applications to deploy, with their prerequisites, unless `--application` or `--changed-since` selects others;
+    default: all that can run"""
     install: tuple[kinds.Text, ...] | None = None
     """the manifests that install Flux or Argo CD: files, Kustomize folders or charts in the repository, or `https://`
     URLs. Default: found in the repository, or else Flux' release with the settings of the FluxInstance"""
@@ -96,8 +99,9 @@ class Throwaway(Table):
     accept: tuple[kinds.ObjectName, ...] = ()
     """objects that are deployed unchanged although they write to the outside or mount it; each by its full name"""
     secrets: Mapping[str, Mapping[str, TestValue]] = field(default_factory=dict[str, Mapping[str, str]])
-    """test values by Secret (`"NAMESPACE/NAME"`) or encrypted file, and key. A Secret that the repository does not
-    define is created with these values"""
+    """test values by Secret (`"NAMESPACE/NAME"`, or `"*/NAME"` for every namespace) or encrypted file, and key. A
+    Secret that the repository does not define is created with these values, and with generated ones for the other
+    keys that workloads read"""
     credentials: Mapping[str, Credential] = field(default_factory=dict[str, Credential])
     """test credentials that replace those of `[credentials]`. Of the others, scenarios get only those that are read
     from a `kubernetes_secret`"""
@@ -105,6 +109,8 @@ class Throwaway(Table):
     """StorageClasses to create as copies of the cluster's default StorageClass"""
     ingress: kinds.NamespacedName | None = None
     """the Service of the ingress controller; default: detected in the cluster"""
+    ingress_image: kinds.Text | None = None
+    """the image of the Traefik that serves the routes of a controller that cannot run; default: from Docker Hub"""
     domains: tuple[kinds.Domain, ...] = ()
     """DNS zones that pods resolve to the ingress, besides `cluster.domain` and the hostnames in the repository"""
     external_hosts: tuple[kinds.Domain, ...] = ()

@@ -133,6 +133,19 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "cluster (default: the inventory's provider)",
     )
     group.addoption(
+        "--application",
+        dest="applications",
+        action="append",
+        default=[],
+        metavar="NAME",
+        help="with --target=throwaway: deploy and test only this application, with its prerequisites (repeatable)",
+    )
+    group.addoption(
+        "--changed-since",
+        metavar="REF",
+        help="with --target=throwaway: select the applications whose rendered manifests differ from this Git revision",
+    )
+    group.addoption(
         "--variant",
         dest="lab_variants",
         action="append",
@@ -212,6 +225,7 @@ def pytest_configure(config: pytest.Config) -> None:
         os.environ["CLUSTERSPEC_LAB_NAME"] = name
     add_tools_to_path()
     _check_browser_options(config)
+    _check_application_options(config)
     if worker_input:
         die_with_the_parent()
     inventory_file = _choose_inventory(config)
@@ -282,6 +296,19 @@ def _reject_unsafe_options(config: pytest.Config) -> None:
     if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
+        )
+
+
+def _check_application_options(config: pytest.Config) -> None:
+    has_names, has_revision = (
+        bool(config.getoption("applications")),
+        config.getoption("changed_since") is not None,
+    )
+    if has_names and has_revision:
+        raise pytest.UsageError("--application and --changed-since both select applications: leave out one")
+    if (has_names or has_revision) and config.getoption("target") != "throwaway":
+        raise pytest.UsageError(
+            f"{'--application' if has_names else '--changed-since'} needs --target=throwaway"
         )
 
 
@@ -445,6 +472,9 @@ def describe_selection(config: pytest.Config) -> str:
     flags = ("lf", "stepwise", "without-refresh", "touched")
     words += [f"--{flag}" for flag in flags if config.getoption(flag.replace("-", "_"), default=False)]
     words += [f"--scenario={argument}" for argument in config.getoption("scenario") or ()]
+    words += [
+        f"--application={argument}" for argument in config.getoption("applications", default=None) or ()
+    ]
     words += [f"--ignore={argument}" for argument in config.getoption("ignore") or ()]
     words += [f"--ignore-glob={argument}" for argument in config.getoption("ignore_glob") or ()]
     words += [f"--deselect {argument}" for argument in config.getoption("deselect") or ()]

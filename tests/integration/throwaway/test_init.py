@@ -9,6 +9,7 @@ from tests.integration.throwaway.repositories import (
     URL,
     application,
     index_objects,
+    kustomization,
     release,
     with_flux,
     write_files,
@@ -33,7 +34,7 @@ def test_drafted_inventory_loads_and_its_plan_omits_the_listed_objects(run_init,
     )
     result = run_init(with_flux({"k8s/apps.yaml": (release("cilium"), release("external-dns"), claim)}))
     assert result.returncode == 0, result.stderr
-    assert "HelmRelease apps/external-dns: left out: it updates DNS records" in result.stdout
+    assert "cannot run: external-dns: it updates DNS records" in result.stdout
     assert "next: pytest -m bootstrap --target=throwaway" in result.stdout
     inventory = load(tmp_path / "checkout/inventory.toml")
     settings = inventory.throwaway
@@ -43,6 +44,58 @@ def test_drafted_inventory_loads_and_its_plan_omits_the_listed_objects(run_init,
     assert index_objects(plan.deployment)["PersistentVolumeClaim apps/a"].get("spec", "accessModes") == [
         "ReadWriteOnce"
     ]
+
+
+def _build_website(name, **container):
+    deployment = workload(name)
+    deployment["spec"]["template"]["spec"]["containers"][0].update(container)
+    ingress = manifest(
+        "Ingress", name, "networking.k8s.io/v1", spec={"rules": [{"host": f"{name}.home.example"}]}
+    )
+    return deployment, ingress
+
+
+def test_init_fits_on_one_screen_and_suggests_the_smallest_website_without_obstacles(run_init):
+    files = {
+        f"k8s/site{number}/all.yaml": (*_build_website(f"site{number}"), workload(f"site{number}-db"))
+        for number in range(80)
+    }
+    files |= {f"k8s/dns{number}/all.yaml": release(f"dns{number}", "external-dns") for number in range(40)}
+    files |= {
+        "k8s/blog/all.yaml": _build_website("blog", envFrom=[{"secretRef": {"name": "lost"}}]),
+        "k8s/cache/all.yaml": workload("cache"),
+        "k8s/wiki/all.yaml": _build_website("wiki"),
+    }
+    lines = run_init(with_flux(files)).stdout.splitlines()
+    assert len(lines) <= 24, lines
+    assert "throwaway cluster: Flux deploys k8s; 83 of 123 applications can run" in lines
+    assert "  obstacle: Deployment apps/blog needs Secret apps/lost, which nothing creates" in lines
+    assert lines[-1] == "next: pytest -m bootstrap --target=throwaway --application=wiki"
+
+
+def test_neither_a_first_nor_a_second_init_asks_for_a_kubeconfig(run_init):
+    for files in (with_flux({"k8s/web.yaml": workload("web")}), {}):
+        output = run_init(files).stdout
+        assert "kubeconfig" not in output.lower()
+        assert output.splitlines()[-1].startswith("next: pytest -m bootstrap --target=throwaway")
+
+
+def test_init_names_a_file_that_it_cannot_read(run_init):
+    files = {"k8s/apps.yaml": kustomization("apps", "./apps"), "apps/broken.yaml": "a:\n\tb: 1\n"}
+    assert "not read: apps/broken.yaml" in run_init(with_flux(files)).stdout
+
+
+def test_secret_that_a_script_creates_is_drafted_and_generated(run_init, tmp_path):
+    env = [{"name": "TOKEN", "valueFrom": {"secretKeyRef": {"name": "wiki-token", "key": "token"}}}]
+    script = "#!/bin/sh\nkubectl -n apps create secret generic wiki-token --from-literal=token=$1\n"
+    result = run_init(with_flux({"k8s/wiki.yaml": _build_website("wiki", env=env), "setup.sh": script}))
+    assert "obstacle" not in result.stdout
+    inventory = load(tmp_path / "checkout/inventory.toml")
+    plan = make_plan(inventory.repository.path, tmp_path / "run", inventory.throwaway, URL)
+    assert [(secret["metadata"]["name"], [*secret["data"]]) for secret in plan.secrets] == [
+        ("wiki-token", ["token"])
+    ]
+    assert plan.selection.obstacles == ()
 
 
 def test_an_existing_inventory_gets_the_throwaway_table_only_once(run_init, tmp_path):

@@ -1,0 +1,207 @@
+"""How the copy is fitted to one small node, and how its generated values fit their consumers."""
+
+import base64
+import json
+
+import pytest
+
+from clusterspec._throwaway.substitute_ingress import choose_image
+from clusterspec._throwaway.substitutes import list_volume_folders
+from clusterspec.inventory._throwaway import ThrowawayPatch
+from clusterspec.repository.reading.clusters import decode_data
+from tests.integration.throwaway.repositories import (
+    NFS,
+    application,
+    describe_changes,
+    index_objects,
+    kustomization,
+    release,
+    with_flux,
+)
+from tests.unit.throwaway.samples import SOPS, encrypted, manifest, to_yaml, workload
+
+SECRETS = "external-secrets.io/v1"
+VAULT = manifest(
+    "ClusterSecretStore",
+    "safe",
+    SECRETS,
+    "",
+    spec={"provider": {"vault": {"server": "https://vault.example"}}},
+)
+POD = ("spec", "template", "spec")
+
+
+def build_overlay(where, **pod):
+    """Return a repository in which something other than the Deployment's manifest sets these fields of its pod."""
+    patch = {"patch": to_yaml(manifest("Deployment", "web", "apps/v1", spec={"template": {"spec": pod}}))}
+    files = {"base/web.yaml": workload("web"), "base/kustomization.yaml": {"resources": ["web.yaml"]}}
+    overlay = {"web/kustomization.yaml": {"resources": ["../base"], "patches": [patch]}}
+    return {
+        "overlay": with_flux({**files, **overlay, "k8s/web.yaml": kustomization("web", "./web")}),
+        "flux": with_flux({**files, "k8s/web.yaml": kustomization("web", "./base", patches=[patch])}),
+        "flux without kustomization.yaml": with_flux(
+            {"web/web.yaml": workload("web"), "k8s/web.yaml": kustomization("web", "./web", patches=[patch])}
+        ),
+        "argo": {**files, **overlay, "root/root.yaml": application("web", path="web")},
+    }[where]
+
+
+PLACES = ("overlay", "flux", "flux without kustomization.yaml", "argo")
+
+
+@pytest.mark.parametrize("where", PLACES)
+def test_patch_changes_a_field_wherever_it_is_set(plan_files, where):
+    files = build_overlay(where, priorityClassName="high", hostname="a")
+    merge = {"spec": {"template": {"spec": {"hostname": "b"}}}}
+    patch = ThrowawayPatch("Deployment apps/web", merge, ("/spec/template/spec/priorityClassName",))
+    pod = index_objects(plan_files(files, patches=(patch,)).deployment)["Deployment apps/web"].get(*POD)
+    assert (pod.get("priorityClassName"), pod["hostname"]) == (None, "b")
+
+
+def test_patch_removes_only_one_item_of_a_list(plan_files):
+    patch = ThrowawayPatch("Deployment apps/web", remove=("/spec/template/spec/containers/0",))
+    plan = plan_files(with_flux({"k8s/web.yaml": workload("web", "a", "b", "c")}), patches=(patch,))
+    containers = index_objects(plan.deployment)["Deployment apps/web"].get(*POD, "containers")
+    assert [container["image"] for container in containers] == ["b", "c"]
+
+
+@pytest.mark.parametrize("where", PLACES)
+def test_node_gets_the_selected_label_and_the_name_of_a_real_node_is_removed(plan_files, where):
+    plan = plan_files(build_overlay(where, nodeSelector={"kubernetes.io/hostname": "nuc-2", "disk": "fast"}))
+    assert plan.node_labels == {"disk": "fast"}
+    assert index_objects(plan.deployment)["Deployment apps/web"].get(*POD, "nodeSelector") == {"disk": "fast"}
+    assert "without its choice of a node" in describe_changes(plan, "Deployment apps/web")
+
+
+def test_second_value_of_a_label_and_a_gpu_are_removed(plan_files):
+    term = {"matchExpressions": [{"key": "zone", "operator": "In", "values": ["b"]}]}
+    affinity = {
+        "nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+    }
+    films = workload("films", affinity=affinity, resourceClaims=[{"name": "gpu"}])
+    films["spec"]["template"]["spec"]["containers"][0]["resources"] = {
+        "claims": [{"name": "gpu"}],
+        "limits": {"nvidia.com/gpu": 1},
+    }
+    plan = plan_files(with_flux({"k8s/a.yaml": (workload("a", nodeSelector={"zone": "a"}), films)}))
+    pod = json.dumps(index_objects(plan.deployment)["Deployment apps/films"].get(*POD))
+    assert (plan.node_labels, "gpu" in pod, "zone" in pod) == ({"zone": "a"}, False, False)
+    assert (
+        describe_changes(plan, "Deployment apps/films") == "deployed without its device and choice of a node"
+    )
+
+
+def test_requests_become_zero_and_limits_stay_in_values_and_values_files(plan_files):
+    values = {"resources": {"requests": {"cpu": 4}, "limits": {"memory": "64Gi"}}}
+    generator = {
+        "name": "b",
+        "namespace": "apps",
+        "files": ["values.yaml"],
+        "options": {"disableNameSuffixHash": True},
+    }
+    files = {
+        "k8s/apps.yaml": kustomization("apps", "./apps"),
+        "apps/kustomization.yaml": {"resources": ["a.yaml"], "configMapGenerator": [generator]},
+        "apps/a.yaml": (
+            release("a", values=values),
+            release("b", valuesFrom=[{"kind": "ConfigMap", "name": "b"}]),
+        ),
+        "apps/values.yaml": values,
+    }
+    plan = plan_files(with_flux(files))
+    expected = {"resources": {"requests": {"cpu": "0", "memory": "0"}, "limits": {"memory": "64Gi"}}}
+    assert [item.values for item in plan.deployment.releases] == [expected, expected]
+    assert describe_changes(plan, "Resource requests").startswith("set to zero")
+
+
+def test_folder_that_replaces_a_network_volume_is_known_before_its_pod_starts(plan_files):
+    volume = manifest("PersistentVolume", "photos", namespace="", spec={"capacity": {}, "nfs": NFS["nfs"]})
+    plan = plan_files(with_flux({"k8s/a.yaml": volume}))
+    assert list_volume_folders(plan) == [
+        index_objects(plan.deployment)["PersistentVolume photos"].get("spec", "hostPath", "path")
+    ]
+
+
+@pytest.mark.parametrize("as_text", [False, True])
+def test_manifests_in_helm_values_are_replaced_or_left_out_like_others(plan_files, as_text):
+    reader = manifest(
+        "ExternalSecret", "wiki", SECRETS, spec={"data": [{"secretKey": "a", "remoteRef": {"key": "wiki"}}]}
+    )
+    embedded = [VAULT, manifest("PushSecret", "push", SECRETS), reader]
+    values = {"extraObjects": [*map(to_yaml, embedded)] if as_text else embedded}
+    (item,) = plan_files(
+        with_flux({"k8s/a.yaml": release("external-secrets", values=values)})
+    ).deployment.releases
+    store, _ = map(str, item.values["extraObjects"])
+    assert ("vault.example" in store, "fake" in store, "wiki" in store) == (False, True, True)
+
+
+def test_backups_in_the_values_of_a_database_chart_are_switched_off(plan_files):
+    values = {
+        "backups": {"enabled": True, "endpointURL": "https://s3.example.org"},
+        "mode": "recovery",
+        "recovery": {"a": 1},
+    }
+    plan = plan_files(with_flux({"k8s/a.yaml": release("db", "cluster", values=values)}))
+    assert [item.values for item in plan.deployment.releases] == [
+        {"backups": {"enabled": False}, "mode": "standalone"}
+    ]
+    assert "backup store" in describe_changes(plan, "HelmRelease apps/db")
+
+
+def test_dependency_on_a_removed_container_goes_with_it(plan_files):
+    containers = {
+        "app": {"image": {"repository": "a"}, "dependsOn": "gluetun"},
+        "gluetun": {"image": {"repository": "gluetun"}},
+    }
+    plan = plan_files(
+        with_flux({"k8s/a.yaml": release("a", "app-template", values={"containers": containers})})
+    )
+    assert plan.deployment.releases[0].values == {"containers": {"app": {"image": {"repository": "a"}}}}
+
+
+def test_imported_certificate_has_its_keys_in_base64(plan_files):
+    spec = {
+        "target": {"template": {"type": "kubernetes.io/tls"}},
+        "dataFrom": [{"extract": {"key": "wildcard", "decodingStrategy": "Base64"}}],
+    }
+    plan = plan_files(
+        with_flux({"k8s/a.yaml": (VAULT, manifest("ExternalSecret", "tls", SECRETS, spec=spec))})
+    )
+    (entry,) = index_objects(plan.deployment)["ClusterSecretStore safe"].get(
+        "spec", "provider", "fake", "data"
+    )
+    fields = {key: base64.b64decode(value) for key, value in json.loads(entry["value"]).items()}
+    assert fields.keys() == {"tls.crt", "tls.key"}
+    assert fields["tls.crt"].startswith(b"-----BEGIN CERTIFICATE")
+
+
+@pytest.mark.parametrize(("written", "expected"), [(encrypted(), "wiki"), ("wrong", "wrong")])
+def test_only_a_generated_username_is_that_of_the_database_owner(plan_files, written, expected):
+    initdb = {"owner": "wiki", "secret": {"name": "owner"}}
+    cluster = manifest("Cluster", "db", "postgresql.cnpg.io/v1", spec={"bootstrap": {"initdb": initdb}})
+    secret = manifest("Secret", "owner", stringData={"username": written, "password": encrypted()}, sops=SOPS)
+    plan = plan_files(with_flux({"k8s/db.yaml": cluster, "k8s/secret.yaml": secret}))
+    assert decode_data(index_objects(plan.deployment)["Secret apps/owner"])["username"] == expected
+
+
+def test_value_for_any_namespace_holds_in_each(plan_files):
+    files = {
+        f"k8s/{name}.yaml": manifest(
+            "Secret", "settings", namespace=name, stringData={"DOMAIN": encrypted()}, sops=SOPS
+        )
+        for name in "ab"
+    }
+    objects = index_objects(
+        plan_files(with_flux(files), secrets={"*/settings": {"DOMAIN": "home.example"}}).deployment
+    )
+    assert [decode_data(objects[f"Secret {name}/settings"]) for name in "ab"] == [
+        {"DOMAIN": "home.example"}
+    ] * 2
+
+
+@pytest.mark.parametrize(
+    ("version", "tag"), [("", "v3.7"), ("v1.6.3", "v3.7"), ("v1.4.1", "v3.6"), ("v1.2.0", "v3.5")]
+)
+def test_substitute_ingress_matches_the_installed_gateway_api(version, tag):
+    assert choose_image(version).endswith(f"/traefik:{tag}")
