@@ -7,6 +7,7 @@ objects. No script or hook of the repository runs unless the settings list it as
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -26,10 +27,11 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap import crds
 from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, is_for_controller, list_first_steps
-from clusterspec.repository.rules._bootstrap.steps import CRD
+from clusterspec.repository.rules._bootstrap.steps import CRD, OPERATOR, Target
 from clusterspec.repository.values import FileLocation, RenderedObject, get
 
 _CHART_TIMEOUT = "5m"
+_MANIFEST_URL = re.compile(r"https://[\w./@+-]+\.ya?ml\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +80,21 @@ def draft_steps(original: Deployment) -> tuple[ThrowawayStep, ...]:
         and not any(is_within(step.place.file, entry) for entry in installation)
         and (step.kind == "manifests" or not _explain_omission(step))
     )
-    return tuple(dict.fromkeys(entries))
+    urls = (ThrowawayStep(manifests=url) for _, _, url in _list_scripted_crds(original) if url)
+    return tuple(dict.fromkeys((*urls, *entries)))
+
+
+def _list_scripted_crds(original: Deployment) -> Iterator[tuple[str, FileLocation, str]]:
+    """Yield each API group that only a script or guide installs, with the place, and its URL if that is literal."""
+    repository = original.repository
+    groups = {obj.group for obj in original.objects if crds.needs_crd(obj.group)}
+    groups -= {obj.get("spec", "group") for obj in original.objects if obj.kind == CRD}
+    groups -= {group for step in list_first_steps(repository) for group in _list_groups(step, groups)}
+    for group in sorted(groups):
+        is_in_chart = any(crds.installs_group(release, group) for release in original.releases)
+        if not is_in_chart and (place := crds.find_installation(repository, group)):
+            lines = (repository.files.read_lossy(place.file) or "").split("\n")[place.line - 1 : place.line]
+            yield group, place, next(iter(_MANIFEST_URL.findall("".join(lines))), "")
 
 
 def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
@@ -101,6 +117,11 @@ def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
         for entry in entries
         for step in _expand(original, entry)
         if not (step.source or _explain_omission(step))
+    )
+    notes += (
+        f"{place} installs the CRDs of {group}, but the run executes no script; add them to throwaway.steps"
+        for group, place, url in _list_scripted_crds(original)
+        if not url
     )
     return lines, notes
 
@@ -178,7 +199,9 @@ def restrict_assumptions(repository: Repository, original: Deployment, settings:
             )
         elif not _explain_omission(step):
             provided += (f"{CRD} *.{group}" for group in _list_groups(step, groups))
-            provided += [f"Namespace {step.namespace}"] if step.kind == "chart" else []
+            if step.kind == "chart":
+                provided += (str(Target(OPERATOR, "", group)) for group in _list_groups(step, groups))
+                provided.append(f"Namespace {step.namespace}")
             for release in (*source.releases, *source.unused_releases):
                 if release.local and release.local.folder == path:
                     objects += (

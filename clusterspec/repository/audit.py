@@ -121,6 +121,12 @@ def audit_repository(
     unread = tuple(unreadable for unreadable, waiver in unread_with_waivers if waiver is None)
     waived = tuple((unreadable, waiver) for unreadable, waiver in unread_with_waivers if waiver is not None)
     judgements = {rule.slug: _run_rule_safely(rule, repository, unread, matcher) for rule in rules}
+    active = [result.rule for result in judgements.values() if result.rule.reads]
+    unread = tuple(
+        entry
+        for entry in unread
+        if not (active and all(rule.ignores and rule.ignores(repository, entry) for rule in active))
+    )
     problems = waivers.problems(matcher.used, judgements, today)
     # A disabled rule reads nothing, so its baseline entries cannot be counted as fixed.
     checked = {UNREAD_RULE, *(slug for slug, rule_result in judgements.items() if rule_result.rule.reads)}
@@ -212,7 +218,10 @@ def _limit_cpu_time() -> Generator[None]:
 def _evaluate_rule(
     rule: Decision, repository: Repository, unread: tuple[UnreadFile, ...], matcher: _WaiverMatcher
 ) -> RuleResult:
-    relevant_unread = tuple(filter(rule.is_hidden_by, unread))
+    hiding = filter(rule.is_hidden_by, unread)
+    relevant_unread = tuple(
+        entry for entry in hiding if not (rule.ignores and rule.ignores(repository, entry))
+    )
     reason = rule.applies(repository)
     if reason:
         # The rule may apply to an unreadable file.

@@ -99,6 +99,7 @@ class Decision:
             ``Undetermined`` results do not affect the verdict.
         warns: The rule's precision on held-out repositories was under 90%. Violations are warnings, unless
             the rule is enabled by name or the change under review introduced them.
+        ignores: Returns whether unread input that has the ``signs`` still cannot hide a violation.
     """
 
     slug: str
@@ -112,6 +113,7 @@ class Decision:
     lenient: bool = False
     only_where_read: bool = False
     warns: bool = False
+    ignores: Callable[[Repository, UnreadFile], bool] | None = None
 
     def is_hidden_by(self, unread: UnreadFile) -> bool:
         """Whether unreadable input could hide a violation. Its ``text`` is "" if it cannot, and None if unknown."""

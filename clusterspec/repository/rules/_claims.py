@@ -77,6 +77,8 @@ def _list_values_pvcs(release: HelmRelease) -> Iterator[Pvc]:
         value = mapping_or_empty(section)
         if _VOLUME_KEYS.isdisjoint(value) or is_off(release.values, path):
             continue
+        if get(release.values, *path[:-1], "kind") == "PersistentVolume":
+            continue
         modes = list_or_empty(value.get("accessModes")) or [*filter(None, [value.get("accessMode")])]
         key = next(
             (
@@ -93,7 +95,7 @@ def _list_values_pvcs(release: HelmRelease) -> Iterator[Pvc]:
                 ".".join(map(str, path)),
                 tuple(map(str, modes)),
                 value.get(key) if key else None,
-                "",
+                str(value.get("volumeName") or ""),
                 release.at(*path, "accessModes" if "accessModes" in value else "accessMode"),
                 release.at(*path, key) if key else release.at(*path),
             )

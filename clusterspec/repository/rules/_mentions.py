@@ -3,14 +3,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from clusterspec.repository.reading import charts, limits
 from clusterspec.repository.reading.paths import is_within
 from clusterspec.repository.repository import Repository
+from clusterspec.repository.values import FileLocation
 
 _SKIPPED_SUFFIXES = (".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg", ".pdf", ".tgz", ".gz", ".zip", ".lock")
 _HELM = re.compile(r"helm (?:install|upgrade)|helm_release|core\.helm|^releases:", re.MULTILINE)
+_PROSE_SUFFIXES = (".md", ".mdx", ".rst", ".adoc", ".txt")
+_STARTS_CONTROLLER = re.compile(
+    r"\bflux (?:bootstrap|install)\b"
+    r"|(?:helm|kubectl|kustomize)\b[^\n]{0,300}(?:flux-(?:operator|instance)|gotk-|argo-?cd)"
+)
 _SHORT_KINDS = {"ConfigMap": "cm|config_map", "Namespace": "ns", "PersistentVolumeClaim": "pvc|volume_claim"}
 
 
@@ -22,15 +28,35 @@ def find_files_creating(repo: Repository, kind: str, name: str) -> Iterator[str]
     return (file for file, text in read_other_texts(repo).items() if name in text and pattern.search(text))
 
 
-def is_created_in(repo: Repository, files: Iterable[str], kind: str, name: str) -> bool:
-    """Whether one of these files has a command, template or Terraform resource that creates an object."""
+def find_creation(repo: Repository, files: Iterable[str], kind: str, name: str) -> FileLocation | None:
+    """Return where one of these files has a command, template or Terraform resource that creates an object."""
     creation = re.compile(_build_creation_regex(kind, name), re.DOTALL | re.IGNORECASE)
     # A manifest in a document is an illustration, and "create the Secret" may describe what a controller does.
     command = re.compile(rf"(?:kubectl|oc)\b.*\bcreate\b(?:\\\n|.){{0,200}}?{_build_name_regex(name)}")
     texts = read_other_texts(repo)
-    return any(
-        creation.search(texts[file]) and (not file.endswith(".md") or command.search(texts[file]))
-        for file in files
+    creating = (file for file in files if not file.endswith(".md") or command.search(texts[file]))
+    return locate({file: texts[file] for file in creating}, creation)
+
+
+def locate(texts: Mapping[str, str], pattern: re.Pattern[str]) -> FileLocation | None:
+    """Return the line at which the first match in these files ends."""
+    for file, text in texts.items():
+        if match := pattern.search(text):
+            return FileLocation(file, text.count("\n", 0, match.end()) + 1)
+    return None
+
+
+def read_instructions(repo: Repository) -> dict[str, str]:
+    """Return the texts that may be part of a bootstrap. A document must say so in its path, or start the controller."""
+    return repo.once(
+        "instructions",
+        lambda: {
+            file: text
+            for file, text in read_other_texts(repo).items()
+            if not file.endswith(_PROSE_SUFFIXES)
+            or "bootstrap" in file.lower()
+            or _STARTS_CONTROLLER.search(text)
+        },
     )
 
 
@@ -60,8 +86,12 @@ def find_installs_into(repo: Repository, namespace: str) -> Iterator[str]:
 
 def find_chart_installs(repo: Repository, chart: str) -> Iterator[str]:
     """Yield the files that install a chart with the Helm CLI. ``chart`` is a regex for its name."""
-    command = rf"helm\s+(?:install|upgrade|template)(?:\\\n|[^\n]){{0,400}}?[\s/](?:{chart})(?![\w-])"
-    return find_matching_files(repo, re.compile(command))
+    return find_matching_files(repo, build_helm_pattern(chart))
+
+
+def build_helm_pattern(chart: str, verbs: str = "install|upgrade|template") -> re.Pattern[str]:
+    """Return a pattern for a Helm command. ``chart`` is a regex for the name of its chart."""
+    return re.compile(rf"helm\s+(?:{verbs})(?:\\\n|[^\n]){{0,400}}?[\s/](?:{chart})(?![\w-])")
 
 
 def find_matching_files(repo: Repository, pattern: re.Pattern[str]) -> Iterator[str]:

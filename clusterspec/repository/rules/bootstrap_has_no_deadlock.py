@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation
+from clusterspec.repository.reading import argo
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._bootstrap import simulation
 from clusterspec.repository.rules._bootstrap.deadlocks import Deadlock
-from clusterspec.repository.values import FileLocation
+from clusterspec.repository.values import FileLocation, UnreadFile
 
 
 def _check(repo: Repository) -> Iterator[Violation]:
@@ -16,6 +19,12 @@ def _check(repo: Repository) -> Iterator[Violation]:
     bootstraps = [simulation.simulate_cluster(repo, cluster) for cluster in repo.clusters]
     for bootstrap in (*bootstraps, simulation.simulate_applications(repo)):
         yield from map(_report_deadlock, bootstrap.deadlocks)
+        for step, need in bootstrap.list_suspended_dependencies():
+            found = f"a new cluster deadlocks: {need.text}, which is suspended and so never becomes Ready"
+            expected = f"no `suspend: true` in {need.options[0].subject}, or no dependsOn entry for it"
+            yield Violation(
+                need.place or FileLocation("."), step.subject, found, expected, "suspended", expected
+            )
         yield from map(_report_retry, bootstrap.list_retries())
 
 
@@ -51,6 +60,22 @@ def _report_retry(retry: simulation.Retry) -> Violation:
     )
 
 
+def _is_unapplied(repo: Repository, unread: UnreadFile) -> bool:
+    """Whether no controller reads an input. Kustomize reports a broken file that it needs as a failed render."""
+    file = unread.place.file
+    if unread.renderer or not (repo.clusters or repo.synced):
+        return False
+    if unread.cause == "template":
+        return True
+    may_be_root = unread.text is None or re.search(r"fluxcd\.io/v|argoproj\.io/v", unread.text)
+    is_of_argo = any(
+        unread.kind == "rendered" or argo.includes_file(output.source, file) for output in repo.synced
+    )
+    return not (
+        is_of_argo or "values" in file_name_of(file) or (may_be_root and not NOT_APPLIED_PATH.search(file))
+    )
+
+
 DECISION = Decision(
     slug="bootstrap-has-no-deadlock",
     signs=r"fluxcd\.io|argoproj\.io|https?://|\bkind\W{1,12}(?!Secret\b|ConfigMap\b)\w",
@@ -61,4 +86,5 @@ DECISION = Decision(
         else "this repository has no Flux root Kustomization and no Argo CD Application"
     ),
     check=_check,
+    ignores=_is_unapplied,
 )

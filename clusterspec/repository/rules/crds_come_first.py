@@ -36,7 +36,7 @@ def _check_cluster(
     shared = {key for key, count in Counter(obj.key for obj in cluster.objects).items() if count > 1}
     groups = {group for _, group in custom_resources}
     bootstrapped = {group for chart in preinstalled for group in _charts.infer_api_groups(chart, groups)}
-    bootstrapped |= {group for group in groups if crds.is_bootstrapped(repo, group)}
+    bootstrapped |= {group for group in groups if crds.find_installation(repo, group)}
     providers_by_group = _find_providers(repo, cluster, groups)
     for (renderer, group), objects in custom_resources.items():
         key, providers = by_renderer[renderer].key, providers_by_group.get(group, [])

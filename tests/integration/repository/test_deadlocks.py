@@ -2,6 +2,7 @@
 
 import json
 import re
+import tarfile
 from copy import deepcopy
 
 import pytest
@@ -121,6 +122,20 @@ APPLICATION_HEALTH = manifest(
     "argocd-cm",
     data={"resource.customizations.health.argoproj.io_Application": "return {}"},
 )
+
+ISSUER_WITH_CA = manifest("cert-manager.io/v1", "ClusterIssuer", "main", {"ca": {"secretName": "login"}}, "")
+CERTIFICATE = manifest("cert-manager.io/v1", "Certificate", "login", {"secretName": "login"})
+LISTENERS = {"listeners": [{"tls": {"certificateRefs": [{"name": "login"}]}}]}
+GATEWAY = manifest("gateway.networking.k8s.io/v1", "Gateway", "door", LISTENERS)
+BALANCER = manifest("v1", "Service", "web", {"type": "LoadBalancer"})
+POOL = manifest("metallb.io/v1beta1", "IPAddressPool", "lan")
+PROBE = manifest("sleuthkit.example/v1", "Probe", "daily")
+KEY = {"decryption": {"provider": "sops", "secretRef": {"name": "login", "namespace": "default"}}}
+HELM_INSTALL = "helm install cert-manager jetstack/cert-manager\n"
+
+
+def rename(obj, name):
+    return {**obj, "metadata": {**obj["metadata"], "name": name}}
 
 
 def two_stages(first, second, **spec):
@@ -284,6 +299,61 @@ DEADLOCKS = {
         "Application root (wave 0) waits for Application argocd/shop",
         "in sync wave",
     ),
+    "a ClusterIssuer needs a later CA": (
+        {
+            "k8s": [
+                kustomization("base"),
+                kustomization("early", "base", wait=True),
+                kustomization("late", "early"),
+            ],
+            "base": [release("cert-manager")],
+            "early": [ISSUER_WITH_CA, *OTHERS],
+            "late": [CERTIFICATE, SETTINGS, STORE],
+        },
+        "ClusterIssuer main needs Secret default/login from Certificate default/login",
+        "Certificate default/login in Kustomization flux-system/early",
+    ),
+    "only the release is named after the API group": (
+        {"k8s": [kustomization("early")], "early": [rename(release("sleuth"), "sleuthkit"), PROBE]},
+        "needs the CRDs of sleuthkit.example from HelmRelease default/sleuthkit",
+        "Probe default/daily in a new Kustomization",
+    ),
+    "an instance is beside its composite definition": (
+        {
+            "k8s": [kustomization("early")],
+            "early": [
+                manifest(
+                    "apiextensions.crossplane.io/v1",
+                    "CompositeResourceDefinition",
+                    "probes",
+                    {"group": "sleuthkit.example", "names": {"kind": "Probe"}},
+                ),
+                PROBE,
+            ],
+        },
+        "needs the CRDs of sleuthkit.example from CompositeResourceDefinition",
+        "Probe default/daily in a new Kustomization",
+    ),
+    "an unknown values key mounts a later Secret": (
+        two_stages([release("porter", {"secretVolumes": ["login"]})], [SECRET, *OTHERS]),
+        "HelmRelease default/porter needs Secret default/login",
+        "Secret default/login in Kustomization flux-system/early",
+    ),
+    "a Gateway precedes its certificate": (
+        {"argo": [application("shop")], "shop": [GATEWAY, in_wave(CERTIFICATE, 1)]},
+        "Gateway default/door needs Secret default/login",
+        "in sync wave",
+    ),
+    "a LoadBalancer precedes its pool": (
+        {"argo": [application("shop")], "shop": [BALANCER, in_wave(POOL, 1)]},
+        "Service default/web needs LoadBalancer address from IPAddressPool default/lan",
+        "in sync wave",
+    ),
+    "the decryption key comes later": (
+        two_stages([SETTINGS], [EXTERNAL], **KEY),
+        "Kustomization flux-system/early needs Secret default/login",
+        "no dependsOn entry",
+    ),
 }
 LATE_SECRET = two_stages([workload()], [SECRET])
 
@@ -435,6 +505,28 @@ HARMLESS = {
         },
         {},
     ),
+    "a person creates the decryption key": (two_stages([SETTINGS], [SECRET], **KEY), {}),
+    "Flux waits neither for a Gateway nor for an address": (
+        two_stages([GATEWAY, BALANCER], [SECRET, POOL]),
+        {},
+    ),
+    "a generic chart is named after an API group": (
+        two_stages([rename(release("generic", {"controllers": {}}), "sleuthkit"), PROBE], [SECRET]),
+        {},
+    ),
+    "the values may name a Secret that is read later": (
+        two_stages([release("porter", {"tls": {"secretName": "login"}})], [SECRET]),
+        {},
+    ),
+    "a StorageClass is applied before the dry run fails": (
+        {
+            "k8s": [kustomization("base"), kustomization("early", wait=True), kustomization("late", "early")],
+            "base": [CLASS, ISSUER],
+            "early": [PVC, PVC_USER],
+            "late": [release("cert-manager")],
+        },
+        {},
+    ),
     "an Application manages itself": ({"root": [application("root"), SECRET]}, {}),
 }
 
@@ -573,3 +665,105 @@ def test_the_ksail_root_path_is_resolved_relative_to_its_source_directory(tmp_pa
         "src/apps/all.yaml": yaml.safe_dump_all([release("cert-manager"), ISSUER]),
     }
     assert checked(tmp_path, files).judgements[RULE].findings
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "is_error"),
+    [
+        ("docs/ideas.md", HELM_INSTALL, True),
+        ("docs/setup.md", f"{HELM_INSTALL}flux bootstrap git\n", False),
+        ("up.sh", HELM_INSTALL, False),
+    ],
+)
+def test_only_instructions_for_the_bootstrap_turn_an_error_into_a_note_with_their_line(
+    tmp_path, file, text, is_error
+):
+    folders = two_stages([release("cert-manager"), ISSUER], [SECRET])
+    result = audit(tmp_path, folders, {file: f"# First\n{text}"}).judgements[RULE]
+    assert len(result.findings) == is_error
+    assert [f"unless {file}:2 creates that first" in note.found for note in result.notes] == [True] * (
+        not is_error
+    )
+
+
+@pytest.mark.parametrize(
+    ("helmfile", "count"), [("bootstrap/helmfile-crds.yaml", 1), ("bootstrap/helmfile.yaml", 0)]
+)
+def test_an_operator_that_waits_for_its_own_secret_deadlocks_if_only_its_crds_come_first(
+    tmp_path, helmfile, count
+):
+    variables = {"substituteFrom": [{"kind": "Secret", "name": "login", "namespace": "default"}]}
+    folders = {
+        "k8s": [kustomization("early", wait=True), kustomization("late", "early", postBuild=variables)],
+        "early": [EXTERNAL, STORE],
+        "late": [release("external-secrets")],
+    }
+    findings = (
+        audit(tmp_path, folders, {helmfile: "releases: [{name: external-secrets}]\n"})
+        .judgements[RULE]
+        .findings
+    )
+    assert ["needs the operator of external-secrets.io" in finding.found for finding in findings] == [
+        True
+    ] * count
+
+
+@pytest.mark.parametrize(("is_parked", "count"), [(False, 1), (True, 0)])
+def test_a_dependency_on_a_suspended_kustomization_is_an_error_unless_both_are_suspended(
+    tmp_path, is_parked, count
+):
+    stages = [kustomization("early", suspend=True), kustomization("late", "early", suspend=is_parked)]
+    findings = (
+        audit(tmp_path, {"k8s": stages, "early": [SECRET], "late": [SETTINGS]}).judgements[RULE].findings
+    )
+    assert ["early, which is suspended" in finding.found for finding in findings] == [True] * count
+
+
+def write_archive(folder, *objects):
+    """Package the chart "tool" with these templates."""
+    (folder / "tool/templates").mkdir(parents=True)
+    (folder / "tool/Chart.yaml").write_text("{apiVersion: v2, name: tool, version: 1.0.0}")
+    (folder / "tool/templates/all.yaml").write_text(yaml.safe_dump_all(objects))
+    with tarfile.open(folder / "tool-1.0.0.tgz", "w:gz") as archive:
+        archive.add(folder / "tool", "tool")
+
+
+PRE_INSTALL = {"helm.sh/hook": "pre-install"}
+PROBES = {"group": "sleuthkit.example", "names": {"kind": "Probe"}}
+
+
+@pytest.mark.parametrize(
+    ("templates", "links"),
+    [
+        (
+            [manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "probes", PROBES, "")],
+            ["needs the CRDs of sleuthkit.example"],
+        ),
+        (
+            [workload("Job", PRE_INSTALL), SECRET],
+            ["needs Secret default/login from HelmRelease default/tool"],
+        ),
+        ([workload("Job", PRE_INSTALL), manifest("v1", "Secret", "login", annotations=PRE_INSTALL)], []),
+        ([workload("Job"), SECRET], []),
+    ],
+)
+def test_the_archive_of_a_chart_gives_its_crds_and_hooks(tmp_path, monkeypatch, templates, links):
+    folders = two_stages([release("tool"), PROBE], [SETTINGS])
+    write_archive(tmp_path / "cache", *templates)
+    monkeypatch.setenv("HELM_REPOSITORY_CACHE", str(tmp_path / "cache"))
+    findings = audit(tmp_path / "checkout", folders).judgements[RULE].findings
+    assert all(link in finding.found for link, finding in zip(links, findings, strict=True))
+
+
+@pytest.mark.parametrize(("file", "status"), [("talos/machine.yaml.j2", 0), ("early/broken.yaml", 2)])
+def test_unread_input_makes_the_rule_unknown_only_if_a_controller_reads_it(tmp_path, file, status):
+    audit(tmp_path, two_stages([SECRET], [SETTINGS]), {file: "apiVersion: v1\nkind: Host\nname: {{ a }} [\n"})
+    assert main(["decisions", str(tmp_path), "--only", RULE]) == status
+
+
+@pytest.mark.parametrize(("binding", "count"), [({"volumeName": "films"}, 0), ({}, 1)])
+def test_a_pvc_in_helm_values_needs_its_storage_class_unless_it_names_a_volume(tmp_path, binding, count):
+    volume = manifest("v1", "PersistentVolume", "films", {"storageClassName": "static"})
+    claim = manifest("v1", "PersistentVolumeClaim", "films", {"storageClassName": "shelf", **binding})
+    folders = two_stages([release("films", {"extraObjects": [volume, claim]})], [CLASS])
+    assert len(audit(tmp_path, folders).judgements["storage-classes-exist"].findings) == count

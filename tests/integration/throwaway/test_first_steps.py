@@ -404,3 +404,16 @@ def test_a_resource_set_with_inputs_from_a_git_server_is_left_out(plan_files):
     plan = plan_files(resource_set("GitHubPullRequest"))
     assert "ConfigMap apps/small" not in index_objects(plan.deployment)
     assert "left out" in describe_changes(plan, "ResourceSet apps/sizes")
+
+
+@pytest.mark.parametrize("version", ["v1", "$VERSION"])
+def test_crds_from_a_script_become_a_step_if_their_url_is_literal_and_else_a_note(plan_files, version):
+    url = f"https://downloads.example/{version}/meters.example.yaml"
+    plan = plan_files(
+        with_flux({"k8s/gauge.yaml": GAUGE, "up.sh": f"talosctl bootstrap\nkubectl apply -f {url}\n"})
+    )
+    lines, notes = first_steps.draft_lines(plan.original)
+    assert (f'    {{ manifests = "{url}" }},' in lines) == (version == "v1")
+    assert [note.startswith("up.sh:2 installs the CRDs of meters.example") for note in notes] == [True] * (
+        version != "v1"
+    )

@@ -23,7 +23,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap.flux import list_subcharts
 from clusterspec.repository.rules._bootstrap.providers import Providers
-from clusterspec.repository.rules._bootstrap.references import PVC, list_backend_references
+from clusterspec.repository.rules._bootstrap.references import PVC, list_health_references
 from clusterspec.repository.rules._bootstrap.steps import CRD, Link, Member, Need, Stage, Step, after
 from clusterspec.repository.values import RenderedObject, get, walk_values
 
@@ -246,12 +246,10 @@ def _connect_objects(application: _Application, providers: Providers, settings: 
                 providers.connect_chart(member, waits=True)
             else:
                 providers.connect_object(member)
-                # A Service whose creator is only guessed from its name proves nothing, and a route whose kind has a
-                # custom health check (`settings`) may be healthy without its Services.
-                backends = (
-                    entry for entry in list_backend_references(obj) if providers.list_steps(entry.target)
-                )
-                providers.add_needs(member.ready, backends if obj.kind not in settings else (), member)
+                # An object whose kind has a custom health check may be healthy without what it refers to.
+                if not re.search(rf"[._/]{re.escape(obj.kind)}\b", settings):
+                    wanted = providers.keep_known(list_health_references(obj))
+                    providers.add_needs(member.ready, wanted, member)
                 if obj.group != argo.GROUP:
                     _connect_admission(application, member, providers)
             awaited = member.exists if _may_stay_pending(obj, settings) else member.ready

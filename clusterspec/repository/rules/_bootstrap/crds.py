@@ -8,7 +8,7 @@ from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _mentions
-from clusterspec.repository.values import get
+from clusterspec.repository.values import FileLocation, get
 
 BUILTIN = (
     "",
@@ -80,34 +80,37 @@ def installs_group(release: HelmRelease, group: str) -> bool:
         return False
     chart = _charts.name_of(release)
     # A chart such as "postgresql" is named like the group of a well-known operator, but only runs the product.
-    has_known_installer = any(group in groups for groups in _charts.API_GROUPS.values())
-    is_installer = chart in _charts.API_GROUPS or _INSTALLER_SUFFIX.search(chart) or not has_known_installer
-    return bool(is_installer) and group in _charts.infer_api_groups(chart, (group,))
+    if chart in _charts.API_GROUPS or list_installers(group):
+        is_installer = chart in _charts.API_GROUPS or _INSTALLER_SUFFIX.search(chart)
+        return bool(is_installer) and group in _charts.infer_api_groups(chart, (group,))
+    # Users name a release after the product, also if its chart has another name. A generic chart has no CRDs.
+    is_product_chart = "controllers" not in release.values and release.object.name in group.split(".")[:-1]
+    names = (chart, release.object.name) if is_product_chart else (chart,)
+    return any(group in _charts.infer_api_groups(name, (group,)) for name in names)
 
 
-def is_bootstrapped(repo: Repository, group: str) -> bool:
-    """Whether a script, playbook or guide installs the CRDs of an API group."""
+def list_installers(group: str) -> list[str]:
+    """Return the well-known charts that define an API group."""
+    return [chart for chart, groups in _charts.API_GROUPS.items() if group in groups]
+
+
+def find_installation(repo: Repository, group: str) -> FileLocation | None:
+    """Return where a script, playbook or guide installs the CRDs of an API group."""
     names = "|".join(map(re.escape, {group, PROJECTS.get(group, group)}))
-    charts = [chart for chart, groups in _charts.API_GROUPS.items() if group in groups]
-    # Editor schemas have similar URLs, but end in .json.
-    files = _mentions.find_matching_files(repo, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
-    return (
-        any(files)
-        or (bool(charts) and any(_mentions.find_chart_installs(repo, "|".join(charts))))
-        or _is_in_bootstrap(repo, group)
-    )
+    texts, charts = _mentions.read_instructions(repo), "|".join(list_installers(group))
 
-
-def _is_in_bootstrap(repo: Repository, group: str) -> bool:
-    """Whether a file with "bootstrap" in its path contains a manifest URL for the API group."""
-
-    def read_url_lines() -> list[str]:
-        names = (
+    def read_bootstrap_files() -> dict[str, str]:
+        files = (
             file for file in repo.files.names if "bootstrap" in file.lower() and not file.endswith(".md")
         )
-        texts = (repo.files.begin(file, limits.MAX_SOURCE_BYTES) for file in names)
-        return [line for text in texts for line in text.splitlines() if "https://" in line and ".y" in line]
+        return {file: repo.files.begin(file, limits.MAX_SOURCE_BYTES) for file in files}
 
-    return any(
-        group in line or PROJECTS.get(group, group) in line for line in repo.once("bootstrap", read_url_lines)
+    # Editor schemas have similar URLs, but end in .json.
+    return (
+        _mentions.locate(texts, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
+        or (_mentions.locate(texts, _mentions.build_helm_pattern(charts)) if charts else None)
+        or _mentions.locate(
+            repo.once("bootstrap files", read_bootstrap_files),
+            re.compile(rf"^(?=.*https://)(?=.*\.y).*(?:{names})", re.MULTILINE),
+        )
     )

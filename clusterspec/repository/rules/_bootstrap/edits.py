@@ -68,6 +68,11 @@ def _list_removals(graph: Needs, chain: Chain) -> Iterator[Edit]:
             remaining = tuple(other for other in graph[step] if other.target != need.target)
             where = step.stage.name if step.stage else step.subject
             yield Edit(f"a manifest for {need.target} in {where}", 1, {step: remaining})
+        elif need.link is Link.REFERENCE and need.member and need.options[0] is step is need.member.installed:
+            yield Edit(f"{need.target} as a pre-install hook with a lower weight than its user's", 1, others)
+        elif need.link is Link.REFERENCE and not need.member:  # a Kustomization's key, variables or source
+            text = f"{need.target} created before the bootstrap, and listed in `provided`"
+            yield Edit(text, _LAST_RESORT, others)
         elif need.link is Link.HEALTH_CHECK:
             yield Edit(f"no such health check in {step.subject} ({need.place})", _LAST_RESORT, others)
         elif need.link is Link.WAITS_FOR and need.place and step.stage and step.stage.is_flux:
@@ -112,7 +117,7 @@ def _with_requirements(graph: Needs, provider: Member) -> list[Member]:
     by_step = {
         step: member
         for member in provider.stage.members
-        for step in (member.exists, member.installed, member.ready)
+        for step in (member.exists, member.installed, member.ready, member.written)
     }
     members = [provider]
     for member in members:  # The list grows during the loop.

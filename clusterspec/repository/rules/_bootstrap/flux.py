@@ -1,7 +1,7 @@
 """Build the steps of a Flux cluster.
 
-The behaviour follows fluxcd/pkg (ssa, ApplyAllStaged): a Kustomization applies its CRDs and Namespaces, then dry-runs
-all other objects, and applies none of them if one is rejected.
+The behaviour follows fluxcd/pkg (ssa, ApplyAllStaged): a Kustomization applies its CRDs, Namespaces and classes, then
+dry-runs all other objects, and applies none of them if one is rejected.
 """
 
 from __future__ import annotations
@@ -134,9 +134,12 @@ def _connect_stage(cluster: Cluster, stage: Stage, providers: Providers, *, is_r
     obj = stage.object
     # The bootstrap creates the root's source and credentials.
     if not is_root:
+        key = references.read_reference(obj, "Secret", "spec", "decryption", "secretRef")
         wanted = [
             *references.read_references(obj, "ConfigMap", "spec", "postBuild", "substituteFrom"),
             *references.read_reference(obj, "GitRepository", "spec", "sourceRef"),
+            # The manifest of a key is itself encrypted, so a person must create that key first.
+            *providers.keep_known(key, unless_kind="Secret"),
         ]
         providers.add_needs(stage.started, _omit_root_source(cluster, wanted))
     for member in stage.members:

@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from functools import cached_property
 
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _applied, _charts, _mentions
 from clusterspec.repository.rules._bootstrap import crds, first_steps, references
-from clusterspec.repository.rules._bootstrap.steps import CRD, Target
-from clusterspec.repository.values import RenderedObject
+from clusterspec.repository.rules._bootstrap.steps import CRD, OPERATOR, Target
+from clusterspec.repository.values import FileLocation, RenderedObject
 
 _NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system", "flux-system", "argocd")
 _APPLY_COMMAND = re.compile(r"\b(?:kubectl|oc)\b.*\b(?:apply|create)\b|kustomize build|kubectl kustomize")
@@ -24,15 +24,22 @@ class ExistingObjects:
     def __init__(self, repo: Repository, simulated: Collection[RenderedObject]) -> None:
         """``simulated`` are the objects whose creation is part of the simulation."""
         self._repo, self._simulated = repo, simulated
-        self._known: dict[Target, bool] = {}
+        self._declared: dict[Target, bool] = {}
+        self._mentions: dict[Target, FileLocation | None] = {}
 
-    def has(self, target: Target) -> bool:
-        """Whether an object may exist from the start."""
-        if target not in self._known:
-            self._known[target] = (
-                self._has_crds(target.name) if target.kind == CRD else self._has_object(target)
+    def is_declared(self, target: Target) -> bool:
+        """Whether the distribution, `provided`, a helmfile, Terraform or another manifest creates an object."""
+        if target not in self._declared:
+            self._declared[target] = self._is_provided(target) or (
+                self._repo.trusts_mentions and self._is_in_other_files(target)
             )
-        return self._known[target]
+        return self._declared[target]
+
+    def find_mention(self, target: Target) -> FileLocation | None:
+        """Return where a script or guide seems to create an object. Nothing shows that it runs first, or at all."""
+        if target not in self._mentions:
+            self._mentions[target] = self._search_texts(target) if self._repo.trusts_mentions else None
+        return self._mentions[target]
 
     def is_applied_by_hand(self, obj: RenderedObject) -> bool:
         """Whether a script or guide applies the file or folder of an object that is also in the simulation."""
@@ -46,7 +53,7 @@ class ExistingObjects:
         """The last two parts of each path in a command that applies manifests."""
         lines = (
             line
-            for file, text in _mentions.read_other_texts(self._repo).items()
+            for file, text in _mentions.read_instructions(self._repo).items()
             if "apply" in text or "create" in text
             for line in text.replace("\\\n", " ").splitlines()
             if _APPLY_COMMAND.search(line[:1000])
@@ -55,27 +62,35 @@ class ExistingObjects:
         paths = (word.strip("/") for line in lines for word in re.findall(r"[\w./-]+", line) if "/" in word)
         return {"/".join(path.split("/")[-2:]) for path in paths}
 
-    def _has_crds(self, group: str) -> bool:
-        charts = self._repo.once("preinstalled", lambda: set(_list_preinstalled_charts(self._repo)))
-        if self._repo.is_provided(f"{CRD} *.{group}") or any(
-            entry.startswith(f"{CRD} ") and entry.endswith(f".{group}") for entry in self._repo.provided
-        ):
-            return True
-        return self._repo.trusts_mentions and (
-            Target(CRD, "", group) in self._other_manifests
-            or any(_charts.infer_api_groups(chart, (group,)) & {group} for chart in charts)
-            or crds.is_bootstrapped(self._repo, group)
+    def _is_provided(self, target: Target) -> bool:
+        if target.kind == CRD:
+            return self._repo.is_provided(f"{CRD} *.{target.name}") or any(
+                entry.startswith(f"{CRD} ") and entry.endswith(f".{target.name}")
+                for entry in self._repo.provided
+            )
+        return (target.kind == "Namespace" and target.name in _NAMESPACES) or self._repo.is_provided(
+            str(target)
         )
 
-    def _has_object(self, target: Target) -> bool:
-        if target.kind == "Namespace" and target.name in _NAMESPACES:
-            return True
-        if self._repo.is_provided(str(target)) or not self._repo.trusts_mentions:
-            return self._repo.is_provided(str(target))
-        if {target, target._replace(namespace="")} & self._other_manifests:
-            return True
-        files = self._files_by_word.get(target.name, ())
-        return bool(files) and _mentions.is_created_in(self._repo, files, target.kind, target.name)
+    def _is_in_other_files(self, target: Target) -> bool:
+        if target.kind in (CRD, OPERATOR):
+            charts = self._repo.once(
+                f"preinstalled {target.kind}", lambda: _find_preinstalled_charts(self._repo, target.kind)
+            )
+            if any(target.name in _charts.infer_api_groups(chart, (target.name,)) for chart in charts):
+                return True
+        return bool({target, target._replace(namespace="")} & self._other_manifests)
+
+    def _search_texts(self, target: Target) -> FileLocation | None:
+        if target.kind == CRD:
+            return crds.find_installation(self._repo, target.name)
+        if target.kind == OPERATOR:
+            charts = "|".join(crds.list_installers(target.name))
+            command = _mentions.build_helm_pattern(charts, "install|upgrade").pattern
+            pattern = re.compile(rf"{command}|https://(?!\S*crd)\S*(?:{charts})\S*\.ya?ml\b")
+            return _mentions.locate(_mentions.read_instructions(self._repo), pattern)
+        files = self._files_by_word.get(target.name)
+        return _mentions.find_creation(self._repo, files, target.kind, target.name) if files else None
 
     @cached_property
     def _files_by_word(self) -> dict[str, list[str]]:
@@ -107,6 +122,12 @@ class ExistingObjects:
         return targets
 
 
-def _list_preinstalled_charts(repo: Repository) -> Iterator[str]:
-    yield from _charts.list_preinstalled_charts(repo)
-    yield from (step.chart for step in first_steps.list_first_steps(repo) if step.kind != "manifests")
+def _find_preinstalled_charts(repo: Repository, kind: str) -> set[str]:
+    """Return the charts whose CRDs, or whose operator, helmfile, Ansible or Terraform installs."""
+    steps = [step for step in first_steps.list_first_steps(repo) if step.kind != "manifests"]
+    charts = {*_charts.list_preinstalled_charts(repo)}
+    if kind == OPERATOR:
+        charts -= {name for step in steps if step.kind == "crds" for name in (step.name, step.chart)}
+    return charts | {
+        name for step in steps if kind == CRD or step.kind == "chart" for name in (step.name, step.chart)
+    }

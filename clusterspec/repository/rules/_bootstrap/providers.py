@@ -13,16 +13,18 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _unseen, storage_classes_exist
-from clusterspec.repository.rules._bootstrap import crds, references
+from clusterspec.repository.rules._bootstrap import archives, crds, references
 from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
 from clusterspec.repository.rules._bootstrap.references import PVC
 from clusterspec.repository.rules._bootstrap.steps import (
     CRD,
+    OPERATOR,
     Link,
     Member,
     Need,
@@ -54,9 +56,13 @@ class Providers:
         self._copied: dict[str, list[Step]] = defaultdict(list)  # by name; copied to other namespaces
         self._possible_steps: dict[Target, list[Step]] = {}
         self._consumers: dict[Target, list[Step]] = defaultdict(list)  # the workloads that use each PVC
-        self.charts = [(release, member) for member in self._members for release in member.releases]
+        self._releases = {
+            member: [archives.render_archive(repo, release) for release in member.releases]
+            for member in self._members
+        }
+        self.charts = [(release, member) for member in self._members for release in self._releases[member]]
         # Charts that no stage is known to install, such as the helmCharts of a kustomization.
-        placed = {id(release) for release, _ in self.charts}
+        placed = {id(release) for member in self._members for release in member.releases}
         flux_objects = {
             id(obj) for cluster in repo.clusters if not cluster.guessed for obj in cluster.objects
         }
@@ -71,19 +77,29 @@ class Providers:
             if member.object.get("volumeBindingMode") == "WaitForFirstConsumer"
         }
         for member in self._members:
-            self._index_member(member)
+            for release in self._releases[member]:
+                self._index_chart(release, member)
+            self._index_object(member)
 
-    def _index_member(self, member: Member) -> None:
+    def _index_chart(self, release: HelmRelease, member: Member) -> None:
+        for target in _list_chart_targets(release):
+            self._providers[target].append((member.installed, member))
+        for hook in filter(_is_early_hook, release.rendered or ()):
+            for target in (_to_target(hook), *references.list_written_targets(hook)):
+                self._providers[target].append((member.exists, member))
+
+    def _index_object(self, member: Member) -> None:
         obj = member.object
-        for release in member.releases:
-            for target in _list_chart_targets(release):
-                self._providers[target].append((member.installed, member))
+        for target in references.list_defined_targets(obj):
+            self._providers[target].append((member.exists, member))
         usable = member.ready if _USABLE_WHEN_READY.fullmatch(obj.kind) else member.exists
         self._providers[_to_target(obj)].append((member.installed if obj.kind == PVC else usable, member))
         written = list(references.list_written_targets(obj))
         for target in written:
             # An operator writes its Secrets before the database or other workload is ready.
-            self._providers[target].append((member.exists if obj.kind == "Cluster" else member.ready, member))
+            self._providers[target].append(
+                (member.exists if obj.kind == "Cluster" else member.written, member)
+            )
         if _is_main_operator_resource(obj):
             self._providers[Target("Service", obj.namespace, f"{obj.name}*")].append((member.exists, member))
         if obj.kind in _EMBEDDING_KINDS:
@@ -112,7 +128,17 @@ class Providers:
     def _build_use(self, user: Member | Stage, reference: Reference, kind: str = "") -> Use:
         target = reference.target
         providers = tuple(dict.fromkeys(member for _, member in self._find_known(target, kind)))
-        return Use(user, reference, providers, tuple(self._get_possible(target)), self._existing.has(target))
+        is_declared = self._existing.is_declared(target)
+        mention = None if is_declared else self._existing.find_mention(target)
+        possible = tuple(self._get_possible(target))
+        return Use(user, reference, providers, possible, is_declared or bool(mention), mention)
+
+    def keep_known(self, wanted: Iterable[Reference], *, unless_kind: str = "") -> Iterator[Reference]:
+        """Yield the references whose target the simulation creates, and not as an object of ``unless_kind``."""
+        for reference in wanted:
+            known = self._providers.get(reference.target)
+            if known and all(member.object.kind != unless_kind for _, member in known):
+                yield reference
 
     def list_steps(self, target: Target) -> list[Step]:
         """Return the steps at which an object is ready, or at least exists if a chart or operator creates it."""
@@ -133,7 +159,7 @@ class Providers:
         known = self._find_known(target, kind)
         if member:
             member.stage.pending_uses.append(partial(self._build_use, member, reference, kind))
-        if not known or self._existing.has(target):
+        if not known or self._existing.is_declared(target):
             return None
         is_admission = target.kind in (CRD, "Namespace")
         for _, provider in known:
@@ -150,8 +176,11 @@ class Providers:
         options = tuple(dict.fromkeys((*(step for step, _ in known), *self._get_possible(target))))
         origin = "" if options[0].subject == str(target) else f" from {options[0].subject}"
         text = f"{user} {'needs' if reference.certain else 'may need'} {target}{origin}"
+        if mention := self._existing.find_mention(target):
+            text += f", unless {mention} creates that first"
+        is_certain = reference.certain and not mention
         link = Link.ADMISSION if is_admission else Link.REFERENCE
-        return Need(link, options, text, reference.place, member, target, reference.certain)
+        return Need(link, options, text, reference.place, member, target, is_certain, bool(mention))
 
     def _find_known(self, target: Target, kind: str) -> list[tuple[Step, Member]]:
         known = list(self._providers.get(target, ()))
@@ -209,24 +238,37 @@ class Providers:
 
     def connect_object(self, member: Member) -> None:
         """Add the needs that an object has in order to become ready."""
-        step = member.installed if member.object.kind == PVC else member.ready
-        self.add_needs(step, references.list_object_references(member.object), member)
+        obj, operator = member.object, Target(OPERATOR, "", member.object.group)
+        step = member.installed if obj.kind == PVC else member.ready
+        self.add_needs(step, references.list_object_references(obj), member)
+        releases = [other.releases[0] for _, other in self._providers.get(operator, ())]
+        namespace = releases[0].namespace if releases else "cert-manager"
+        self.add_needs(step, references.list_cluster_issuer_references(obj, namespace), member)
+        if releases and any(references.list_written_targets(obj)):
+            self.add_needs(member.written, [Reference(operator, obj.at("kind"))], member)
 
     def connect_chart(self, member: Member, *, waits: bool) -> None:
         """Add what a release needs to be installed and, if its controller waits for it, to become ready."""
-        for release in member.releases:
+        for release in self._releases[member]:
             if release.rendered is None:
                 self.add_needs(member.installed, references.list_monitor_references(release), member)
-                self.add_needs(
-                    member.ready, references.list_values_references(release) if waits else (), member
-                )
+                named = self.keep_known(references.list_named_secrets(release))
+                in_values = (*references.list_values_references(release), *named)
+                self.add_needs(member.ready, in_values if waits else (), member)
             for obj in _list_installed_objects(release):
                 member.installed.needs += self._list_admission_needs(
                     member, obj, f"{member.name} installs {obj}, which"
                 )
-                # Helm waits only for built-in kinds.
-                if waits and not crds.needs_crd(obj.group):
-                    self.add_needs(member.ready, references.list_object_references(obj), member)
+                wanted = references.list_object_references(obj)
+                if crds.needs_crd(
+                    obj.group
+                ):  # Helm waits for these only since version 4, which Flux 2.8 has.
+                    wanted = (replace(entry, certain=False) for entry in wanted)
+                if _is_early_hook(obj) and obj.kind in ("Job", "Pod"):
+                    has_hooks = release.object.get("spec", "install", "disableHooks") is not True
+                    self.add_needs(member.installed, wanted if has_hooks else (), member)
+                elif waits:
+                    self.add_needs(member.ready, wanted, member)
 
     def connect_pvcs(self) -> None:
         """Make each PVC that binds late wait for its first pod. Call this after all workloads are connected."""
@@ -277,6 +319,11 @@ def _is_copied(obj: RenderedObject) -> bool:
     return any(map(_COPY_ANNOTATION.search, keys))
 
 
+def _is_early_hook(obj: RenderedObject) -> bool:
+    """Whether Helm creates an object, and waits for it if it runs, before the other objects of its chart."""
+    return "pre-install" in str(obj.get("metadata", "annotations", "helm.sh/hook"))
+
+
 def _list_installed_objects(release: HelmRelease) -> Iterator[RenderedObject]:
     for obj in release.rendered or ():
         if "install" in str(obj.get("metadata", "annotations", "helm.sh/hook", default="install")):
@@ -289,6 +336,8 @@ def _list_chart_targets(release: HelmRelease) -> Iterator[Target]:
         yield from references.list_written_targets(obj)
     if release.object.get("spec", "install", "createNamespace") is True:
         yield Target("Namespace", "", release.namespace)
+    if not (chart := _charts.name_of(release)).endswith("-crds"):
+        yield from (Target(OPERATOR, "", group) for group in _charts.API_GROUPS.get(chart, ()))
     if release.rendered is None:
         yield from references.list_embedded_targets(release.values, release.namespace)
         yield from (Target("StorageClass", "", name) for name in _list_chart_classes(release))

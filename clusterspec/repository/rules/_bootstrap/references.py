@@ -15,6 +15,8 @@ from clusterspec.repository.values import FileLocation, RenderedObject, get, ite
 
 Path = tuple[str | int, ...]
 PVC = "PersistentVolumeClaim"
+_LOAD_BALANCER_ADDRESS = Target("LoadBalancer", "", "address")
+_MOUNTING_KEY = re.compile(r"volume|mount|envfrom", re.IGNORECASE)
 _CLUSTER_SCOPED = ("ClusterIssuer", "ClusterSecretStore", "Namespace", "StorageClass")
 _POD_FIELDS = {
     ("secretKeyRef", "name"): "Secret",
@@ -101,6 +103,12 @@ def _list_custom_references(obj: RenderedObject) -> Iterator[Reference]:
         yield from read_reference(obj, "Secret", "spec", "bootstrap", "initdb", "secret")
 
 
+def list_cluster_issuer_references(obj: RenderedObject, namespace: str) -> Iterator[Reference]:
+    """Yield the Secret of a ClusterIssuer's CA, which cert-manager reads from its own ``namespace``."""
+    if obj.kind == "ClusterIssuer" and (name := obj.get("spec", "ca", "secretName")):
+        yield Reference(Target("Secret", namespace, str(name)), obj.at("spec", "ca", "secretName"))
+
+
 def _read_name(obj: RenderedObject, kind: str, *path: str | int) -> Iterator[Reference]:
     if name := obj.get(*path):
         yield Reference(build_target(kind, obj.namespace, str(name)), obj.at(*path))
@@ -159,6 +167,17 @@ def list_values_references(release: HelmRelease) -> Iterator[Reference]:
         yield from _list_services(text, path, release.at, certain=False)
 
 
+def list_named_secrets(release: HelmRelease) -> Iterator[Reference]:
+    """Yield every value under a key about Secrets as a reference. It counts only if a Secret has that name."""
+    for path, text in walk_strings(release.values):
+        keys = [key for key in path[-3:] if isinstance(key, str) and "secret" in key.lower()]
+        if keys and not _get_values_kind(release.values, path) and _is_awaited(release.values, path):
+            # Any other key may name a Secret that the chart creates, or that its application reads later.
+            is_name = isinstance(path[-1], int) or path[-1] == "secretName"
+            is_mounted = is_name and any(map(_MOUNTING_KEY.search, keys))
+            yield Reference(Target("Secret", release.namespace, text), release.at(*path), is_mounted)
+
+
 def _get_values_kind(values: Any, path: Path) -> str:
     key = str(path[-1])
     if key == "name" and "persistence" in path:  # the app-template chart
@@ -197,11 +216,30 @@ def list_monitor_references(release: HelmRelease) -> Iterator[Reference]:
             yield Reference(Target(CRD, "", "monitoring.coreos.com"), release.at(*path), certain=False)
 
 
-def list_backend_references(route: RenderedObject) -> Iterator[Reference]:
-    """Yield the Services of a Gateway API route, without which Argo CD reports the route as Degraded."""
-    if route.group == "gateway.networking.k8s.io" and route.kind in ("GRPCRoute", "HTTPRoute"):
-        for index in range(len(route.get("spec", "rules", default=[]))):
-            yield from read_references(route, "Service", "spec", "rules", index, "backendRefs")
+def list_health_references(obj: RenderedObject) -> Iterator[Reference]:
+    """Yield what a route, a Gateway or a LoadBalancer Service needs to be healthy for Argo CD, but not for Flux."""
+    spec = obj.get("spec", default={})
+    if (obj.group, obj.kind) == ("gateway.networking.k8s.io", "Gateway"):
+        for index in range(len(get(spec, "listeners", default=[]))):
+            yield from read_references(obj, "Secret", "spec", "listeners", index, "tls", "certificateRefs")
+    elif obj.group == "gateway.networking.k8s.io" and obj.kind in ("GRPCRoute", "HTTPRoute"):
+        for index in range(len(get(spec, "rules", default=[]))):
+            yield from read_references(obj, "Service", "spec", "rules", index, "backendRefs")
+    elif obj.kind == "Service" and spec.get("type") == "LoadBalancer" and "loadBalancerClass" not in spec:
+        yield Reference(_LOAD_BALANCER_ADDRESS, obj.at("spec", "type"))
+
+
+def list_defined_targets(obj: RenderedObject) -> Iterator[Target]:
+    """Yield the addresses of a pool, and the CRDs that a controller such as Crossplane derives from an object."""
+    if obj.kind in ("CiliumLoadBalancerIPPool", "IPAddressPool"):
+        yield _LOAD_BALANCER_ADDRESS
+    group = obj.get("spec", "group") if obj.kind != CRD else None
+    kinds = [obj.get("spec", "names", "kind"), obj.get("spec", "claimNames", "kind")]
+    if obj.kind == "ConstraintTemplate":
+        group, kinds = "constraints.gatekeeper.sh", [obj.get("spec", "crd", "spec", "names", "kind")]
+    elif obj.kind == "ResourceGraphDefinition":
+        group, kinds = obj.get("spec", "schema", "group") or obj.group, [obj.get("spec", "schema", "kind")]
+    yield from (Target(CRD, str(kind), str(group)) for kind in kinds if group and kind)
 
 
 def list_written_targets(obj: RenderedObject) -> Iterator[Target]:

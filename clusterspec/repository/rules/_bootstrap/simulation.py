@@ -11,6 +11,7 @@ from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._bootstrap import argo, flux
 from clusterspec.repository.rules._bootstrap.deadlocks import Deadlock, find_deadlocks, omit_needs
 from clusterspec.repository.rules._bootstrap.steps import (
+    OPERATOR,
     Link,
     Need,
     Stage,
@@ -80,6 +81,20 @@ class Simulation:
                 return deadlock.advice
         return ""
 
+    def list_suspended_dependencies(self) -> Iterator[tuple[Step, Need]]:
+        """Yield each `dependsOn` entry of an active object for one that is suspended, and so never becomes Ready."""
+        owners = (owner for stage in self.stages for owner in (stage, *stage.members))
+        suspended = [owner for owner in owners if owner.object.get("spec", "suspend") is True]
+        never_ready = {owner.ready for owner in suspended}
+        idle = {owner.started if isinstance(owner, Stage) else owner.installed for owner in suspended}
+        for step, needs in self._graph.items():
+            for need in needs:
+                is_stuck = need.link is Link.DEPENDS_ON and never_ready.issuperset(need.options)
+                if is_stuck and not idle & find_reachable(
+                    self._graph, step, (Link.SEQUENCE, Link.APPLIED_BY)
+                ):
+                    yield step, need
+
     def list_retries(self) -> Iterator[Retry]:
         """Yield the first unordered need between each pair of stages that are not blocked."""
         seen: set[tuple[Stage, Stage]] = set()
@@ -91,7 +106,8 @@ class Simulation:
                 stage, provider = step.stage, need.options[0].stage
                 if not (stage and provider and need.target) or (stage, provider) in seen or need in in_cycles:
                     continue
-                if need.target.kind == "Service" or self._is_ordered(step, stage, need):
+                is_vague = need.assumed or need.target.kind in ("Service", OPERATOR)
+                if is_vague or self._is_ordered(step, stage, need):
                     continue
                 seen.add((stage, provider))
                 can_depend = stage.is_flux and stage.started not in find_reachable(graph, provider.ready)

@@ -20,6 +20,8 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.values import FileLocation, RenderedObject
 
 CRD = "CustomResourceDefinition"
+OPERATOR = "Operator"
+"""The kind of a target that is the running controller of an API group."""
 
 
 class Target(NamedTuple):
@@ -30,8 +32,8 @@ class Target(NamedTuple):
     name: str
 
     def __str__(self) -> str:
-        if self.kind == CRD:
-            return f"the CRDs of {self.name}"
+        if self.kind in (CRD, OPERATOR):
+            return f"the {'CRDs' if self.kind == CRD else 'operator'} of {self.name}"
         return f"{self.kind} {self.namespace}/{self.name}" if self.namespace else f"{self.kind} {self.name}"
 
 
@@ -74,6 +76,7 @@ class Need:
         text: The condition as a sentence, or "" if a chain need not show it.
         member: The object that causes the condition.
         certain: False if the object may also work without the target.
+        assumed: Whether a script or guide seems to create the target first.
     """
 
     link: Link
@@ -83,6 +86,7 @@ class Need:
     member: Member | None = None
     target: Target | None = None
     certain: bool = True
+    assumed: bool = False
 
 
 @dataclass(frozen=True, eq=False, slots=True)
@@ -93,6 +97,7 @@ class Use:
         providers: The objects that are known to create the target.
         possible: The further steps that may create it, such as unread input.
         exists_before: Whether the target is assumed to exist before the controller starts.
+        mention: Where a script or guide seems to create it, if only that makes it exist.
     """
 
     user: Member | Stage
@@ -100,6 +105,7 @@ class Use:
     providers: tuple[Member, ...]
     possible: tuple[Step, ...]
     exists_before: bool
+    mention: FileLocation | None = None
 
 
 class Stage:
@@ -136,8 +142,16 @@ class Stage:
         return self.application is None
 
     def get_apply_step(self, obj: RenderedObject) -> Step:
-        """Return the step that creates an object. Flux applies CRDs and Namespaces before that dry run."""
-        return self.started if obj.kind in (CRD, "Namespace") else self.applied
+        """Return the step that creates an object. Flux applies CRDs, Namespaces and classes before that dry run."""
+        is_early = obj.kind in (
+            CRD,
+            "Namespace",
+            "IngressClass",
+            "PriorityClass",
+            "RuntimeClass",
+            "StorageClass",
+        )
+        return self.started if is_early else self.applied
 
 
 class Member:
@@ -146,6 +160,7 @@ class Member:
     Attributes:
         releases: The release that the object installs, followed by the remote dependencies of its chart.
         installed: The step at which a chart's objects exist, or a PVC can be provisioned.
+        written: The step at which its operator has created its Secret. Flux may count it as ready without an operator.
     """
 
     def __init__(
@@ -157,6 +172,7 @@ class Member:
         self.exists = Step(self.name, stage, [placement])
         self.installed = Step(self.name, stage, [after(self.exists)])
         self.ready = Step(self.name, stage, [after(self.installed)])
+        self.written = Step(self.name, stage, [after(self.ready)])
         stage.members.append(self)
 
 
