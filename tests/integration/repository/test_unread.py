@@ -201,7 +201,7 @@ def test_values_from_a_generated_config_map_are_reported_in_their_source_file(tm
         ("notes: [\n", set()),
         ("machine:\n  hostname: {{ name }}\n", set()),
         (secret("a: [\n"), {SECRETS}),
-        (deployment(image="{{ image }}"), {PINS, "bootstrap-has-no-deadlock"}),
+        (deployment(image="{{ image }}"), {PINS}),
     ],
 )
 def test_an_unread_file_makes_only_the_affected_rules_unknown(tmp_path, text, rules):
