@@ -29,6 +29,9 @@ func chartOf(object *helmv2.HelmRelease) *sourcev1.HelmChart {
 
 // artifact asks source-controller for the chart, and returns what it has fetched, or else the reason.
 func (r *reconciler) artifact(ctx context.Context, object *helmv2.HelmRelease) (*meta.Artifact, string, error) {
+	if object.HasChartRef() {
+		return r.referencedArtifact(ctx, object)
+	}
 	found, wanted := chartOf(object), object.Spec.Chart.Spec
 	_, err := controllerutil.CreateOrUpdate(ctx, r.api, found, func() error {
 		found.Labels = origin(object)
@@ -50,6 +53,23 @@ func (r *reconciler) artifact(ctx context.Context, object *helmv2.HelmRelease) (
 		why = ready.Message
 	}
 	return nil, fmt.Sprintf("HelmChart '%s' is not ready: %s", object.Status.HelmChart, why), nil
+}
+
+// referencedArtifact is like artifact, for a release that names an OCIRepository or a HelmChart in chartRef.
+func (r *reconciler) referencedArtifact(ctx context.Context, object *helmv2.HelmRelease) (*meta.Artifact, string, error) {
+	reference := object.Spec.ChartRef
+	var source interface {
+		client.Object
+		GetArtifact() *meta.Artifact
+	} = &sourcev1.OCIRepository{}
+	if reference.Kind == sourcev1.HelmChartKind {
+		source = &sourcev1.HelmChart{}
+	}
+	key := keyOf(object, reference.Namespace, reference.Name)
+	if err := r.api.Get(ctx, key, source); err != nil {
+		return nil, fmt.Sprintf("could not get Source object: %s", err), client.IgnoreNotFound(err)
+	}
+	return source.GetArtifact(), fmt.Sprintf("%s '%s' is not ready: does not have an artifact", reference.Kind, key), nil
 }
 
 func download(ctx context.Context, artifact *meta.Artifact) (*chart.Chart, error) {

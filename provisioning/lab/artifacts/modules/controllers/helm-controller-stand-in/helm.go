@@ -29,8 +29,12 @@ import (
 const inputsLabel = "clusterspec.lab/inputs"
 
 func inputsOf(object *helmv2.HelmRelease, version string) string {
+	name := ""
+	if object.HasChartTemplate() {
+		name = object.Spec.Chart.Spec.Chart
+	}
 	// All of it was decoded from JSON.
-	inputs, _ := json.Marshal([]any{object.Spec.Chart.Spec.Chart, version, object.GetValues(), object.Spec.PostRenderers})
+	inputs, _ := json.Marshal([]any{name, version, object.GetValues(), object.Spec.PostRenderers})
 	// A label has at most 63 characters.
 	return fmt.Sprintf("%x", sha256.Sum224(inputs))
 }
@@ -47,9 +51,9 @@ func newHelm(config *rest.Config, object *helmv2.HelmRelease) (helm, error) {
 		return helm{}, err
 	}
 	kinds := memory.NewMemCacheClient(direct)
-	api := access{config, kinds, restmapper.NewDeferredDiscoveryRESTMapper(kinds), object.Namespace}
+	api := access{config, kinds, restmapper.NewDeferredDiscoveryRESTMapper(kinds), object.GetReleaseNamespace()}
 	made := helm{action.NewConfiguration(), object}
-	return made, made.Init(api, object.Namespace, "secret")
+	return made, made.Init(api, object.GetStorageNamespace(), "secret")
 }
 
 // history returns the stored revisions, the latest first.
@@ -95,13 +99,14 @@ func (h helm) install(ctx context.Context, from *chart.Chart, inputs string) err
 		definition.File.Data = labelled
 	}
 	install := action.NewInstall(h.Configuration)
-	install.ReleaseName, install.Namespace = h.object.GetReleaseName(), h.object.Namespace
+	install.ReleaseName, install.Namespace = h.object.GetReleaseName(), h.object.GetReleaseNamespace()
+	install.CreateNamespace, install.DisableHooks = h.object.GetInstall().CreateNamespace, h.object.GetInstall().DisableHooks
 	install.Labels, install.PostRenderer = map[string]string{inputsLabel: inputs}, postRenderer{h.object}
 	install.SkipCRDs = h.object.GetInstall().CRDs == helmv2.Skip
 	install.ServerSideApply, install.ForceConflicts, install.TakeOwnership = true, true, true
 	// The API server validates what is applied; its schemas would take seconds to parse.
 	install.DisableOpenAPIValidation = true
-	install.WaitStrategy, install.WaitForJobs = kube.StatusWatcherStrategy, true
+	install.WaitStrategy, install.WaitForJobs = waitStrategy(h.object.GetInstall().DisableWait), true
 	// Only the wait gets the context: RunWithContext would return while Helm still writes.
 	install.Timeout, install.WaitOptions = h.object.GetTimeout().Duration, []kube.WaitOption{kube.WithWaitContext(ctx)}
 	_, err := install.Run(from, h.object.GetValues())
@@ -110,14 +115,21 @@ func (h helm) install(ctx context.Context, from *chart.Chart, inputs string) err
 
 func (h helm) upgrade(ctx context.Context, from *chart.Chart, inputs string) error {
 	upgrade := action.NewUpgrade(h.Configuration)
-	upgrade.Namespace, upgrade.MaxHistory, upgrade.ResetValues = h.object.Namespace, h.object.GetMaxHistory(), true
+	upgrade.Namespace, upgrade.MaxHistory, upgrade.ResetValues = h.object.GetReleaseNamespace(), h.object.GetMaxHistory(), true
 	upgrade.Labels, upgrade.PostRenderer = map[string]string{inputsLabel: inputs}, postRenderer{h.object}
 	upgrade.ServerSideApply, upgrade.ForceConflicts, upgrade.TakeOwnership = "true", true, true
 	upgrade.DisableOpenAPIValidation = true
-	upgrade.WaitStrategy, upgrade.WaitForJobs = kube.StatusWatcherStrategy, true
+	upgrade.WaitStrategy, upgrade.WaitForJobs = waitStrategy(h.object.GetUpgrade().DisableWait), true
 	upgrade.Timeout, upgrade.WaitOptions = h.object.GetTimeout().Duration, []kube.WaitOption{kube.WithWaitContext(ctx)}
 	_, err := upgrade.Run(h.object.GetReleaseName(), from, h.object.GetValues())
 	return err
+}
+
+func waitStrategy(isDisabled bool) kube.WaitStrategy {
+	if isDisabled {
+		return kube.HookOnlyStrategy
+	}
+	return kube.StatusWatcherStrategy
 }
 
 func (h helm) uninstall() error {

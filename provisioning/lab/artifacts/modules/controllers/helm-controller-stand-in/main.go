@@ -1,7 +1,8 @@
 // Command helm-controller-stand-in stands in for Flux' helm-controller, which is not available as a Go module.
 //
 // The API types are the product's, charts come from source-controller, and Helm itself installs them. The resource
-// definition (manifests/helm_release_definition.yaml) has only the fields that work here, so the API refuses others.
+// definition of the lab (manifests/helm_release_definition.yaml) has only fields that work here, so the API refuses others.
+// Public repositories also need chartRef, valuesFrom, dependsOn and targetNamespace, which are polled instead of watched.
 // It sends no events and corrects no drift. Instead of remediating a failed or interrupted revision, it repeats it
 // under the same number.
 package main
@@ -16,6 +17,7 @@ import (
 	sourcev1 "github.com/fluxcd/source-controller/api/v1"
 	"github.com/go-logr/logr"
 	"helm.sh/helm/v4/pkg/kube"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -46,7 +48,7 @@ func main() {
 }
 
 func run() error {
-	scheme, kinds := runtime.NewScheme(), runtime.NewSchemeBuilder(helmv2.AddToScheme, sourcev1.AddToScheme)
+	scheme, kinds := runtime.NewScheme(), runtime.NewSchemeBuilder(corev1.AddToScheme, helmv2.AddToScheme, sourcev1.AddToScheme)
 	if err := kinds.AddToScheme(scheme); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"runtime/debug"
 	"sync"
+	"time"
 
 	helmv2 "github.com/fluxcd/helm-controller/api/v2"
 	"github.com/fluxcd/pkg/apis/meta"
@@ -59,6 +60,11 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.converge(ctx, object); err != nil {
 		return ctrl.Result{}, err
 	}
+	if object.HasChartRef() || len(object.Spec.DependsOn)+len(object.Spec.ValuesFrom) > 0 {
+		if !conditions.IsStatusConditionTrue(object.Status.Conditions, meta.ReadyCondition) {
+			return ctrl.Result{RequeueAfter: 2 * time.Second}, nil
+		}
+	}
 	return ctrl.Result{RequeueAfter: object.Spec.Interval.Duration}, nil
 }
 
@@ -80,8 +86,10 @@ func (r *reconciler) remove(ctx context.Context, object *helmv2.HelmRelease) err
 		if err := helm.uninstall(); err != nil {
 			return err
 		}
-		if err := r.api.Delete(ctx, chartOf(object)); client.IgnoreNotFound(err) != nil {
-			return err
+		if object.HasChartTemplate() {
+			if err := r.api.Delete(ctx, chartOf(object)); client.IgnoreNotFound(err) != nil {
+				return err
+			}
 		}
 	}
 	return r.finalizer(ctx, object, controllerutil.RemoveFinalizer)
@@ -89,7 +97,14 @@ func (r *reconciler) remove(ctx context.Context, object *helmv2.HelmRelease) err
 
 // converge decides by Helm's storage alone, so a lost update of the status causes no revision.
 func (r *reconciler) converge(ctx context.Context, object *helmv2.HelmRelease) error {
+	unresolved := r.resolveValues(ctx, object)
 	status := &report{api: r.api, object: object, written: object.DeepCopy()}
+	if err := r.checkDependencies(ctx, object); err != nil {
+		return status.write(ctx, metav1.ConditionFalse, meta.DependencyNotReadyReason, err.Error())
+	}
+	if unresolved != nil {
+		return status.write(ctx, metav1.ConditionFalse, "ValuesError", unresolved.Error())
+	}
 	artifact, why, err := r.artifact(ctx, object)
 	if err != nil {
 		return err
