@@ -61,6 +61,7 @@ def redirect(location: str, status: int = 303) -> Reply:
 class NotesApp:
     """The user "totp" has a second factor, "outsider" is denied, and "forwarded" is redirected with the password.
 
+    "barred" gets "Access denied" in response to the form, which a wrong password could cause too.
     `logins` has one "SERVER USER" entry per submitted password.
     """
 
@@ -93,7 +94,7 @@ class NotesApp:
                 return reply(f"<p>Wrong password</p>{'' if user == 'terse' else LOGIN_FORM}")
         if user.startswith("totp") and not pyotp.TOTP(SEED).verify(form.get("otp", ""), valid_window=2):
             return reply(CODE_FORM.format(user=user))
-        if user == "outsider":
+        if user == "barred":
             return reply("Access denied", 403)
         return (
             self._start_session(user)
@@ -102,6 +103,8 @@ class NotesApp:
         )
 
     def _start_session(self, user: str) -> Reply:
+        if user == "outsider":
+            return reply("Access denied", 403)
         cookie = f"1{secrets.token_hex(8)}"
         self.sessions[cookie] = user
         return 303, "", {"Location": "/", "Set-Cookie": f"notes={cookie}; HttpOnly; Path=/"}

@@ -23,7 +23,8 @@ MANUAL_FILES = dict(re.findall(r"^`(\S+)`:\n\n```\w+\n(.*?)```", MANUAL, re.DOTA
 APP, WRONG_PASSWORD, SOON = '"{extra.notes.url}"', "not-the-password", "within 1 second"
 USER_HOSTS = {
     **dict.fromkeys(
-        ("alice", "leaver", "expired", "proxied", "outsider", "wrong", "totp", "totp-unset"), ("provider",)
+        ("alice", "leaver", "expired", "proxied", "outsider", "barred", "wrong", "totp", "totp-unset"),
+        ("provider",),
     ),
     **dict.fromkeys(("local", "named", "terse", "totp-local", "totp-wrong", "forwarded"), ("app",)),
     "both": ("app", "provider"),
@@ -88,6 +89,10 @@ CASES = {
         "pass",
     ),
     "denied": (f'"outsider" cannot sign in to {APP}; "outsider" cannot sign in to {APP}', "pass"),
+    "unproven-denial": (
+        f'"barred" cannot sign in to {APP}',
+        "fail: only a correct password leads to this text",
+    ),
     "wrong-password": (sign_in("wrong"), "fail: refused by"),
     "wrong-password-is-no-denial": (f'"wrong" cannot sign in to {APP}', "fail: refused by"),
     "error-page-is-no-login": (sign_in("terse"), "fail: Wrong password"),

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes import refusals
 from clusterspec.probes.browser._content import format_excerpt
+from clusterspec.probes.browser._login.driver import Driver
 from clusterspec.probes.browser._login.engine import Engine
 from clusterspec.probes.browser._login.request import (
     IDENTITY_PROVIDER_LABEL,
@@ -107,8 +108,9 @@ class Login:
             account.totp_seed,
             provider=account.provider,
         )
+        self._window.visited.clear()
         with ExitStack() as cleanup:
-            engine = Engine(self._window, request, cleanup, self._idle_timeout)
+            engine = Engine(Driver(self._window, request, cleanup), cleanup, self._idle_timeout)
             outcome = engine.run(self._is_public)
         self.sent_password, self._is_accepted = engine.progress.sent_password, engine.progress.is_accepted
         account.in_doubt = self.sent_password and not self._is_accepted

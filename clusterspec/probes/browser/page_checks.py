@@ -8,7 +8,7 @@ from __future__ import annotations
 import html
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
@@ -18,7 +18,9 @@ from clusterspec.probes.browser._content import (
     MAX_DENIAL_LENGTH,
     find_way_forward,
     format_excerpt,
+    is_malfunction,
     read_content,
+    states_denial,
 )
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.web import barriers
@@ -28,10 +30,22 @@ from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
+__all__ = [
+    "STILL_LOADING",
+    "PageCheck",
+    "describe_controls",
+    "describe_text",
+    "explain_no_content",
+    "explain_no_denial",
+    "explain_not_signed_out",
+    "is_login_page",
+]
+
 STILL_LOADING = "the page is still loading"
 _LOGIN_PAGE_EXTRAS = re.compile(r"account|register|sign.?up|language|theme", re.IGNORECASE)
 """Buttons that are common on login pages, and so do not indicate application content."""
 _MAX_HEADING_LENGTH = 40
+_MAX_LOGIN_LENGTH = 1500
 _MAX_LISTED_CONTROLS = 25
 
 
@@ -135,8 +149,8 @@ def explain_no_denial(
 
     With `requested_url`, a redirect to another page of the application can be a denial too.
     """
-    if is_csrf_message(window.status, " ".join(screen.lines)):
-        return f"{CSRF_EXPLANATION}; {describe_text(screen)}"
+    if problem := explain_other_refusal(window, screen, requested_url, signed_in=signed_in):
+        return problem
     if window.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:
         return ""
     if window.status == HTTPStatus.NOT_FOUND:
@@ -152,16 +166,44 @@ def explain_no_denial(
     )
 
 
+def explain_other_refusal(
+    window: Window, screen: Screen, requested_url: str, *, signed_in: bool, named_text: str = ""
+) -> str:
+    """Return why a page's refusal would say nothing about the user's permissions, whatever its status and its words."""
+    if is_csrf_message(window.status, " ".join(screen.lines)):
+        return f"{CSRF_EXPLANATION}; {describe_text(screen)}"
+    # Some applications name the denial on their login page, and keep the session.
+    if signed_in and not named_text and is_login_page(screen, _list_redirects(window, requested_url)):
+        return "the page asks for a login, so the session may have ended"
+    # A visitor's login page may well say that a session has expired.
+    if is_malfunction(window.status, screen, read_content(window.page), named_text) and not is_login_page(
+        screen
+    ):
+        return f"the page reports an error or a limit instead of a denial; {describe_text(screen)}"
+    return ""
+
+
+def _asks_only_for_name(screen: Screen) -> bool:
+    """Return whether a page's only field is for a username, as on the first of two login pages in any language."""
+    layout, fields = (
+        _build_layout(screen),
+        [field for field in screen.fields if "search" not in field.hints.lower()],
+    )
+    is_sparse = layout.text_length <= _MAX_LOGIN_LENGTH and not layout.shows_application
+    return is_sparse and fields == [forms.classify_fields(screen).name]
+
+
 def _explain_no_denial_page(
     window: Window, screen: Screen, requested_url: str, *, signed_in: bool, page_exists: bool
 ) -> str:
     """Accept a page without an HTTP error if it is a login for an anonymous user, a denial text or a redirect away."""
-    if is_login_page(screen, _list_redirects(window, requested_url)):
-        if signed_in:
-            return "the page asks for a login, so the session may have ended"
+    if not signed_in:
         # Public content can have a login box too.
         is_elsewhere = window.was_redirected or _is_other_page(requested_url, screen.url)
-        if is_elsewhere or sum(map(len, screen.lines)) <= MAX_DENIAL_LENGTH:
+        is_short = sum(map(len, screen.lines)) <= MAX_DENIAL_LENGTH
+        if is_login_page(screen, _list_redirects(window, requested_url)) and (is_elsewhere or is_short):
+            return ""
+        if _is_other_page(requested_url, screen.url) and _asks_only_for_name(screen):
             return ""
     if not (problem := _explain_no_denial_text(window, screen)):
         return ""
@@ -188,22 +230,18 @@ def _is_other_page(requested_url: str, url: str) -> bool:
 
 
 def _explain_no_denial_text(window: Window, screen: Screen) -> str:
-    content = read_content(window.page)
-    if content.has_denial_heading:
-        return ""
-    if not forms.shows_access_denied(screen):
-        return 'the page states no denial; if it does in other words, add `with the message "TEXT"`'
-    if button := find_way_forward(screen):
+    content, advice = read_content(window.page), 'add `with the message "TEXT"`'
+    if (
+        not content.has_denial_heading
+        and (button := find_way_forward(screen))
+        and forms.shows_access_denied(screen)
+    ):
         return f"the page mentions a denial, but offers the button {button.label!r}"
-    is_in_main = forms.shows_access_denied(replace(screen, lines=(content.main,)))
-    page_length = sum(map(len, screen.lines))
-    length = min(page_length, len(content.main)) if is_in_main else page_length
-    if length > MAX_DENIAL_LENGTH:
-        return (
-            f"the page mentions a denial, but not as its main heading, and has {length} characters; the limit is "
-            f'{MAX_DENIAL_LENGTH}, unless the step adds `with the message "TEXT"`'
-        )
-    return ""
+    if states_denial(window.status, screen, content):
+        return ""
+    if forms.shows_access_denied(screen):
+        return f"the page mentions a denial, but only beside other content; if that is the denial, {advice}"
+    return f"the page states no denial; if it does in other words, {advice}"
 
 
 def explain_not_signed_out(window: Window, screen: Screen) -> str:

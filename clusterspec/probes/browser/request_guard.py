@@ -19,6 +19,8 @@ from clusterspec.probes.browser.session import strip_query
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
+__all__ = ["RequestGuard"]
+
 
 class RequestGuard:
     """Inspects a page's requests until `close` is called. `blocked` lists the URLs of the blocked requests."""
@@ -37,20 +39,23 @@ class RequestGuard:
 
     def _inspect_request(self, event: Mapping[str, Any]) -> None:
         request, request_id = event["request"], {"requestId": event["requestId"]}
+        url, entries = request["url"], request.get("postDataEntries", ())
+        body = "".join(_decode_base64(entry.get("bytes", "")) for entry in entries)
         with suppress(BrowserError):  # the page has cancelled the request
-            if self._is_allowed(request["url"]) or not _carries_secret(request, self._secret):
+            if self._is_allowed(url) or not carries_secret(url, request["headers"], body, self._secret):
                 self._devtools.send("Fetch.continueRequest", request_id)
             else:
-                self.blocked.append(strip_query(request["url"]))
+                self.blocked.append(strip_query(url))
                 self._devtools.send("Fetch.failRequest", {**request_id, "errorReason": "BlockedByClient"})
 
 
-def _carries_secret(request: Mapping[str, Any], secret: str) -> bool:
+def carries_secret(url: str, headers: Mapping[str, str], body: str, secret: str) -> bool:
+    """Return whether a request has a secret in its query, its body or a header that a script may set."""
     # Only whole query values count, because a weak password such as "admin" also occurs in ordinary URLs.
-    if any(value == secret for _, value in parse_qsl(urlsplit(str(request["url"])).query)):
+    if any(value == secret for _, value in parse_qsl(urlsplit(url).query)):
         return True
-    texts = ["".join(_decode_base64(entry.get("bytes", "")) for entry in request.get("postDataEntries", ()))]
-    for name, value in request["headers"].items():
+    texts = [body]
+    for name, value in headers.items():
         if name.lower().startswith(("authorization", "x-")):
             texts += [value, _decode_base64(value.rpartition(" ")[2])]
     spellings = (secret, json.dumps(secret, ensure_ascii=False)[1:-1])

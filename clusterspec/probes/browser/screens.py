@@ -271,7 +271,7 @@ class Window:
         return [
             request
             for request, started_at in self._pending.items()
-            if started_at > oldest or _is_page_navigation(request)
+            if (started_at > oldest or _is_page_navigation(request)) and not _is_abandoned(request)
         ]
 
     def _on_request(self, request: Request) -> None:
@@ -310,6 +310,13 @@ class Window:
         self._on_request_finished(request)
         if _is_page_navigation(request) and "ERR_ABORTED" not in (request.failure or ""):
             self.failure = f"{strip_query(request.url)} does not load: {request.failure}"
+
+
+def _is_abandoned(request: Request) -> bool:
+    """Return whether a request's tab has closed. Such a request is never reported as finished."""
+    with suppress(BrowserError):
+        return request.frame.page.is_closed()
+    return False
 
 
 def _is_page_navigation(request: Request) -> bool:

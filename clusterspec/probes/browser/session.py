@@ -10,7 +10,7 @@ import os
 import re
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Self, cast
 from urllib.parse import urlsplit
 
 from clusterspec import extras
@@ -83,13 +83,19 @@ class Visit:
 
 
 class Visitor:
-    """An isolated browser session with its own cookies. `page` is its current Playwright page."""
+    """An isolated browser session with its own cookies. `page` is its current Playwright page.
+
+    `create_anonymous` returns another visitor at the same vantage point, without cookies; close its context.
+    """
 
     def __init__(
         self, context: BrowserContext, relay: SocksRelay, vantage: Vantage, roots: Path | None
     ) -> None:
         self.context, self.vantage = context, vantage
         self._relay, self._roots = relay, roots
+        self.create_anonymous = lambda: Visitor(
+            _open_context(cast("Chromium", context.browser), relay, None), relay, vantage, roots
+        )
         self._console: list[str] = []
         self._verified_hosts: set[str] = set()
         self._scale_timeout()
@@ -249,13 +255,7 @@ class Browser:
         self._relays.clear()
 
     def _create_context(self, vantage: Vantage, state: StorageState | None) -> BrowserContext:
-        return self._ensure_started().new_context(
-            proxy={"server": self._get_relay(vantage).server, "bypass": "<-loopback>"},
-            viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
-            locale="en-US",
-            service_workers="block",
-            storage_state=state,
-        )
+        return _open_context(self._ensure_started(), self._get_relay(vantage), state)
 
     def _create_visitor(self, context: BrowserContext, vantage: Vantage) -> Visitor:
         return Visitor(context, self._get_relay(vantage), vantage, self.roots)
@@ -306,6 +306,16 @@ class Browser:
         if self._shares_lab:
             priority.raise_autogroup_priority(self._chromium)
         return self._chromium
+
+
+def _open_context(chromium: Chromium, relay: SocksRelay, state: StorageState | None) -> BrowserContext:
+    return chromium.new_context(
+        proxy={"server": relay.server, "bypass": "<-loopback>"},
+        viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
+        locale="en-US",
+        service_workers="block",
+        storage_state=state,
+    )
 
 
 def strip_query(url: str) -> str:

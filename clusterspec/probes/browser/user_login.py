@@ -5,7 +5,10 @@ from __future__ import annotations
 from contextlib import ExitStack
 from typing import TYPE_CHECKING
 
+from clusterspec.probes.browser._login.comparison import compare_sessions
+from clusterspec.probes.browser._login.driver import Driver
 from clusterspec.probes.browser._login.engine import Engine
+from clusterspec.probes.browser._login.progress import Progress
 from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginRequest, Outcome
 
 if TYPE_CHECKING:
@@ -24,5 +27,15 @@ def sign_in(
         ValueError: The TOTP seed is malformed.
 
     """
+    window.visited.clear()
     with ExitStack() as cleanup:
-        return Engine(window, request, cleanup, patience, has_session=has_session).run()
+        return Engine(Driver(window, request, cleanup), cleanup, patience, has_session=has_session).run()
+
+
+def explain_lost_session(window: Window, request: LoginRequest, patience: float = PATIENCE_SECONDS) -> str:
+    """Return why the session of a login is not shown to work any longer, or "". The window's page stays as it is."""
+    with ExitStack() as cleanup:
+        driver, progress = Driver(window, request, cleanup), Progress(request, has_session=True)
+        comparison = compare_sessions(driver, progress, patience)
+    # A user who has lost access to the whole application is recognized only by the message that the scenario names.
+    return "" if comparison.is_denied and request.denial_text else comparison.problem

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 
-from clusterspec.probes.browser import elements, logout, page_checks
+from clusterspec.probes.browser import elements, forms, logout, page_checks, user_login
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.probes.browser.session import strip_query
-from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSession, BrowserSessions
+from clusterspec.steps.vocabulary.library.browser_sessions import (
+    UNEXPECTED_PAGE,
+    BrowserSession,
+    BrowserSessions,
+)
 from clusterspec.steps.vocabulary.library.declaration import (
     ACTOR,
     Arguments,
@@ -27,6 +32,10 @@ from clusterspec.steps.vocabulary.sentences import VANTAGE_BY_PHRASE, WITHIN_SUF
 ACTOR_OR_VISITOR = rf"(?:{ACTOR}|(?P<visitor>a visitor|the visitor))"
 HOLD_SECONDS = 1.0
 """How long a negative result must last, since a script may still be about to render the page."""
+_UNPROVEN_DENIAL = (
+    "a wrong password or an error could cause that too; if only a correct password leads to this text, add "
+    '`with the message "TEXT"`'
+)
 _METHOD = rf"(?: with (?:(?P<form>the login form)|{capture_quoted('button')}))?"
 _FROM = rf"(?: from (?P<place>{'|'.join(VANTAGE_BY_PHRASE)}))?"
 _UNTIL = rf"(?: until (?:she|he|they|the user) sees? {capture_quoted('text')})?"
@@ -120,7 +129,7 @@ def check_login_denied(
     place: str | None,
     text: str | None = None,
 ) -> None:
-    """Require the provider or the application to deny access after the login. A wrong password or an outage fails.
+    """Require that the password is accepted, and that access is then denied. A wrong password or an outage fails.
 
     `with the message "TEXT"` requires that text instead of the usual signs of a denial.
     """
@@ -128,14 +137,16 @@ def check_login_denied(
     window = user_windows.open(journey.current.name, journey.sentence.vantage(place))
     outcome = browser_sessions.attempt_login(window, login)
     expected = f"the password is accepted, and access to {strip_query(login.url)} is denied"
+    is_denied = isinstance(outcome, Refused) and outcome.access_denied
+    if isinstance(outcome, Refused) and not (is_denied or text) and _mentions_denial(outcome):
+        outcome = f"{outcome}; {_UNPROVEN_DENIAL}"
     browser_sessions.require(
-        window,
-        INVALID_LOGIN_NOT_REJECTED,
-        login.url,
-        expected,
-        outcome,
-        holds=isinstance(outcome, Refused) and outcome.access_denied,
+        window, INVALID_LOGIN_NOT_REJECTED, login.url, expected, outcome, holds=is_denied
     )
+
+
+def _mentions_denial(refusal: Refused) -> bool:
+    return forms.shows_access_denied(Screen("", lines=(refusal.message,)))
 
 
 @library_step(
@@ -160,16 +171,24 @@ def check_access_denied(
 ) -> None:
     """Require HTTP 401 or 403, a page that states the denial, or a login page for an anonymous visitor.
 
-    HTTP 404 and a redirect to another page count only if another user has opened the page in this scenario. `with the
-    message "TEXT"` requires that text instead. Without a URL, check the current page.
+    A user's session must still work. HTTP 404 and a redirect to another page count only if another user has opened the
+    page in this scenario. `with the message "TEXT"` requires that text instead. Without a URL, check the current page.
     """
     browser_sessions.select_user("" if visitor else user)
     url = journey.expand_url(url) if url else ""
     session = browser_sessions.get_session(None, url)
     if url:
         browser_sessions.open_url(session, url)
-    explain = partial(_explain_no_denial, browser_sessions, session, url, journey.expand_text(text or ""))
+    text = journey.expand_text(text or "")
+    explain = partial(_explain_no_denial, browser_sessions, session, url, text)
     browser_sessions.wait_until(session, "access is denied", explain, within, HOLD_SECONDS)
+    if session.is_signed_in and session.login:
+        # The positive control: an ended session or a block of this address is refused everywhere.
+        problem = user_login.explain_lost_session(session.window, replace(session.login, denial_text=text))
+        expected, actual = "the session still works after the denial", problem or "the session works"
+        browser_sessions.require(
+            session.window, UNEXPECTED_PAGE, session.login.url, expected, actual, holds=not problem
+        )
 
 
 def _explain_no_denial(
@@ -178,8 +197,11 @@ def _explain_no_denial(
     """Return "" if the page denies access, or else the problem. `text` is the required message, if any."""
     window = session.window
     if text and window.status < HTTPStatus.INTERNAL_SERVER_ERROR:
-        is_shown = elements.shows_text(window.page, text)
-        return "" if is_shown else f"the page does not show {text!r}; {page_checks.describe_text(screen)}"
+        if not elements.shows_text(window.page, text):
+            return f"the page does not show {text!r}; {page_checks.describe_text(screen)}"
+        return page_checks.explain_other_refusal(
+            window, screen, url, signed_in=session.is_signed_in, named_text=text
+        )
     if window.status == HTTPStatus.NOT_FOUND:
         page_exists = browser_sessions.was_opened_by_another_user(window.page.url)
     else:

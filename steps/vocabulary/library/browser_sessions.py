@@ -74,6 +74,7 @@ class BrowserSession:
     opened_url: str
     is_signed_in: bool = False
     match: Match | None = None
+    login: LoginRequest | None = None
 
 
 def _is_at(session: BrowserSession, url: str) -> bool:
@@ -194,7 +195,7 @@ class BrowserSessions:
             urljoin(login.url, "/") if offers.rank_login_control("", login.url) else strip_query(login.url)
         )
         self._journey.current.base_url = base_url
-        self._register_session(BrowserSession(window, base_url, base_url, is_signed_in=True))
+        self._register_session(BrowserSession(window, base_url, base_url, is_signed_in=True, login=login))
         return window
 
     def attempt_login(self, window: Window, login: LoginRequest, *, has_session: bool = False) -> Outcome:

@@ -36,6 +36,7 @@ from clusterspec.probes.web.http import Response
 LEFT_OUT = {
     "probes._login_backoff.LoginBackoff": "the state of this process, no observation",
     "probes.browser._content.Content": "within one probe",
+    "probes.browser._login.observation.Observation": "within one probe",
     "probes.browser._login.request.LoginRequest": "holds a password",
     "probes.browser.any_login.Account": "holds a password",
     "probes.browser.forms.Fields": "within one probe",

@@ -1,11 +1,12 @@
 """The negative browser steps pass only on a page that proves the absence or the denial."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
 
-from clusterspec.probes.browser import page_checks
+from clusterspec.probes.browser import page_checks, user_login
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION
@@ -21,26 +22,31 @@ LONG_LOGIN = Screen(URL, lines=("x" * 401,), controls=(NAME, PASSWORD))
 READS = "the page reads 'Notes'"
 NO_DENIAL = 'the page states no denial; if it does in other words, add `with the message "TEXT"`'
 LONG_DENIAL = Screen(URL, lines=("Permission Denied", "x" * 400))
-TOO_LONG = (
-    "the page mentions a denial, but not as its main heading, and has 417 characters; the limit is 400, unless the "
-    f'step adds `with the message "TEXT"`; {page_checks.describe_text(LONG_DENIAL)}'
+BESIDE = (
+    "the page mentions a denial, but only beside other content; if that is the denial, add "
+    '`with the message "TEXT"`; '
 )
+TOO_LONG = BESIDE + page_checks.describe_text(LONG_DENIAL)
+LOST_SESSION = "the page asks for a login, so the session may have ended"
+MALFUNCTION = "the page reports an error or a limit instead of a denial; "
 HOME = Screen("https://app.example.org/", lines=("Notes",))
 FLOW = "https://id.example.org/if/flow/default-authentication-flow/?next=%2F"
 AUTHORIZATION = "https://id.example.org/application/o/authorize/?client_id=a&response_type=code"
 JOURNEY = SimpleNamespace(expand_text=str, expand_url=str)
 
 
-def make_window(text="Notes", generated="", heading="", main="", **fields):
+def make_window(text="Notes", generated="", heading="", main="", *, has_data=False, buttons=(), **fields):
     frame = SimpleNamespace(url=URL, evaluate=lambda _, options: text + generated * options[1])
     defaults = {"status": 200, "failure": "", "failed_script_request": "", "visited": [URL]}
     flags = {"is_awaiting_content": False, "was_redirected": False}
-    page = SimpleNamespace(url=URL, frames=[frame], evaluate=lambda _: [heading, main, []])
+    page = SimpleNamespace(url=URL, frames=[frame], evaluate=lambda _: [heading, main, [], has_data, buttons])
     return SimpleNamespace(page=page, **defaults | flags | fields)
 
 
 def make_sessions(window, *, signed_in=True):
-    session = SimpleNamespace(window=window, opened_url=URL, start_url=URL, is_signed_in=signed_in)
+    session = SimpleNamespace(
+        window=window, opened_url=URL, start_url=URL, is_signed_in=signed_in, login=None
+    )
     return Mock(
         **{"get_session.return_value": session, "was_opened_by_another_user.return_value": False}
     ), session
@@ -123,7 +129,10 @@ def test_text_absence_check_requires_a_fully_loaded_page(window, screen, signed_
                 f"user has opened the page in this scenario; {READS}"
             ),
         ),
-        ({}, LOGIN, True, "the page asks for a login, so the session may have ended"),
+        ({}, LOGIN, True, LOST_SESSION),
+        ({"status": 401}, LOGIN, True, LOST_SESSION),
+        ({"status": 403}, LOGIN, True, LOST_SESSION),
+        ({"status": 401}, replace(LOGIN, lines=("Your session has expired",)), False, ""),
         ({"status": 400}, NOTES, True, f"this HTTP error does not show that access was denied; {READS}"),
         (
             {"status": 404},
@@ -141,6 +150,80 @@ def test_access_denied_check_requires_an_explicit_denial(window, screen, signed_
     sessions.get_session.assert_called_once_with(None, URL)
     sessions.open_url.assert_called_once_with(session, URL)
     assert explain(sessions, session, "access is denied", screen) == problem
+
+
+def explain_denial(*lines, controls=(), url=URL, signed_in=True, **window):
+    screen = Screen(url, lines=lines, controls=controls)
+    problem = page_checks.explain_no_denial(
+        make_window(**window), screen, signed_in=signed_in, page_exists=False, requested_url=URL
+    )
+    return problem.removesuffix(page_checks.describe_text(screen))
+
+
+@pytest.mark.parametrize(
+    ("lines", "window", "problem"),
+    [
+        (["Administration", "mira Full access", "otto No access"], {"has_data": True}, BESIDE),
+        (["Administration", "mira: full access", "otto: no access"], {}, BESIDE),
+        (["Administration", "otto", "No access"], {}, BESIDE),
+        (["Administration", "No access"], {"has_data": True}, BESIDE),
+        (["Administration", "No access"], {}, ""),
+        (["Access denied", "otto", "mira"], {"heading": "Access denied", "has_data": True}, BESIDE),
+        (["Access denied", "Ask Otto"], {"heading": "Access denied", "buttons": ["Send"]}, ""),
+        (["Users", "You have no access to billing."], {"buttons": ["Add user"]}, BESIDE),
+        (["Users", "You have no access to this page."], {"buttons": ["Go back"]}, ""),
+        (["Access denied for user 'pantry'@'db'"], {}, MALFUNCTION),
+        (["Access denied", "Database error 1045"], {"heading": "Access denied"}, MALFUNCTION),
+        (["[Errno 13] Permission denied: '/data'"], {}, MALFUNCTION),
+        (["API rate limit exceeded"], {"status": 403}, MALFUNCTION),
+        (["Your session has expired"], {"status": 401}, MALFUNCTION),
+        (["Access denied"], {"status": 429}, MALFUNCTION),
+        (["Access denied"], {"status": 500}, MALFUNCTION),
+        (["You may not open this database"], {"status": 403}, ""),
+    ],
+)
+def test_a_denial_must_replace_the_content_and_not_be_a_malfunction(lines, window, problem):
+    assert explain_denial(*lines, **window) == problem
+
+
+@pytest.mark.parametrize(
+    ("url", "controls", "text", "is_denial"),
+    [
+        ("https://id.example.org/start", [Control(0, "text", "Kennung")], "Willkommen", True),
+        ("https://app.example.org/start", [NAME, Control(1, "button", "Next")], "x" * 1500, True),
+        ("https://app.example.org/start", [NAME], "x" * 1501, False),
+        ("https://app.example.org/start", [NAME, Control(1, "button", "Delete")], "Notes", False),
+        ("https://app.example.org/start", [Control(0, "text", "Search")], "Notes", False),
+        ("https://app.example.org/start", [], "Notes", False),
+        (URL, [Control(0, "text", "Kennung")], "Notes", False),
+    ],
+    ids=["another language", "long", "too long", "application", "search", "no field", "no redirect"],
+)
+def test_a_visitor_who_is_sent_to_a_page_with_only_a_name_field_is_denied(url, controls, text, is_denial):
+    assert (explain_denial(text, controls=tuple(controls), url=url, signed_in=False) == "") is is_denial
+
+
+@pytest.mark.parametrize(("problem", "actual"), [("", "the session works"), ("it has ended", "it has ended")])
+def test_a_denial_requires_a_session_that_still_works(monkeypatch, problem, actual):
+    sessions, session = make_sessions(make_window(status=403))
+    session.login = user_login.LoginRequest(HOME.url, "bob", "pw", bool)
+    monkeypatch.setattr(user_login, "explain_lost_session", control := Mock(return_value=problem))
+    browser_access.check_access_denied(JOURNEY, sessions, "bob", None, URL, "3 seconds", "Members only")
+    control.assert_called_once_with(session.window, replace(session.login, denial_text="Members only"))
+    expected = "the session still works after the denial"
+    sessions.require.assert_called_once_with(
+        session.window, browser_access.UNEXPECTED_PAGE, HOME.url, expected, actual, holds=not problem
+    )
+
+
+@pytest.mark.parametrize(("text", "has_advice"), [(None, True), ("Members only", False)])
+def test_denial_words_without_an_accepted_password_get_advice(text, has_advice):
+    outcome = Refused("app", "Access denied")
+    sessions = Mock(**{"prepare_login.return_value.url": URL, "attempt_login.return_value": outcome})
+    browser_access.check_login_denied(Mock(), sessions, Mock(), "bob", URL, None, None, None, text)
+    advised = f"refused by app: 'Access denied'; {browser_access._UNPROVEN_DENIAL}"
+    assert sessions.require.call_args.args[4] == (advised if has_advice else outcome)
+    assert sessions.require.call_args.kwargs == {"holds": False}
 
 
 def test_404_counts_as_a_denial_if_another_user_opened_the_page():
@@ -168,6 +251,8 @@ def test_a_redirect_away_from_a_page_that_another_user_sees_is_a_denial(url, is_
         ({"text": "Members only"}, True),
         ({"status": 403}, False),
         ({"text": "Members only", "status": 500}, False),
+        ({"text": "Members only", "status": 429}, False),
+        ({"text": "Members only", "main": "Members only: database error"}, False),
     ],
 )
 def test_custom_denial_message_replaces_the_default_denial_signs(window, is_denial):

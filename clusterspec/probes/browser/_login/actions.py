@@ -6,6 +6,8 @@
 * At the identity provider: enter the username and password, then a one-time code, then grant consent.
 * Back at the application: enter a one-time code if the application's own form asks for one.
 * At any other host: start again with the application's own form, or click a login button. No password is entered.
+
+A click or a submission needs evidence that the page belongs to the login, and not to an application.
 """
 
 from __future__ import annotations
@@ -15,20 +17,19 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.probes import deadlines
-from clusterspec.probes.browser import debounce, forms
+from clusterspec.probes.browser import forms, page_checks
 from clusterspec.probes.browser._content import find_way_forward
 from clusterspec.probes.browser._login import controls
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_query
 from clusterspec.probes.oidc import offers
+from clusterspec.probes.web._login_labels import LOCAL_LOGIN
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser._login.credentials import Credentials
+    from clusterspec.probes.browser._login.driver import Driver
     from clusterspec.probes.browser._login.progress import Progress
-
-_ACTION_MILLISECONDS = 15_000
 
 
 class Actions:
@@ -37,36 +38,27 @@ class Actions:
     `may_have_proxy` is true while the login so far could belong to a proxy in front of the application.
     """
 
-    def __init__(self, progress: Progress, credentials: Credentials, *, is_known_provider: bool) -> None:
-        self._is_known_provider = is_known_provider
+    def __init__(self, driver: Driver, progress: Progress, credentials: Credentials) -> None:
+        self._driver, self._request = driver, progress.request
         self._progress, self._credentials = progress, credentials
-        self._window, self._request = progress.window, progress.request
         self.may_have_proxy = True
         self._clicked_keys: set[str] = set()  # the keys of the choices clicked since the last credential
         self._clicked_named_buttons: set[tuple[str, str, int]] = set()  # (label, URL, number of fields)
         self._challenged_hosts: set[str] = set()
         self._has_retried = self._is_second_login = False
 
-    def open(self, url: str) -> None:
-        """Load a page. Chromium reports an error status without a body as a failure, which the next poll handles."""
-        try:
-            self._window.page.goto(url, wait_until="domcontentloaded")
-        except BrowserError as error:
-            expected = ("ERR_INVALID_AUTH", "ERR_HTTP_RESPONSE_CODE", "ERR_ABORTED", "by another navigation")
-            if not any(text in error.message for text in expected):
-                raise
-
     def try_challenge(self, screen: Screen) -> bool:
         """Respond to an HTTP authentication prompt of one of the user's hosts."""
-        progress, url = self._progress, self._progress.traffic.challenge_url
+        progress, url = self._progress, self._progress.seen.challenge_url
         if not self._request.is_allowed(url) or host_and_port_of(url) in self._challenged_hosts:
             return False
         self._challenged_hosts.add(host_and_port_of(url))
         self.finish_stage()
-        with self._credentials.answer_challenge(self._window.page, url):
-            progress.note_action(screen)
-            progress.note_password(url)
-            self.open(url)
+        self._credentials.track_attempt(url)
+        self._begin_action(screen)
+        progress.note_password(url)
+        progress.uses_prompt = True
+        self._driver.answer_challenge(url)
         return True
 
     def finish_stage(self) -> None:
@@ -78,9 +70,9 @@ class Actions:
     def try_page(self, screen: Screen) -> bool:
         """Click a button that the request names, or else perform the next action of the current stage."""
         progress = self._progress
-        if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR or progress.traffic.challenge_url:
+        if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR or progress.seen.challenge_url:
             return False
-        if self._try_named_button(screen):
+        if self._may_continue_login(screen) and self._try_named_button(screen):
             return True
         if progress.is_at_provider(screen):
             return not self.bypasses_form(screen) and self._try_provider_page(screen)
@@ -109,8 +101,8 @@ class Actions:
         """Repeat the last action once if the page has sent nothing, as happens before its scripts are ready."""
         progress = self._progress
         # The Vault UI may load the provider's page a second time while the form is being filled in.
-        has_effect = progress.traffic.has_sent or progress.redirects
-        if self._has_retried or (has_effect and not self._is_known_provider):
+        has_effect = progress.seen.has_sent or progress.redirects
+        if self._has_retried or (has_effect and not self._driver.is_built_in):
             return False
         if progress.last_screen is progress.last_form and progress.last_form.fields:  # submit the form again
             if progress.sent_code or not progress.shows_last_form(screen):
@@ -135,6 +127,18 @@ class Actions:
         is_elsewhere = not self._progress.is_on_application(screen.url)
         return self._request.requires_form and is_elsewhere and not self.may_have_proxy
 
+    def _may_continue_login(self, screen: Screen) -> bool:
+        """Return whether the login is shown to be unfinished. An application may have a button with the same name."""
+        progress = self._progress
+        if not progress.is_back(screen) or progress.asks_for_credentials(screen):
+            return True
+        if self._request.success_text and progress.sent_password:  # the page would have shown it by now
+            return (
+                self._request.success_text not in progress.seen.texts
+                and not progress.seen.is_awaiting_content
+            )
+        return bool(progress.comparison and progress.comparison.problem)
+
     def _try_named_button(self, screen: Screen) -> bool:
         """Click a button that the request names, unless it follows a form and so submits it."""
         fields = controls.classify_fields(screen, self._request)
@@ -151,26 +155,28 @@ class Actions:
     def _try_starting_login(self, screen: Screen) -> bool:
         """Use the application's own form, or click the button that leads to a login."""
         progress, fields = self._progress, controls.classify_fields(screen, self._request)
-        progress.has_static_sign_out = screen.has_sign_out
         button = self._find_login_button(screen)
-        # A field without a password could also be a search box or a newsletter form.
-        has_form = fields.password is not None or (
-            fields.name is not None
-            and (bool(self._request.username_field) or progress.asks_for_credentials(screen))
-        )
+        has_form = self._has_login_form(screen, fields, is_login_page=progress.asks_for_credentials(screen))
         prefers_sso = not (progress.prefers_form or progress.username_host) and (
             button is not None and controls.is_sso_button(button)
         )
         if progress.may_use_form and self._request.is_allowed(screen.url) and not prefers_sso:
             if has_form:
                 # A script may still add the SSO button.
-                is_ready = progress.prefers_form or not self._window.is_awaiting_content
+                is_ready = progress.prefers_form or not progress.seen.is_awaiting_content
                 return is_ready and self._try_credentials(screen, fields)
             if progress.username_host:  # the form's first page took only the username
                 return self._try_second_factor(screen) or self._try_choice(
                     screen, forms.find_password_button(screen, self._clicked_keys)
                 )
         return self._try_login_button(screen, button)
+
+    def _has_login_form(self, screen: Screen, fields: forms.Fields, *, is_login_page: bool) -> bool:
+        request = self._request
+        if fields.password:
+            return bool(request.password_field or request.buttons) or not controls.stores_password(screen)
+        # A field without a password could also be a search box or a newsletter form.
+        return fields.name is not None and (is_login_page or bool(request.username_field))
 
     def _find_login_button(self, screen: Screen) -> Control | None:
         progress = self._progress
@@ -190,8 +196,17 @@ class Actions:
             or self._request.is_allowed(control.url)
             or offers.SIGN_IN.match(control.label)
         )
+        is_refused = progress.status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}
+        login_controls = (
+            control
+            for control in candidates
+            if control.type != "button"
+            or (is_refused and not screen.has_sign_out)
+            or not (controls.is_sso_button(control) or LOCAL_LOGIN.search(control.label))
+            or controls.is_login_offer(screen, control)
+        )
         return controls.find_login_button(
-            replace(screen, controls=tuple(candidates)),
+            replace(screen, controls=tuple(login_controls)),
             progress.login_buttons,
             prefers_form=progress.prefers_form,
             allows_sso=allows_sso,
@@ -205,7 +220,7 @@ class Actions:
         progress.clicked_sso_button |= bool(label) and label in button.label.casefold()
         # A proxy's page has an error status, so this is the application itself, seen without a session.
         if progress.is_on_application(screen.url) and progress.status < HTTPStatus.BAD_REQUEST:
-            self.may_have_proxy, progress.has_static_sign_out = False, screen.has_sign_out
+            self.may_have_proxy = False
         return self._try_click(screen, button)
 
     def _try_foreign_host(self, screen: Screen) -> bool:
@@ -215,21 +230,26 @@ class Actions:
             # SSO leads to a provider that is not among the user's hosts, so this is a local account.
             progress.prefers_form = True
             progress.restart()
-            progress.note_action(screen)
-            self.open(self._request.url)
+            self._begin_action(screen)
+            self._driver.open(self._request.url)
             return True
         return not progress.callback and self._try_login_button(screen, self._find_login_button(screen))
 
     def _try_provider_page(self, screen: Screen) -> bool:
         """Enter the credentials or select password login. After the password, enter a code or grant consent."""
         progress, fields = self._progress, controls.classify_fields(screen, self._request)
-        if progress.is_accepted and (fields.name or fields.password) and not self._is_second_login:
+        is_step = progress.is_login_step(screen)
+        is_login_page = is_step or page_checks.is_login_page(screen, progress.redirects)
+        has_form = self._has_login_form(screen, fields, is_login_page=is_login_page)
+        if progress.is_accepted and has_form and is_login_page and not self._is_second_login:
             # The application starts a second login behind a proxy, and the provider has kept no session.
             self.finish_stage()
             progress.forget_credentials()
             self._is_second_login = True
-        if not progress.sent_password and self._try_credentials(screen, fields):
+        if not progress.sent_password and has_form and self._try_credentials(screen, fields):
             return True
+        if not (is_step or (is_login_page and not progress.sent_password)):
+            return bool(progress.username_host) and self._try_code(screen)
         if progress.sent_password and not fields.password:
             consent = forms.find_consent_button(screen, self._clicked_keys)
             # On an "access denied" page, click only a button such as "Proceed", which shows that it is a prompt.
@@ -265,18 +285,18 @@ class Actions:
         # Some forms add the field after the first submission, and send the password again with the code.
         password = controls.classify_fields(screen, self._request).password
         if password and not password.filled:
-            self._fill(password, self._credentials.release_password(self._window.page))
-        code = self._credentials.release_code(self._window.page)
-        progress.note_action(screen)
+            self._driver.fill(password, self._credentials.release_password(screen.url))
+        code = self._credentials.release_code(screen.url)
+        self._begin_action(screen)
         progress.last_form = screen
         last_field = self._enter_code(code_fields, code)
         # Many pages submit the code as soon as it is complete, and a second submission would be rejected.
-        current_screen = self._window.read_screen()
+        current = self._driver.observe()
         # Inline validation may have rendered the field again, with other hints.
-        is_unchanged = current_screen is not None and any(
-            replace(control, hints=last_field.hints) == last_field for control in current_screen.fields
+        is_unchanged = current.screen is not None and any(
+            replace(control, hints=last_field.hints) == last_field for control in current.screen.fields
         )
-        if is_unchanged and not self._window.is_changing:
+        if is_unchanged and not current.is_changing:
             self._submit_form(screen, last_field)
         return True
 
@@ -286,7 +306,7 @@ class Actions:
         parts = list(code) if len(code_fields) == len(code) else [code]
         with suppress(BrowserError):  # the page has submitted the code by itself
             for control, part in zip(code_fields, parts, strict=False):
-                self._fill(control, part)
+                self._driver.fill(control, part)
         return replace(code_fields[len(parts) - 1], filled=True)
 
     def _try_credentials(self, screen: Screen, fields: forms.Fields) -> bool:
@@ -294,30 +314,27 @@ class Actions:
         progress, host = self._progress, host_and_port_of(screen.url)
         has_username = progress.username_host == host
         last_field = fields.password or (None if has_username else fields.name)
-        page = self._window.page
         if last_field is None or fields.further or fields.new_password:
-            return False
-        if host_and_port_of(page.url) != host:
             return False
         progress.uses_form = not progress.is_at_provider(screen)
         was_validated = False
         try:
-            password = self._credentials.release_password(page) if fields.password else ""
+            password = self._credentials.release_password(screen.url) if fields.password else ""
             if fields.name and not (has_username and fields.name.filled):
-                was_validated |= self._fill(fields.name, self._request.username)
+                was_validated |= self._driver.fill(fields.name, self._request.username)
             code_fields = controls.find_code_fields(screen, self._request)
             if fields.password and code_fields and self._request.totp_seed:
-                self._enter_code(code_fields, self._credentials.release_code(page))
+                self._enter_code(code_fields, self._credentials.release_code(screen.url))
             if fields.password:
-                was_validated |= self._fill(fields.password, password)
+                was_validated |= self._driver.fill(fields.password, password)
         except BrowserError:
             return True  # the page was rendered again, and nothing has been sent
         if was_validated:
             # The response may have replaced the field, so read the page again.
-            screen = self._window.read_screen() or Screen(screen.url)
+            screen = self._driver.observe().screen or Screen(screen.url)
             current_fields = controls.classify_fields(screen, self._request)
             last_field = current_fields.password if fields.password else current_fields.name
-        progress.note_action(screen)
+        self._begin_action(screen)
         progress.username_host, progress.last_form = host, screen
         if fields.password:
             progress.note_password(screen.url)
@@ -326,32 +343,21 @@ class Actions:
             self._submit_form(screen, last_field)
         return True
 
-    def _fill(self, control: Control, text: str) -> bool:
-        """Fill in a field, and return whether the page has run a delayed validation."""
-        timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
-        if self._is_known_provider:  # a known provider does not validate while the user types
-            self._window.element(control).fill(text, timeout=timeout)
-            return False
-        if was_validated := debounce.fill_and_wait(self._window.element(control), text, timeout):
-            self._window.wait_for_writes()
-        return was_validated
-
     def _submit_form(self, screen: Screen, last_field: Control) -> None:
         """Submit the form by either a click or Enter. Doing both could count as two login attempts."""
         with suppress(BrowserError):  # the next poll shows the result
-            input_element, button = self._window.element(last_field), None
+            press_enter, button = self._driver.prepare_enter(last_field), None
             uses_enter = last_field.submits and not (self._has_retried or self._request.buttons)
             # Typing may have enabled the button.
-            if not uses_enter and (current := self._window.read_screen()) and current.url == screen.url:
+            if not uses_enter and (current := self._driver.observe().screen) and current.url == screen.url:
                 following = [button for button in current.buttons if button.index > last_field.index]
                 button = controls.find_named(following, *self._request.buttons) or forms.submit_button(
                     current, replace(last_field, submits=last_field.submits and not self._has_retried)
                 )
             if button:
-                self._click(button)
+                self._driver.click(button)
             else:
-                timeout = deadlines.scale_timeout(_ACTION_MILLISECONDS)
-                input_element.press("Enter", timeout=timeout, no_wait_after=True)
+                press_enter()
 
     def _try_choice(self, screen: Screen, button: Control | None) -> bool:
         if button:
@@ -360,15 +366,10 @@ class Actions:
 
     def _try_click(self, screen: Screen, button: Control | None) -> bool:
         if button is not None:
-            self._progress.note_action(screen)
+            self._begin_action(screen)
             with suppress(BrowserError):  # the next poll shows the result
-                self._click(button)
+                self._driver.click(button)
         return button is not None
 
-    def _click(self, button: Control) -> None:
-        # Click with JavaScript, because a cookie banner may cover the button.
-        if button.index == controls.TEXT_INDEX:
-            text = self._window.page.get_by_text(button.label, exact=True).filter(visible=True)
-            text.evaluate_all("elements => elements.at(-1)?.click()")
-        else:
-            self._window.element(button).evaluate("button => button.click()")
+    def _begin_action(self, screen: Screen) -> None:
+        self._progress.note_action(screen, self._driver.begin_action())

@@ -12,6 +12,8 @@ from clusterspec.probes.browser.screens import Control
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.web._login_labels import LOCAL_LOGIN
 from clusterspec.probes.web._readings import simplify_typography
+from clusterspec.probes.web.barriers import is_login_endpoint
+from clusterspec.probes.web.login_forms import LOGIN_WORDS, Form
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser._login.request import LoginRequest
@@ -32,6 +34,7 @@ _DEVICE_LIST = re.compile(
 )
 _MAX_TEXT_BUTTON_LENGTH = 40
 _MAX_BARE_CONTROLS = 4
+_HEADING_LINES = 5
 
 
 def _normalize(label: str) -> str:
@@ -90,6 +93,49 @@ def _looks_like_login_button(line: str) -> bool:
 def is_bare(screen: Screen) -> bool:
     """Return whether a page has as few controls as an error page."""
     return len(screen.controls) <= _MAX_BARE_CONTROLS
+
+
+def shows_sign_out(screen: Screen) -> bool:
+    """Return whether a page has a visible control that ends a session, by its label or its link."""
+    return any(offers.is_sign_out(button.label, button.url) for button in screen.buttons)
+
+
+def may_start_login(button: Control, request: LoginRequest) -> bool:
+    """Return whether a button looks like the start of a login, or the request names it."""
+    is_named = find_named([button], *request.buttons) or (
+        request.button and request.button.casefold() in button.label.casefold()
+    )
+    return bool(is_named or offers.rank_login_control(button.label, button.url))
+
+
+def is_login_offer(screen: Screen, button: Control) -> bool:
+    """Return whether a button that may start a login is shown to do so, unlike "Revoke OAuth token" in an application.
+
+    Its label must name a login, or else the page must. A link changes nothing, and a single word names no change.
+    """
+    if LOGIN_WORDS.match(button.label):
+        return True
+    if shows_sign_out(screen):
+        return False
+    return bool(
+        button.url.startswith("http")
+        or " " not in button.label
+        or is_login_endpoint(screen.url)
+        or LOGIN_WORDS.search(" ".join((screen.title, button.label, *screen.lines[:_HEADING_LINES])))
+        or (forms.classify_fields(screen).password and not stores_password(screen))
+    )
+
+
+def stores_password(screen: Screen) -> bool:
+    """Return whether the button of a page's password form edits something, as "Add user" does."""
+    password, form = forms.classify_fields(screen).password, Form()
+    buttons = [button for button in screen.buttons if password and button.index > password.index]
+    submit_labels = [button.label for button in buttons if button.submits]
+    form.passwords, form.buttons = (
+        [""],
+        submit_labels or [button.label for button in buttons if not button.url],
+    )
+    return not form.may_check_password
 
 
 def is_sso_button(button: Control) -> bool:

@@ -1,33 +1,39 @@
 """Decide how a login ends if the current page stays as it is.
 
-Rejected credentials and denied access need positive evidence. Without evidence, the login uses the longest wait, and
-then ends as `Stuck` with the condition that was not met.
+Every outcome needs evidence. A login succeeds if no request with the password was rejected, and the page has the user's
+success text or a new sign-out control, or a comparison proves the session. A denial also needs evidence that the
+password was accepted. Without evidence, the login ends as `Stuck` with the condition that was not met.
+
+These are pure functions of the observations and actions in `Progress`.
 """
 
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 from http import HTTPStatus
 from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.probes.browser import elements, forms
-from clusterspec.probes.browser._content import find_way_forward, format_excerpt, read_content
+from clusterspec.probes.browser import forms
+from clusterspec.probes.browser._content import (
+    find_way_forward,
+    format_excerpt,
+    is_malfunction,
+    states_denial,
+)
 from clusterspec.probes.browser._login import controls
 from clusterspec.probes.browser._login.request import IDENTITY_PROVIDER_LABEL, Outcome
+from clusterspec.probes.browser._login.waits import BRIEF, LONG, NORMAL, NOW, UNTIL_TIMEOUT, is_placeholder
 from clusterspec.probes.browser._page_text import has_words
-from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
+from clusterspec.probes.oidc.entrances import is_authorization_request
 from clusterspec.probes.web._csrf import is_csrf_message
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser._login.progress import Progress
     from clusterspec.probes.browser.screens import Screen
 
-NOW, BRIEF, NORMAL, LONG, UNTIL_TIMEOUT = 0.0, 0.2, 1.0, 3.0, float("inf")
-"""How long a page must be idle before a verdict is final, as multiples of `Engine`'s `patience`."""
 _ERROR_WORDS = re.compile(
     r"\b(?:invalid|incorrect|wrong|fail(?:ed|ure)|error|unable to|could(?: not|n.t)|unauthori[sz]ed|denied|disabled"
     r"|locked|expired|too many|bad credentials|unknown (?:user|account)|(?:not|n.t) (?:found|match|valid|recogni))",
@@ -38,25 +44,19 @@ _LOGIN_FAILURE = re.compile(
     r"|(?:(?:sign|log)[ -]?in|authentication) (?:has )?(?:failed|error|unsuccessful))",
     re.IGNORECASE,
 )
-_WAITING = re.compile(
-    r"\W*(?:loading|please wait|connecting|redirecting|authenticating|initiali[sz]ing|(?:sign|logg)ing (?:you )?in)\b",
-    re.IGNORECASE,
-)
 _MAX_MESSAGE_LENGTH = 300
 _SUCCESS_ADVICE = 'if the login has succeeded, add `until she sees "TEXT"`'
 
 
 class Verdict(NamedTuple):
-    """An outcome, and how long the page must be idle before it is final."""
+    """An outcome, and how long the page must be idle before it is final.
+
+    With `needs_comparison`, the login then compares the start URL without and with the session, and decides again.
+    """
 
     outcome: Outcome
     wait: float
-
-
-def is_placeholder(screen: Screen) -> bool:
-    """Return whether a page is blank, or says little more than that it is loading."""
-    is_waiting = controls.is_bare(screen) and not screen.fields and any(map(_WAITING.match, screen.lines))
-    return is_waiting or not (screen.lines or screen.controls)
+    needs_comparison: bool = False
 
 
 def assess(progress: Progress, screen: Screen) -> Verdict:
@@ -65,23 +65,21 @@ def assess(progress: Progress, screen: Screen) -> Verdict:
     The first match decides: an HTTP authentication prompt, a text named in the request, a denial, or the login's stage.
     """
     # The page behind a repeated prompt often says "Access denied", although it is the password that was rejected.
-    if url := progress.traffic.challenge_url:
+    if url := progress.seen.challenge_url:
         return Verdict(_explain_challenge(progress, url), NOW)
     if verdict := match_requested_texts(progress, screen):
         return verdict
-    if denial := _detect_denial(progress, screen):
-        if progress.request.denial_text:
-            return _stuck_verdict(
-                screen, f"{denial}, but without the text {progress.request.denial_text!r}", NORMAL
-            )
-        return Verdict(denial, BRIEF)
+    if verdict := _assess_denial(progress, screen):
+        outcome, text = verdict.outcome, progress.request.denial_text
+        if text and isinstance(outcome, Refused):
+            return _stuck_verdict(screen, f"{outcome}, but without the text {text!r}", NORMAL)
+        return verdict
     return _assess_page(progress, screen)
 
 
 def _assess_page(progress: Progress, screen: Screen) -> Verdict:
-    window = progress.window
-    if window.failure:
-        return Verdict(Stuck(strip_query(window.visited[-1]), "", window.failure), NOW)
+    if failure := progress.seen.failure:
+        return Verdict(Stuck(strip_query(progress.seen.visited[-1]), "", failure), NOW)
     if progress.is_back(screen):
         return _assess_landing_page(progress, screen)
     if progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
@@ -94,28 +92,33 @@ def _assess_page(progress: Progress, screen: Screen) -> Verdict:
 
 def match_requested_texts(progress: Progress, screen: Screen) -> Verdict | None:
     """Return a verdict if the page shows one of the texts that the request names."""
-    request = progress.request
-
-    def shows(text: str) -> bool:
-        with suppress(BrowserError):  # the page is navigating
-            return bool(text) and elements.shows_text(progress.window.page, text)
-        return False
-
-    for text, is_denial in ((request.refusal_text, False), (request.denial_text, True)):
-        is_applicable = progress.sent_password or (bool(progress.username_host) and not is_denial)
-        if is_applicable and shows(text) and not has_words("\n".join(progress.last_form.lines), text):
-            return Verdict(Refused(progress.name_server(screen), text, access_denied=is_denial), NOW)
-    has_left_login = progress.is_back(screen) or (
-        progress.sent_password and not request.is_allowed(screen.url)
-    )
-    if (
-        has_left_login
-        and progress.status < HTTPStatus.INTERNAL_SERVER_ERROR
-        and shows(request.success_text)
-        and not (progress.is_unanswered(screen) or progress.asks_for_credentials(screen))
-    ):
+    request, seen = progress.request, progress.seen
+    new_texts = {text for text in seen.texts if not has_words("\n".join(progress.last_form.lines), text)}
+    if request.refusal_text in new_texts and (progress.sent_password or progress.username_host):
+        return Verdict(Refused(progress.name_server(screen), request.refusal_text), NOW)
+    if request.denial_text in new_texts and progress.sent_password:
+        if is_malfunction(progress.status, screen, seen.content, request.denial_text):
+            return Verdict(Refused(progress.name_server(screen), format_excerpt(screen.lines)), NOW)
+        return Verdict(Refused(progress.name_server(screen), request.denial_text, access_denied=True), NOW)
+    if _shows_success_text(progress, screen):
         return Verdict(Arrived(strip_query(screen.url), screen.title), NOW)
     return None
+
+
+def _shows_success_text(progress: Progress, screen: Screen) -> bool:
+    """Whether the success text has appeared. A text that the application showed before the login proves nothing."""
+    text, seen, before = progress.request.success_text, progress.seen, progress.signed_out_page
+    if text not in seen.texts or (before and text in before.texts):
+        return False
+    if seen.credential_rejection or progress.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
+        return False
+    if not (progress.sent_password or progress.is_back(screen)):
+        return False
+    if controls.find_code_fields(screen, progress.request) or progress.is_unanswered(screen):
+        return False
+    if progress.asks_for_credentials(screen):  # only a script's own page may keep the form after a success
+        return not (progress.redirects or find_errors(progress, screen))
+    return progress.is_on_application(screen.url) or not progress.is_login_step(screen)
 
 
 def find_errors(progress: Progress, screen: Screen) -> str:
@@ -126,7 +129,7 @@ def find_errors(progress: Progress, screen: Screen) -> str:
         for line in _list_new_lines(progress, screen)
         if line not in labels and len(line) <= _MAX_MESSAGE_LENGTH and not line.endswith("?")
     ]
-    styled = read_content(progress.window.page).errors if lines else ()
+    styled = progress.seen.content.errors
     return format_excerpt(
         tuple(line for line in lines if _ERROR_WORDS.search(line) or any(line in text for text in styled))
     )
@@ -140,34 +143,39 @@ def _stuck_verdict(screen: Screen, reason: str, wait: float) -> Verdict:
     return Verdict(Stuck(strip_query(screen.url), screen.title, reason), wait)
 
 
-def _detect_denial(progress: Progress, screen: Screen) -> Refused | None:
-    """Return a refusal if the user was authenticated but lacks access."""
-    status = progress.status
+def _assess_denial(progress: Progress, screen: Screen) -> Verdict | None:
+    """Return a verdict if the page refuses the user after the password. Only evidence makes that a denial."""
+    status, content = progress.status, progress.seen.content
     if not progress.sent_password or status >= HTTPStatus.INTERNAL_SERVER_ERROR:
         return None
     for parts in map(urlsplit, (*progress.urls_after_password, screen.url)):
         if "access_denied" in parse_qs(f"{parts.query}&{parts.fragment}").get("error", ()):
-            return Refused(IDENTITY_PROVIDER_LABEL, "access_denied", access_denied=True)
-    if is_csrf_message(status, " ".join(screen.lines)):
-        return None
+            return Verdict(Refused(IDENTITY_PROVIDER_LABEL, "access_denied", access_denied=True), BRIEF)
     is_consent_prompt = status != HTTPStatus.FORBIDDEN and find_way_forward(screen)
-    if is_consent_prompt or not _is_denial_page(progress, screen, status):
+    if is_consent_prompt or is_csrf_message(status, " ".join(screen.lines)):
         return None
-    return Refused(progress.name_server(screen), format_excerpt(screen.lines), access_denied=True)
-
-
-def _is_denial_page(progress: Progress, screen: Screen, status: int) -> bool:
     is_at_callback = progress.is_at_callback(screen)
+    is_error_page = progress.is_at_provider(screen) or is_at_callback or status >= HTTPStatus.BAD_REQUEST
+    mentions_denial = forms.shows_access_denied(screen) and (is_error_page or content.has_denial_heading)
     # A proxy also shows its login button with the status 403.
     is_forbidden = status == HTTPStatus.FORBIDDEN and (
         is_at_callback or not progress.looks_signed_out(screen)
     )
-    if is_forbidden and progress.is_accepted:
-        return True
-    if not forms.shows_access_denied(screen):
-        return False
-    is_error_page = progress.is_at_provider(screen) or is_at_callback or status >= HTTPStatus.BAD_REQUEST
-    return is_error_page or read_content(progress.window.page).has_denial_heading
+    server, text = progress.name_server(screen), format_excerpt(screen.lines)
+    if (mentions_denial or is_forbidden) and states_denial(status, screen, content):
+        if _is_password_proven(progress):
+            return Verdict(Refused(server, text, access_denied=True), BRIEF)
+        if progress.request.url and not (progress.comparison or progress.uses_prompt):
+            return Verdict(Refused(server, text), BRIEF, needs_comparison=True)
+    return Verdict(Refused(server, text), BRIEF) if mentions_denial else None
+
+
+def _is_password_proven(progress: Progress) -> bool:
+    """Whether the provider went on after the password, or the server now recognizes a session that it refuses."""
+    seen = progress.seen
+    has_resumed = any(map(is_authorization_request, progress.urls_after_password)) and not seen.is_submission
+    has_moved_on = (progress.is_accepted or has_resumed) and not seen.credential_rejection
+    return has_moved_on or bool(progress.comparison and progress.comparison.is_denied)
 
 
 def _explain_challenge(progress: Progress, url: str) -> Outcome:
@@ -195,6 +203,8 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
     if status >= HTTPStatus.BAD_REQUEST:
         wait = NORMAL if status == HTTPStatus.NOT_FOUND else BRIEF
         return Verdict(Refused(screen.host, f"HTTP {status} at {url}: {text}"), wait)
+    if rejection := progress.seen.credential_rejection:
+        return Verdict(Refused(host_and_port_of(url), f"{rejection}: {text}"), BRIEF)
     is_signed_out = progress.looks_signed_out(screen)
     is_failure = any(map(_LOGIN_FAILURE.search, screen.lines))
     may_show_errors = is_signed_out or (is_failure and controls.is_bare(screen))
@@ -210,8 +220,8 @@ def _assess_landing_page(progress: Progress, screen: Screen) -> Verdict:
 
 def _assess_arrival(progress: Progress, screen: Screen) -> Verdict:
     """Assess a page of the application that does not ask for a login."""
-    url, text = strip_query(screen.url), format_excerpt(screen.lines)
-    if progress.request.success_text:
+    text = format_excerpt(screen.lines)
+    if progress.request.success_text not in {"", *progress.seen.texts}:
         return _stuck_verdict(
             screen, f"the page does not show {progress.request.success_text!r}: {text}", UNTIL_TIMEOUT
         )
@@ -221,20 +231,48 @@ def _assess_arrival(progress: Progress, screen: Screen) -> Verdict:
         return _stuck_verdict(
             screen, f"the page does not finish loading: {text or 'it is empty'}", UNTIL_TIMEOUT
         )
-    # The denial may take longer to appear than the rest of the page.
-    wait = NORMAL if progress.request.denial_text else _choose_arrival_wait(progress, screen)
-    return Verdict(Arrived(url, screen.title), wait)
+    return _weigh_evidence(progress, screen)
+
+
+def _weigh_evidence(progress: Progress, screen: Screen) -> Verdict:
+    """Require evidence of a session, since an error page does not ask for a login either."""
+    url, text = strip_query(screen.url), format_excerpt(screen.lines)
+    wait, comparison = _choose_arrival_wait(progress, screen), progress.comparison
+    if _has_own_evidence(progress, screen) or (comparison and not comparison.problem):
+        return Verdict(Arrived(url, screen.title), wait)
+    reason = "nothing shows that the user is signed in: the page has no new sign-out control"
+    if success_text := progress.request.success_text:
+        reason += f", {success_text!r} does not depend on the login"
+    if comparison is None:
+        stuck = Stuck(url, screen.title, f"{reason}; it reads {text!r}; {_SUCCESS_ADVICE}")
+        return Verdict(stuck, max(wait, BRIEF), needs_comparison=True)
+    if errors := find_errors(progress, screen):
+        return Verdict(Refused(host_and_port_of(url), errors), BRIEF)
+    return _stuck_verdict(
+        screen, f"{reason}, and {comparison.problem}; it reads {text!r}; {_SUCCESS_ADVICE}", LONG
+    )
+
+
+def _has_own_evidence(progress: Progress, screen: Screen) -> bool:
+    """Whether a page proves the session without a comparison. An error page may have a layout with a sign-out link."""
+    if progress.uses_prompt:  # the same URL has asked for a password, and no longer does
+        return True
+    may_be_error = (
+        progress.seen.is_submission
+        or progress.seen.content.errors
+        or any(map(_LOGIN_FAILURE.search, screen.lines))
+    )
+    return progress.has_new_sign_out(screen) and not may_be_error
 
 
 def _choose_arrival_wait(progress: Progress, screen: Screen) -> float:
-    if progress.is_at_callback(screen):
+    if progress.comparison:
+        return NOW
+    # A denial may take longer to appear than the rest of the page.
+    if progress.is_at_callback(screen) or progress.request.denial_text:
         return NORMAL
-    if progress.has_new_sign_out(screen):
-        return BRIEF if "code=" in screen.url else NOW  # a script may still be redeeming the code
-    # A script may hide the form while it checks the password, or redirect to the login once it has loaded.
-    is_same_page = progress.uses_form and not progress.urls_after_password
-    is_similar = 2 * len(_list_new_lines(progress, screen)) < len(screen.lines)
-    return NORMAL if is_same_page and (is_similar or not screen.controls) else BRIEF
+    # With a code in the URL, a script may still be redeeming it.
+    return NOW if progress.has_new_sign_out(screen) and "code=" not in screen.url else BRIEF
 
 
 def _assess_login_page(progress: Progress, screen: Screen) -> Verdict:
@@ -260,10 +298,10 @@ def _assess_submitted_form(progress: Progress, screen: Screen, new_text: str) ->
         return Verdict(Refused(server, prefix + errors), BRIEF)
     # In any language, a server rejects a form with an error status, or by sending the same form again.
     shows_form_again = (
-        bool(progress.redirects) and progress.traffic.has_sent and progress.shows_last_form(screen)
+        bool(progress.redirects) and progress.seen.has_sent and progress.shows_last_form(screen)
     )
-    if progress.traffic.rejection or shows_form_again:
-        message = new_text or progress.traffic.rejection or "the server shows the same form again"
+    if (rejection := progress.seen.credential_rejection or progress.seen.rejection) or shows_form_again:
+        message = new_text or rejection or "the server shows the same form again"
         return Verdict(Refused(server, prefix + message), NORMAL)
     if not progress.sent_password:
         return _stuck_verdict(

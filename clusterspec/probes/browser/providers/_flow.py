@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser._login import verdicts
+from clusterspec.probes.browser._login.driver import Driver
 from clusterspec.probes.browser._login.engine import Engine
 from clusterspec.probes.browser._login.request import (
     IDENTITY_PROVIDER_LABEL,
@@ -83,7 +84,7 @@ def complete_flow(
         window = Window(cast("Visitor", SimpleNamespace(context=context, page=page)))
         window.visited.append(page.url)
         request = LoginRequest("", username, password, is_in_flow)  # no start URL: the login has begun
-        engine = Engine(window, request, cleanup, PATIENCE_SECONDS, is_built_in=True)
+        engine = Engine(Driver(window, request, cleanup, is_built_in=True), cleanup, PATIENCE_SECONDS)
         try:
             outcome = engine.resume(has_ended)
         except BrowserError:

@@ -51,6 +51,8 @@ HARBOR: Answers = {
         <button onclick="local.hidden = false">LOGIN VIA LOCAL DB</button><div id="local" hidden>{FORM}</div>""")
     ),
 }
+FOOTER = "<footer>" + "<a href=/about>About</a> " * 5 + "</footer>"
+INVOICES = """<h1>Open invoices</h1><button onclick="fetch('/approve', {method: 'POST'})">Approve</button>"""
 CONSENT: Answers = {
     f"{AT}/check": page(
         "This site has no access to your personal information." + form("/back", "<button>Proceed</button>")
@@ -79,7 +81,7 @@ def own_login_behind_proxy(asked: Asked) -> Said:
 
 SUCCESSES: dict[str, tuple[Answers, dict[str, object], list[str]]] = {
     "a slow script that keeps the form on the page": (
-        single_page("setTimeout(() => document.body.innerHTML = '<h1>Launcher</h1>', 1500)"),
+        single_page("setTimeout(() => document.body.innerHTML = '<button>Log out</button>', 1500)"),
         {"hosts": [APP]},
         [CHECK],
     ),
@@ -158,6 +160,44 @@ FAILURES: dict[str, tuple[Answers, dict[str, object], str]] = {
         single_page("out.innerText = 'Launcher'"),
         {"hosts": [APP]},
         "stuck at https://app.example.org/ ('A page'): the login is neither accepted nor rejected",
+    ),
+    "a session that only a script remembers": (
+        single_page("document.body.innerHTML = '<h1>Launcher</h1>'"),
+        {"hosts": [APP]},
+        "still asks for or offers a login; it reads 'Launcher'; if the login has succeeded, add `until she sees",
+    ),
+    "a failure page with many links": (
+        {**OWN_FORM, CHECK: page(f"<h1>Login failed</h1><p>Wrong password for anna.</p>{FOOTER}")},
+        {"hosts": [APP]},
+        f"refused by {APP}: 'Login failed Wrong password for anna.'",
+    ),
+    "a failure page with a sign-out link": (
+        {**OWN_FORM, CHECK: page(f'<h1>Konto gesperrt</h1><a href="/logout">Abmelden</a>{FOOTER}')},
+        {"hosts": [APP]},
+        "nothing shows that the user is signed in",
+    ),
+    "an API that fails behind a page with a sign-out button": (
+        {
+            **single_page("0"),
+            FRONT: page(
+                """<input><input id="pw" type="password">
+                <button onclick="fetch('/check', {method: 'POST', body: pw.value})
+                .then(() => document.body.innerHTML = 'Hello anna <button>Log out</button>')">Sign in</button>"""
+            ),
+            CHECK: Said("{}", 500),
+        },
+        {"hosts": [APP], "success_text": "Hello"},
+        f"refused by {APP}: 'HTTP 500 for POST {CHECK}: Hello anna Log out'",
+    ),
+    "a database error with the words of a denial": (
+        {**OWN_FORM, CHECK: page("<h1>Access denied for user 'notes'@'db'</h1><p>Database error 1045</p>")},
+        {"hosts": [APP]},
+        f"refused by {APP}",
+    ),
+    "the words of a denial without a session": (
+        {**OWN_FORM, CHECK: page("<h1>Access denied</h1>", 403)},
+        {"hosts": [APP]},
+        f"refused by {APP}: 'Access denied'",
     ),
     "a rejected request": (
         single_page("0"),
@@ -241,6 +281,56 @@ def test_a_login_failure_names_its_evidence_and_is_not_an_access_denial(
     assert not (isinstance(outcome, Refused) and outcome.access_denied)
     authorized = [asked.url for asked in servers.asked if "Authorization" in asked.headers]
     assert len(authorized + sent(servers, WRONG)) == ("password" in options)
+
+
+@pytest.mark.parametrize("redirect_uri", [CALLBACK, "/oauth2/callback", "../oauth2/callback", ""])
+def test_an_application_that_is_its_own_provider_gets_no_click(
+    sign_in: SignIn, servers: Sites, redirect_uri
+) -> None:
+    authorize = f"{FRONT}auth/authorize"
+    answers = {
+        FRONT: until_signed_in(redirect(logins.request(authorize, redirect_uri=redirect_uri)), INVOICES),
+        authorize: page(FORM),
+        CHECK: redirect(f"{CALLBACK}?code=c&state=s3cr3t"),
+    }
+    assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)
+    assert sent(servers, "approve") == []
+
+
+def test_a_session_that_is_refused_the_start_page_is_a_denial(sign_in: SignIn) -> None:
+    answers = {
+        **OWN_CHECK,
+        FRONT: lambda asked: page("Nein", 403) if logins.has_session(asked) else page(FORM),
+    }
+    assert sign_in(answers, hosts=[APP]) == Refused(APP, "Nein", access_denied=True)
+
+
+def test_the_comparison_keeps_the_page_and_shares_its_session_storage(
+    sign_in: SignIn, window: Window
+) -> None:
+    show = "<script>if (sessionStorage.token) document.body.innerHTML = '<h1>Launcher</h1>'</script>"
+    answers = single_page(
+        "(sessionStorage.token = 1, document.body.innerHTML = '<h1>Welcome back</h1>')", show
+    )
+    assert sign_in(answers, hosts=[APP]) == Arrived(FRONT)
+    assert [tab.inner_text("body") for tab in window.visitor.context.pages] == ["Welcome back"]
+    assert (window.visited, window.status, window.is_loading) == ([FRONT], 200, False)
+
+
+@pytest.mark.parametrize(
+    ("later", "problem"),
+    [
+        (OWN_FORM[FRONT], ""),
+        (page(FORM), f"{FRONT} still asks for or offers a login"),
+        (page("Nein", 403), f"{FRONT} returns HTTP 403: Nein"),
+    ],
+)
+def test_an_ended_session_or_a_general_block_is_noticed(
+    sign_in: SignIn, servers: Sites, window: Window, later, problem
+) -> None:
+    assert sign_in(OWN_FORM, hosts=[APP]) == Arrived(FRONT)
+    servers.answer = Web({FRONT: later})
+    assert user_login.explain_lost_session(window, REQUEST, PATIENCE_SECONDS) == problem
 
 
 def test_a_permission_denied_heading_is_detected_after_a_long_navigation_menu(sign_in: SignIn) -> None:

@@ -3,7 +3,7 @@ Feature: A group at the identity provider decides who can push to the registry
 
   @id:member-pushes
   Scenario: A member pushes an OCI artifact
-    Given "alice" is signed in to "https://registry.example.test/zot/auth/login?provider=oidc&callback_ui=/livez"
+    Given "alice" is signed in to "https://registry.example.test/zot/auth/login?provider=oidc&callback_ui=/livez" until she sees "ok"
     And the base URL is "https://registry.example.test/v2/team/{unique}"
     And the request header "X-ZOT-API-CLIENT" is "zot-ui"
     And the request header "Content-Type" is "application/octet-stream"
@@ -29,7 +29,7 @@ Feature: A group at the identity provider decides who can push to the registry
 
   @id:outsider-cannot-push
   Scenario: Another user can read the catalog, but cannot push
-    Given "bob" is signed in to "https://registry.example.test/zot/auth/login?provider=oidc&callback_ui=/livez"
+    Given "bob" is signed in to "https://registry.example.test/zot/auth/login?provider=oidc&callback_ui=/livez" until he sees "ok"
     And the base URL is "https://registry.example.test/v2"
     And the request header "X-ZOT-API-CLIENT" is "zot-ui"
     When he sends GET to "/_catalog"
