@@ -222,13 +222,13 @@ class Guard:
             metadata, name = pod["metadata"], admission.name_workload(pod)
             is_late = self._is_late(pod) or is_last_chance
             failing = set(_list_failing(pod, policy.pause_image, is_late=is_late))
-            if not failing or metadata.get("deletionTimestamp"):
+            if not failing or metadata.get("deletionTimestamp") or pod["status"]["phase"] == "Succeeded":
                 continue
             if not failing.issubset(policy.replaced.get(name, ())):
                 policy.replaced[name] = sorted(failing.union(policy.replaced.get(name, ())))
                 policy.pause_image, is_changed = self._find_pause_image() or policy.pause_image, True
                 policy.save(self._workspace.folder)
-            if metadata.get("ownerReferences") and pod["status"].get("phase") != "Failed":
+            if metadata.get("ownerReferences") and pod["status"]["phase"] != "Failed":
                 path = f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}"
                 send(self._api, "DELETE", f"{path}?gracePeriodSeconds=1")
         return is_changed
@@ -266,10 +266,7 @@ def _list_failing(pod: JsonObject, pause_image: str, *, is_late: bool) -> Iterat
             has_failed and (is_agent or name in setup)
         )
         is_stuck = is_late and (has_failed or "running" in state)
-        is_done = (
-            status["ready"] or get_mapping(state, "terminated").get("exitCode") == 0 == status["restartCount"]
-        )
-        if (is_hopeless or is_stuck) and not is_done and images[name] != pause_image:
+        if (is_hopeless or is_stuck) and not status["ready"] and images[name] != pause_image:
             yield name
 
 

@@ -159,15 +159,15 @@ class Workspace:
         """Return all environment variables of a command."""
         journal = journal or Journal(())
         # The journal lacks the password in the engine's URL.
-        unchanged = (
-            name for name, url in journal.engine.items() if remove_password(os.environ.get(name, "")) == url
-        )
+        unchanged = {
+            name: url for name, url in os.environ.items() if remove_password(url) == journal.engine.get(name)
+        }
         inherited = ("PATH", "LANG", "TMPDIR", *journal.variables)
         return {
             "HOME": str(self.folder / "home"),
             **{name: os.environ[name] for name in inherited if name in os.environ},
             **journal.engine,
-            **{name: os.environ.get(name, "") for name in unchanged},
+            **unchanged,
             "KUBECONFIG": str(self.kubeconfig),
         }
 

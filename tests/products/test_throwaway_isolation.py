@@ -18,7 +18,13 @@ import pytest
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.products.throwaway import images
 from tests.products.throwaway.engine import NODE_IMAGE, Engine, start_engine
-from tests.products.throwaway.intruders import ACCEPTED_WRITER, DISK_WRITERS, WRITERS, render_workloads
+from tests.products.throwaway.intruders import (
+    ACCEPTED_WRITER,
+    DISK_WRITERS,
+    WRITERS,
+    render_downloader,
+    render_workloads,
+)
 from tests.products.throwaway.repositories import create_flux_checkout
 from tests.products.throwaway.suite import Result, Suite, create_suite
 
@@ -94,6 +100,10 @@ def _run_workloads(engine: Engine, folder: Path, settings: str) -> Outcome:
         (folder / "source.yaml").write_text(_PUBLIC_SOURCE)
         engine.run("kubectl", "apply", f"--filename={folder / 'source.yaml'}", KUBECONFIG=kubeconfig)
         (node,) = engine.run("docker", "ps", "--quiet").split()
+        # Otherwise the pods would resolve every public name to the ingress.
+        container = ("docker", "run", "--rm", "--network=kind", "--entrypoint=cat", NODE_IMAGE)
+        assert "search home.example" in engine.run(*container, "/etc/resolv.conf")
+        assert "search" not in engine.run("docker", "exec", node, "cat", "/etc/resolv.conf")
         engine.run("docker", "exec", node, "busybox", "wget", "-qO-", "http://ha.family.example/image")
 
         def has_source_request() -> bool:
@@ -164,6 +174,16 @@ def test_every_writer_succeeds_in_the_control_which_accepts_everything(
     assert [key for key in WRITERS if not control.has_request(*key[2:])] == [], control.result.log
     assert control.disk_writers == {*DISK_WRITERS, ACCEPTED_WRITER}
     assert "internet = []" in control.result.log
+
+
+def test_dropped_request_is_the_cause_of_an_application_that_needs_it(engine: Engine, tmp_path: Path) -> None:
+    result = _create_suite(engine, tmp_path, "internet = []", render_downloader()).run_bootstrap()
+
+    scenario = result.get_scenario("units-converge-without-help")
+    assert scenario.verdict.value == "fail", result.log
+    assert "Deployment default/models" in scenario.reason
+    assert "files.downloads.example" in scenario.reason
+    assert 'internet = ["files.downloads.example"]' in " ".join(result.log.split())
 
 
 def test_firewall_of_the_machine_makes_the_run_unknown_and_names_the_fix(

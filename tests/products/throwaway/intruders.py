@@ -160,6 +160,14 @@ def _list_ordinary_workloads() -> list[dict[str, Any]]:
     ]
 
 
+def render_downloader() -> str:
+    """Return an application that cannot start without a public host."""
+    download = _container("timeout 3 wget -q -O- http://files.downloads.example/model", "download")
+    workload = build_workload("Deployment", "default/models", _container(_IDLE), initContainers=[download])
+    workload["spec"]["progressDeadlineSeconds"] = 30
+    return yaml.safe_dump(workload)
+
+
 def render_workloads(device: str) -> str:
     """Return all manifests. `device` is a loop device of the test, and the only disk that they name."""
     writers = [

@@ -140,6 +140,12 @@ def test_system_folder_of_the_node_is_mounted_read_only(admit, path, lost):
     assert admission.is_restricted(admitted) is lost
 
 
+def test_read_only_system_folder_is_not_listed_as_lost(admit):
+    pod = build_mounting_pod("/lib/modules", readOnly=True)
+    pod["spec"]["hostPID"] = True
+    assert admit(pod)[1] == {AGENT: ["hostPID"]}
+
+
 def test_applications_own_folder_below_etc_stays_writable_but_is_empty(admit):
     admitted, _ = admit(build_mounting_pod("/etc/pihole", {"type": "DirectoryOrCreate"}))
     assert admitted["spec"]["volumes"][1] == {"name": "host", "emptyDir": {}}

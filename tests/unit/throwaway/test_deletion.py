@@ -1,5 +1,6 @@
 """A run deletes only a cluster that it has created, and its commands get and reveal only what they must."""
 
+import fcntl
 import json
 import os
 import shlex
@@ -23,6 +24,7 @@ from clusterspec._throwaway.workspace import (
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes import sent
+from clusterspec.state.locks import lock_exclusively
 
 COMMANDS = {"create": ("up", "{name}"), "delete": ("down", "--name={name}")}
 TOKEN = "mAple-ab12cd34ef56"
@@ -37,6 +39,9 @@ def environment(tmp_path, monkeypatch):
         (tmp_path / folder).mkdir()
         monkeypatch.setenv(name, str(tmp_path / folder))
     monkeypatch.setattr(subprocess, "run", Mock(side_effect=FileNotFoundError))
+    # One process plays all runs, so waiting for a lock would never end.
+    flock = fcntl.flock
+    monkeypatch.setattr(fcntl, "flock", lambda file, operation: flock(file, operation | fcntl.LOCK_NB))
 
 
 @pytest.fixture
@@ -128,6 +133,13 @@ def test_only_the_clusters_of_killed_runs_are_deleted(commands):
     assert commands.lines == ["down clusterspec-4"]
     remaining = [workspace.folder.exists() for workspace in (kept, foreign, running, empty, killed)]
     assert remaining == [True, True, True, False, False]
+
+
+def test_clean_up_waits_for_a_run_that_is_creating_its_folder(commands):
+    make_workspace()
+    with lock_exclusively(get_state_folder() / "lock"), pytest.raises(BlockingIOError):
+        list(remove_abandoned_clusters())
+    assert commands.lines == []
 
 
 def test_failed_deletion_and_unreadable_journal_are_reported_and_keep_their_folders(commands):
@@ -259,7 +271,10 @@ def test_password_of_the_engine_is_passed_on_but_not_stored(monkeypatch):
 
 def test_variables_are_secrets_in_all_output_unless_they_are_ordinary_words(monkeypatch, install):
     install("git", "kubectl", "up", "down")
-    variables, announced = {"CLOUD_TOKEN": TOKEN, "PROFILE": "production", "DEBUG": "1", "EMPTY": ""}, {}
+    variables, announced = (
+        {"CLOUD_TOKEN": TOKEN, "LANG": "de_DE.UTF-8", "PROFILE": "production", "DEBUG": "1", "EMPTY": ""},
+        {},
+    )
     for name, value in {**variables, "DOCKER_HOST": "tcp://a:Pass-word-1@b"}.items():
         monkeypatch.setenv(name, value)
     monkeypatch.setattr(sent, "LISTENERS", [announced.__setitem__])

@@ -398,6 +398,10 @@ def build_restricted_pod(status, owner="StatefulSet", key="containers", affected
             build_restricted_pod({"state": {"terminated": {"exitCode": 0}}}, "Job", restartPolicy="Never"),
             "never",
         ),
+        (
+            build_restricted_pod({"restartCount": 1}, "Job", phase="Succeeded", restartPolicy="OnFailure"),
+            "never",
+        ),
         (build_restricted_pod({"restartCount": 9}, image=Policy().pause_image), "never"),
     ],
 )
