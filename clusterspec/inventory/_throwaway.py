@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from ipaddress import IPv4Network
 from typing import Annotated, Any, Literal
 
-from pydantic import Field
+from pydantic import Field, PlainSerializer, PlainValidator, TypeAdapter
 
 from clusterspec.inventory import kinds
 from clusterspec.inventory.cluster import Table
@@ -14,13 +15,26 @@ from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.rebuild import PathBelowRoot
 from clusterspec.inventory.services import Credential
 
+
+def _parse_destination(raw: object) -> IPv4Network | str:
+    is_address = not str(raw).strip("0123456789./")
+    try:
+        return TypeAdapter[IPv4Network | str](kinds.Network if is_address else kinds.Domain).validate_python(
+            raw
+        )
+    except ValueError:
+        raise ValueError from None  # the message comes from the description
+
+
 NAME_PLACEHOLDER = "{name}"
 RepositoryPath = Annotated[PathBelowRoot, Field(description='a path in the repository, without ".."')]
 VariableName = Annotated[
     str, Field(strict=True, pattern=r"^[A-Za-z_]\w*$", description="the name of an environment variable")
 ]
 Destination = Annotated[
-    kinds.Network | kinds.Domain,
+    IPv4Network | str,
+    PlainValidator(_parse_destination, json_schema_input_type=str),
+    PlainSerializer(str),
     Field(description='a DNS name such as "api.example.org", or an IPv4 network such as "203.0.113.0/24"'),
 ]
 RestartCount = Annotated[int, Field(strict=True, ge=0, description="a whole number, 0 or more")]

@@ -1,5 +1,7 @@
 """The checks of the `[throwaway]` table."""
 
+from ipaddress import IPv4Network
+
 import pytest
 
 from clusterspec.inventory import InventoryErrors, load
@@ -27,6 +29,11 @@ def load_table(tmp_path):
         ('create = ["up", "{name}"]', "delete"),
         ('create = ["up", "{name}"]\ndelete = ["down", "--all"]', "delete"),
         (f'{COMMANDS}egress = ["192.168.1.0/24"]', "egress"),
+        (f'{COMMANDS}internet = ["a.example"]', "internet"),
+        ('internet = ["https://a.example"]', "internet"),
+        ('internet = ["*.a.example"]', "internet"),
+        ('internet = ["203.0.113.7"]', "internet"),
+        ('host_access = ["node-exporter"]', "host_access"),
         ('environment = ["KUBECONFIG"]', "environment"),
         ('environment = ["A=b"]', "environment"),
         (PATCH, "patches"),
@@ -42,3 +49,9 @@ def test_invalid_throwaway_setting_is_reported_by_its_key(load_table, text, key)
 def test_a_valid_throwaway_table_loads(load_table):
     table = load_table(f'{COMMANDS}skip = ["Job a/*"]\naccept = ["Job b/c"]\n{PATCH}merge.spec.replicas = 1')
     assert table.patches[0].merge == {"spec": {"replicas": 1}}
+
+
+def test_internet_lists_hostnames_and_networks_and_is_open_if_missing(load_table):
+    internet = load_table('internet = ["API.example.", "203.0.113.0/24"]').internet
+    assert internet == ("api.example", IPv4Network("203.0.113.0/24"))
+    assert (load_table("internet = []").internet, load_table("").internet) == ((), None)
