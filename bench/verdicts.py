@@ -29,7 +29,7 @@ from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.products.throwaway import images
-from tests.products.throwaway.cases import REPORTED, Case, add_case, select_half
+from tests.products.throwaway.cases import REPORTED, SECOND_ROUND, Case, add_case, select_half
 from tests.products.throwaway.engine import start_engine
 from tests.products.throwaway.repositories import create_flux_checkout
 from tests.products.throwaway.suite import create_suite
@@ -110,7 +110,12 @@ def _run_cluster(cases: list[Case]) -> None:
 def main() -> None:
     """Print the result of each case, and the totals."""
     parser = argparse.ArgumentParser(description=__doc__)
-    groups = {"development": select_half(0), "blind": select_half(1), "reported": REPORTED}
+    groups = {
+        "development": select_half(0),
+        "blind": select_half(1),
+        "second": SECOND_ROUND,
+        "reported": REPORTED,
+    }
     parser.add_argument("groups", nargs="+", choices=groups)
     parser.add_argument("--deadline", type=float, default=900.0, help="throwaway.deadline, in seconds")
     parser.add_argument("--kubeconfig", type=Path, help=argparse.SUPPRESS)  # set inside the engine's network

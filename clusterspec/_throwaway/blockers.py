@@ -8,9 +8,12 @@ from dataclasses import replace
 
 from clusterspec import health
 from clusterspec._throwaway import waits
+from clusterspec._throwaway.progress import CRASH_LOOP
 from clusterspec._throwaway.states import Blame, State
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.health.fields import PodIndex
+from clusterspec.health.logs.crashes import find_key_line
 from clusterspec.text import shorten_error
 from clusterspec.tracing import objects
 
@@ -58,7 +61,12 @@ def _find_causes(state: State, snapshot: health.Snapshot) -> Iterator[Finding]:
             # In a new cluster, the preceding change is always the object's creation.
             yield from (replace(cause, level="problem", change="") for cause in causes)
             return
-    message = shorten_error(state.message, _MAX_MESSAGE_LENGTH)
+    # The diagnosis tolerates some failures, such as those of a Job that has attempts left.
+    logs = (log for log in snapshot.logs if snapshot.derived(PodIndex).top(log.pod) == state.ref and log.text)
+    log = max(logs, key=lambda log: log.previous, default=None) if state.reason == CRASH_LOOP else None
+    message = shorten_error(
+        state.message + (f": {find_key_line(log.text)}" if log else ""), _MAX_MESSAGE_LENGTH
+    )
     advice = _ADVICE.get(state.reason, f"Run again with --keep, then `{state.ref.kubectl('describe')}`.")
     yield Finding(state.ref, state.reason or "UnitNotReady", message, advice)
 

@@ -263,6 +263,42 @@ BROKEN = (
         "deployer",
     ),
 )
+_BROKEN_SETUP = _job("load", "true")
+_BROKEN_SETUP["spec"]["template"]["spec"] |= _init("echo tar: dump.tgz: invalid magic; exit 1")
+SECOND_ROUND = (
+    Case("job-restarts-in-place", {"app": [_job("grant", "echo ERROR: role reader does not exist; exit 2", "OnFailure")]}, "Job .*/grant.*role reader"),
+    Case("job-with-broken-setup", {"app": [_BROKEN_SETUP]}, "Job .*/load.*invalid magic"),
+    Case("job-hangs", {"app": [_job("warm", "echo acquiring the lock; sleep 9999", activeDeadlineSeconds=50)]}, "Job .*/warm.*[Dd]eadline"),
+    Case("broken-init-container", {"app": _server("cloud", pod=_init("echo chown: /srv: Read-only file system; exit 1"))}, "Deployment .*/cloud.*Read-only"),
+    Case(
+        "second-replica-exits-late",
+        {"app": [_workload("ring", f"[ $(hostname) = ring-0 ] && {_SERVE}; {_serve_for(45, 'echo fatal: duplicate node id; exit 1')}", kind="StatefulSet", spec={"replicas": 2})]},
+        "StatefulSet .*/ring.*duplicate node id",
+    ),
+    Case("misspelled-command", {"app": _server("paste", command=["/usr/bin/pastebin"])}, "Deployment .*/paste.*pastebin"),
+    Case(
+        "listener-dies",
+        {"app": [_workload("relay", "timeout 40 httpd -f -p 8080 -h /etc; sleep 9999", spec={"progressDeadlineSeconds": 100})]},
+        "Deployment .*/relay.*[Rr]eadiness",
+    ),
+    Case(
+        "volume-from-a-dependent",
+        {"app": _server("vpn", pod=_mount({"secret": {"secretName": "peers"}})), "keys": [_object("Secret", "peers")]},
+        "Secret .*/peers.*cycle",
+        {"keys": _after("app")},
+    ),
+    Case(
+        "bare-pod-exits-late",
+        {"app": [_object("Pod", "bridge", spec=_template("bridge", _container("sleep 35; echo error: serial port timed out; exit 1"), None)["spec"])]},
+        "Pod .*/bridge.*serial port",
+    ),
+    Case(
+        "server-may-not-be-root",
+        {"app": _server("alerts", _require("broker")), "broker": _server("broker", securityContext={"runAsNonRoot": True, "runAsUser": 0})},
+        "Deployment .*/broker.*[Rr]oot",
+    ),
+)
+"""Broken cases that were written after the first blind round had missed one."""
 _ENCRYPTED = "ENC[AES256_GCM,data:tXafoPFIP5WpDZ3yMNYP,iv:zwS9k/UK5pUU2oxlnOKxDMza6/mQ0Zg4sNfsCz6XgY4=,tag:y5bE262+FyKW1SNKQrJMaw==,type:str]"
 REPORTED = (
     Case("late-crash", {"tracker": [_workload("tracker", "for i in $(seq 10); do echo database is not reachable, attempt $i; sleep 3; done; exit 1", readinessProbe=None)]}, "Deployment .*/tracker.*database is not reachable"),

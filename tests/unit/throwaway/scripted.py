@@ -148,7 +148,7 @@ def pod(state, *, name="web", number=1, kind="Deployment", ready=False, restarts
             "name": f"{name}-{number}",
             "uid": f"{name}-{number}",
             "labels": {"app": name, "pod-template-hash": "5d8f"},
-            "ownerReferences": [owner] if kind else [],
+            "ownerReferences": [owner | {"controller": True}] if kind else [],
         },
         "spec": {
             "nodeName": "node",

@@ -11,6 +11,7 @@ from clusterspec._throwaway import admission, blockers, restrictions
 from clusterspec._throwaway.timeline import Timeline
 from clusterspec._throwaway.verdict import Verdict
 from clusterspec._throwaway.workspace import Workspace
+from clusterspec.findings.ref import Ref
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.provisioning.provider import ProviderOptions
 from tests.unit.throwaway.scripted import (
@@ -143,6 +144,26 @@ def test_object_that_the_diagnosis_cannot_explain_is_reported_with_its_own_messa
         "Kustomization shop/new: UnitNotReady: its controller has not reconciled it",
         f"Run again with --keep, then `{cause.object.kubectl('describe')}`.",
     )
+
+
+def test_job_that_keeps_failing_below_its_limit_is_reported_with_its_last_error():
+    def script(seconds):
+        starts = [start for start in (0, 10, 30, 70, 150) if start <= seconds]
+        pods = [pod(exited(start, start), kind="Job", number=start, phase="Failed") for start in starts]
+        return join({"jobs": [build("Job", "shop/web", api="batch/v1")], "pods": pods})
+
+    result, cluster = wait(script)
+    snapshot = take_snapshot(cluster)
+    snapshot.logs = tuple(
+        health.Log(Ref("Pod", "shop", name), "app", text)
+        for name, text in (
+            ("other-1", "error: other"),
+            ("web-70", ""),
+            ("web-150", "error: malformed key\nbye"),
+        )
+    )
+    (cause,) = blockers.explain_pending(result.observation.pending, snapshot, {})
+    assert str(cause) == "Job shop/web: CrashLoopBackOff: container app keeps exiting: error: malformed key"
 
 
 @pytest.fixture
