@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
+from pathlib import Path
 
 from clusterspec._throwaway.plan import Plan
 from clusterspec._throwaway.states import State
@@ -28,17 +29,18 @@ def list_left_out(plan: Plan) -> set[str]:
     return {*map(str, plan.original.objects)} - {*map(str, plan.deployment.objects)}
 
 
-def find_hidden_faults(plan: Plan) -> Iterator[Finding]:
+def find_hidden_faults(plan: Plan, checkout: Path) -> Iterator[Finding]:
     """Yield the violations in the original of the deployed manifests, unless they are waived. Raises UserError."""
-    root, deployment = plan.copy.root, plan.deployment
+    deployment, waivers_file = plan.deployment, checkout / waivers.WAIVERS_FILE_NAME
     try:
-        config = checking.load_audit_config(root, root / waivers.WAIVERS_FILE_NAME, None, _COVERING_RULES)
+        config = checking.load_audit_config(checkout, waivers_file, None, _COVERING_RULES)
     except stored.BadFile as error:
         raise UserError(str(error), "") from None
     config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in _COVERING_RULES))
     roots = [deployment.cluster.root.object] if deployment.cluster else []
     files, left_out = {obj.file for obj in (*roots, *deployment.objects)}, list_left_out(plan)
-    for slug, result in config.run_audit(plan.original.repository).judgements.items():
+    # `plan.original` is not enough: its encrypted values have been replaced.
+    for slug, result in config.run_audit(config.read()).judgements.items():
         for violation in result.findings:
             if violation.place.file in files and violation.object not in left_out:
                 yield Finding(

@@ -129,7 +129,7 @@ class ThrowawayProvider:
         (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
         workspace.owners_file.write_text(json.dumps(owners), encoding="utf-8")
-        self._verdict.record_plan(plan)
+        self._verdict.record_plan(plan, session.checkout)
         session.plan = plan
 
     def build(self) -> Target:

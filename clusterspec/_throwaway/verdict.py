@@ -6,8 +6,9 @@ Scenarios may run in other processes than the bootstrap, so the results are file
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import Any, cast
 
 from clusterspec import health
@@ -46,10 +47,10 @@ class Verdict:
         file = self.workspace.folder / f"{name}.json"
         return facts.decode(json.loads(file.read_bytes())) if file.exists() else ()
 
-    def record_plan(self, plan: Plan) -> None:
+    def record_plan(self, plan: Plan, checkout: Path) -> None:
         """Check the repository for the faults that the copy hides. Raises UserError."""
         self._save("left-out", omissions.list_left_out(plan))
-        self._save("violations", [*omissions.find_hidden_faults(plan)])
+        self._save("violations", [*omissions.find_hidden_faults(plan, checkout)])
 
     def create_watcher(
         self,
@@ -93,6 +94,20 @@ class Verdict:
     def read_untested(self) -> dict[str, str]:
         """Return the objects in the cluster whose readiness did not count, with the reasons."""
         return dict(self._load("untested"))
+
+    def count_applications(self, plan: Plan, ready: Collection[str]) -> tuple[int, int]:
+        """Return how many applications were deployed, and how many the repository has. `ready` has finished phases."""
+        selection, untested = plan.selection, self.read_untested()
+        replaced = restrictions.read(self.workspace).replaced
+        deployed = sum(
+            application.name in selection.deployed
+            and application.unit not in untested
+            # The files do not always tell the name of an Application that an ApplicationSet generates.
+            and (application.unit in ready or not application.unit.startswith("Kustomization "))
+            and replaced.isdisjoint(application.workloads)
+            for application in selection.applications
+        )
+        return deployed, len(selection.applications)
 
     def read_findings(self) -> list[Finding]:
         """Return the causes of a blocked bootstrap, and the faults that the copy hides."""

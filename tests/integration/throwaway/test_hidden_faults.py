@@ -6,7 +6,7 @@ from clusterspec._throwaway.verdict import Verdict
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway
 from tests.integration.throwaway.repositories import kustomization, with_flux
-from tests.unit.throwaway.samples import SOPS, encrypted, manifest
+from tests.unit.throwaway.samples import SOPS, encrypted, manifest, workload
 
 LEDGER = "Kustomization flux-system/ledger"
 
@@ -15,7 +15,7 @@ LEDGER = "Kustomization flux-system/ledger"
 def list_findings(plan_files, tmp_path):
     def find(files, **settings):
         verdict = Verdict(Workspace(tmp_path), Throwaway(**settings))
-        verdict.record_plan(plan_files(with_flux(files), **settings))
+        verdict.record_plan(plan_files(with_flux(files), **settings), tmp_path / "checkout")
         return [(finding.object, finding.reason, finding.level) for finding in verdict.read_findings()]
 
     return find
@@ -50,3 +50,22 @@ def test_undefined_storage_class_that_the_run_supplies_is_a_warning(list_finding
     }
     ((_, reason, level),) = list_findings(files, storage_classes=("fastt",))
     assert (reason, level) == ("storage-classes-exist", "warning")
+
+
+@pytest.mark.parametrize(
+    ("ready", "skip", "deployed"),
+    [(("wiki", "shop"), (), 2), (("wiki",), (), 1), (("wiki", "shop"), ("Deployment apps/*",), 0)],
+)
+def test_application_counts_as_deployed_only_if_it_is_in_the_copy_and_became_ready(
+    plan_files, tmp_path, ready, skip, deployed
+):
+    names = ("wiki", "shop", "media")
+    files = {
+        "k8s/apps.yaml": tuple(kustomization(name, f"./{name}", suspend=name == "media") for name in names),
+        **{f"{name}/objects.yaml": (workload(name), manifest("ConfigMap", name)) for name in names},
+    }
+    plan, units = (
+        plan_files(with_flux(files), skip=skip),
+        {f"Kustomization flux-system/{name}" for name in ready},
+    )
+    assert Verdict(Workspace(tmp_path), Throwaway()).count_applications(plan, units) == (deployed, 3)
