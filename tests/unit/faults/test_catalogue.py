@@ -63,6 +63,7 @@ NOT_TO_BE_BROKEN = {
         ("bootstrap-without-crash-loop", "second-apply-changes-nothing"),
         "tests/products/test_throwaway.py turns each red with a fault in the repository",
     ),
+    "selected-applications-answer": "tests/products/test_throwaway_slices.py turns it red with a wrong port",
     "destroy-leaves-no-trace": (
         "what would be left over must not be left over by the proof either; tests/lab/kill proves the sweep"
     ),
