@@ -75,6 +75,19 @@ def drop_operations(copy: Copy, removed: Collection[Field]) -> None:
         edit_patches(copy, edit)
 
 
+def remove_spec_field(copy: Copy, key: str) -> None:
+    """Stop all patches from setting `spec.KEY`."""
+
+    def edit(_target: object, patch: Any) -> None:
+        get(patch, "spec", default={}).pop(key, None)
+        for operation in iter_mappings(patch):
+            if _is_below(operation, ("spec", key)):
+                operation.clear()
+                operation.update(_NO_OPERATION)
+
+    edit_patches(copy, edit)
+
+
 def add_targets(copy: Copy, file: str, kustomization: dict[str, Any]) -> None:
     """Give each patch a `target`, so that Kustomize lets it match nothing, as an omitted chart's patch does."""
     strategic_merge_patches = kustomization.pop("patchesStrategicMerge", None) or ()

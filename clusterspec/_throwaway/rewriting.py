@@ -11,7 +11,16 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from clusterspec._throwaway import adapting, dependencies, isolating, overrides, secret_stores, sops, trimming
+from clusterspec._throwaway import (
+    adapting,
+    dependencies,
+    isolating,
+    kustomize_patches,
+    overrides,
+    secret_stores,
+    sops,
+    trimming,
+)
 from clusterspec._throwaway.applications import Layout, is_flux_component, name_member
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import Deployment, read_deployment
@@ -23,6 +32,7 @@ from clusterspec._throwaway.viability import Viability
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
+from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.kubernetes import build_object
 from clusterspec.repository.reading.kustomizations import to_builtin_types
@@ -159,6 +169,8 @@ class Rewriter:
         self.redirection.edit_manifests(original, editor, log)
         self._save(original, editor)
         self.redirection.replace_in_texts(original, self.copy)
+        if any(obj.get("spec", "decryption") for obj in original.objects if flux.is_kustomization(obj)):
+            kustomize_patches.remove_spec_field(self.copy, "decryption")
 
     def _apply_selection(
         self, deployment: Deployment, chosen: Slice, selection: Selection, layout: Layout

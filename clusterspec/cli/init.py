@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
+_RUNS = "reports/out/"
 _CLUSTER_OPTIONS = ("kubeconfig", "context", "repository", "talosconfig", "ssh")
 _HOST_AND_PORT = re.compile(r"[\w.-]+:\d+(/.*)?")
 _OTHER_FOLDER = "choose another folder: clusterspec init FOLDER"
@@ -263,7 +264,11 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     feature_notes = [] if has_no_cluster else features.notes
     contents |= features.files
     written += [path for path, text in features.files.items() if _create_file(path, text)]
-    if existing and _ignore_credentials(existing, folder) and folder / _GITIGNORE not in written:
+    ignored = [
+        *(_list_credential_files(existing, folder) if existing else ()),
+        *([_RUNS] if args.repository else ()),
+    ]
+    if _extend_gitignore(folder, ignored) and folder / _GITIGNORE not in written:
         updated.append(folder / _GITIGNORE)
     unchanged_paths = [path for path in contents if path not in {*written, *updated}]
     verbs = dict.fromkeys(written, "wrote") | dict.fromkeys(updated, "completed")
@@ -276,7 +281,10 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     if errors:
         lines.append(f"{errors}\nto do: fix {file} and run this command again")
     elif has_no_cluster:
-        lines.append(f"next: {shlex.join([*command, *run_options])}")
+        # pytest knows --target only once it has found the suite's conftest.py.
+        inventory = [] if file == folder / suites.INVENTORY else [f"--inventory={file.absolute()}"]
+        cd = "" if folder == Path() else f"cd {shlex.quote(str(folder))} && "
+        lines.append(f"next: {cd}{shlex.join([*command, *inventory])}")
     else:
         lines.append(f"next: {shlex.join(['clusterspec', 'run', *run_options, '--profile', 'readonly'])}")
     data: dict[str, object] = {"written": written, "completed": updated, "kept": unchanged_paths}
@@ -415,11 +423,15 @@ def _complete_inventory(
     return replace(draft, text=completed), conflicts
 
 
-def _ignore_credentials(inventory: Inventory, folder: Path) -> bool:
-    """Append the credential files in this folder to its .gitignore. Return whether any was missing."""
-    root, gitignore = folder.resolve(), folder / _GITIGNORE
+def _list_credential_files(inventory: Inventory, folder: Path) -> list[str]:
+    root = folder.resolve()
     files = {credential.file.resolve() for credential in inventory.credentials.values() if credential.file}
-    names = sorted(file.relative_to(root).as_posix() for file in files if file.is_relative_to(root))
+    return sorted(file.relative_to(root).as_posix() for file in files if file.is_relative_to(root))
+
+
+def _extend_gitignore(folder: Path, names: list[str]) -> bool:
+    """Append these paths to the folder's .gitignore. Return whether any was missing."""
+    gitignore = folder / _GITIGNORE
     content = gitignore.read_bytes() if names else b""
     patterns = (re.sub(r"[][*?\\]", r"\\\g<0>", name).encode() for name in names)
     existing_patterns = {line.lstrip(b"!/") for line in content.splitlines()}

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from clusterspec.inventory import kinds
+from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.cluster import Table
 from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.inventory.services import Credential
@@ -56,7 +57,11 @@ def is_allowed(url: str, hosts: Iterable[str]) -> bool:
     return False
 
 
-def _check_users(users: Mapping[str, User], credentials: Mapping[str, Credential]) -> Iterator[Mistake]:
+def _check_users(
+    users: Mapping[str, User], credentials: Mapping[str, Credential], throwaway: Throwaway | None
+) -> Iterator[Mistake]:
+    # A user that exists only on a throwaway cluster has no password in production.
+    credentials = {**credentials, **(throwaway.credentials if throwaway else {})}
     allowed = f"a name from [credentials]: {', '.join(credentials) or 'there are none'}"
     for name, user in users.items():
         if not user.hosts:
@@ -67,4 +72,4 @@ def _check_users(users: Mapping[str, User], credentials: Mapping[str, Credential
                 yield Mistake(f"users.{name}.{key}", "an unknown name (not shown)", allowed)
 
 
-CHECKS = (Check(_check_users, ("users", "credentials"), whole=("credentials",)),)
+CHECKS = (Check(_check_users, ("users", "credentials", "throwaway"), whole=("credentials", "throwaway")),)

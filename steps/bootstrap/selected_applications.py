@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
+from functools import partial
 from http import HTTPStatus
-from typing import Any
 
 from pytest_bdd import given, scenarios, then
 
@@ -14,6 +14,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.steps.bootstrap.rules import APPLICATION_NOT_SERVED
 from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.steps.wiring import Wait
 
 scenarios("bootstrap/selected_applications.feature")
 
@@ -26,11 +27,11 @@ def list_selected_hosts(selected_websites: Websites, record: Recorder) -> Websit
 
 
 @then("each application answers through the ingress in time")
-def applications_answer(selected_hosts: Websites, workstation: Vantage, eventually: Callable[..., Any]) -> None:
+def applications_answer(selected_hosts: Websites, workstation: Vantage, eventually: Wait) -> None:
     for name, hosts in selected_hosts.items():
         with blaming(APPLICATION_NOT_SERVED, Ref("Website", "", hosts[0])):
             eventually(
-                lambda hosts=hosts: _explain_silence(workstation, hosts),
+                partial(_explain_silence, workstation, hosts),
                 lambda problems: not problems,
                 expected=f"{name} answers through the ingress",
                 timeouts="service_answers",
@@ -47,7 +48,9 @@ def _explain_silence(workstation: Vantage, hosts: Sequence[str]) -> list[str]:
             problems.append(f"{url}: {response}")
         elif scheme == "http" and response.headers.get("location", "").startswith(f"https://{host}"):
             problems.append(f"{url}: only a redirect to HTTPS")
-        elif response.status == HTTPStatus.NOT_FOUND and _is_same_for_unknown_host(workstation, url, response):
+        elif response.status == HTTPStatus.NOT_FOUND and _is_same_for_unknown_host(
+            workstation, url, response
+        ):
             problems.append(f"{url}: HTTP 404 from the ingress itself, as for a host without a route")
         else:
             return []
@@ -56,4 +59,7 @@ def _explain_silence(workstation: Vantage, hosts: Sequence[str]) -> list[str]:
 
 def _is_same_for_unknown_host(workstation: Vantage, url: str, response: http.Response) -> bool:
     control = http.get(workstation, url.replace("://", "://no-route-", 1), verify=False)
-    return isinstance(control, http.Response) and (control.status, control.body) == (response.status, response.body)
+    return isinstance(control, http.Response) and (control.status, control.body) == (
+        response.status,
+        response.body,
+    )

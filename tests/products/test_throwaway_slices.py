@@ -29,7 +29,9 @@ def engine() -> Iterator[Engine]:
 def _read_gateway_api() -> str:
     lab_pins = pins.load(variants=["gateway"])
     (module,) = (module for module in lab_pins.libraries if module.name == "gateway-api")
-    folder = source.download_source(module, toolchain.find(lab_pins.toolchain), CacheLayout(default_root()).build_cache)
+    folder = source.download_source(
+        module, toolchain.find(lab_pins.toolchain), CacheLayout(default_root()).build_cache
+    )
     return "\n---\n".join(file.read_text() for file in sorted(folder.glob(module.manifests[0])))
 
 
@@ -45,7 +47,9 @@ def _create_suite(engine: Engine, checkout: Path, *features: str) -> Suite:
     return suite
 
 
-def test_application_behind_cilium_runs_alone_on_one_node_and_passes_only_its_feature(engine: Engine, tmp_path: Path) -> None:
+def test_application_behind_cilium_runs_alone_on_one_node_and_passes_only_its_feature(
+    engine: Engine, tmp_path: Path
+) -> None:
     suite = _create_suite(engine, tmp_path / "checkout", "music", "homepage")
 
     result = suite.run_bootstrap("--application=music", "--numprocesses=2", "-v")
@@ -61,13 +65,19 @@ def test_application_behind_cilium_runs_alone_on_one_node_and_passes_only_its_fe
     assert all(name in others for name in ("gitea", "homepage", "cert-manager", "traefik"))
 
 
-def test_changed_applications_are_selected_and_one_whose_route_leads_nowhere_fails(engine: Engine, tmp_path: Path) -> None:
+def test_changed_applications_are_selected_and_one_whose_route_leads_nowhere_fails(
+    engine: Engine, tmp_path: Path
+) -> None:
     suite = _create_suite(engine, tmp_path / "checkout", "sso")
     run_git(suite.checkout, "add", "--all")
     run_git(suite.checkout, "commit", "--quiet", "--message=Add the music")
     for file, old, new in (
         ("apps/homepage/homepage.yaml", "targetPort: http", "targetPort: 9"),
-        ("apps/gitea/gitea.yaml", "kind: Deployment\nmetadata: {", "kind: Deployment\nmetadata: {labels: {a: b}, "),
+        (
+            "apps/gitea/gitea.yaml",
+            "kind: Deployment\nmetadata: {",
+            "kind: Deployment\nmetadata: {labels: {a: b}, ",
+        ),
     ):
         (suite.checkout / file).write_text((suite.checkout / file).read_text().replace(old, new))
 

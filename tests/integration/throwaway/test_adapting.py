@@ -185,6 +185,14 @@ def test_only_a_generated_username_is_that_of_the_database_owner(plan_files, wri
     assert decode_data(index_objects(plan.deployment)["Secret apps/owner"])["username"] == expected
 
 
+def test_decryption_that_a_parent_injects_is_removed(plan_files):
+    child = kustomization("web", "./web")
+    patch = {**child, "spec": {"decryption": {"provider": "sops", "serviceAccountName": "kms"}}}
+    parent = kustomization("apps", "./apps", patches=[{"patch": to_yaml(patch)}])
+    plan = plan_files(with_flux({"k8s/a.yaml": parent, "apps/a.yaml": child, "web/a.yaml": workload("web")}))
+    assert index_objects(plan.deployment)["Kustomization flux-system/web"].get("spec") == child["spec"]
+
+
 def test_value_for_any_namespace_holds_in_each(plan_files):
     files = {
         f"k8s/{name}.yaml": manifest(

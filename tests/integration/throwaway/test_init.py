@@ -80,6 +80,20 @@ def test_neither_a_first_nor_a_second_init_asks_for_a_kubeconfig(run_init):
         assert output.splitlines()[-1].startswith("next: pytest -m bootstrap --target=throwaway")
 
 
+def test_existing_gitignore_gets_the_folder_of_the_runs_once(run_init, tmp_path):
+    run_init(with_flux({"k8s/web.yaml": workload("web"), ".gitignore": "*.key"}))
+    run_init({})
+    assert (tmp_path / "checkout/.gitignore").read_text() == "*.key\n/reports/out/\n"
+
+
+def test_first_run_of_a_suite_in_a_subfolder_starts_there(run_init):
+    output = run_init(with_flux({"k8s/web.yaml": workload("web")}), "tests").stdout
+    assert (
+        output.splitlines()[-1]
+        == "next: cd tests && pytest -m bootstrap --target=throwaway --application=web"
+    )
+
+
 def test_init_names_a_file_that_it_cannot_read(run_init):
     files = {"k8s/apps.yaml": kustomization("apps", "./apps"), "apps/broken.yaml": "a:\n\tb: 1\n"}
     assert "not read: apps/broken.yaml" in run_init(with_flux(files)).stdout

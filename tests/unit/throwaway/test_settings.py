@@ -46,6 +46,13 @@ def test_invalid_throwaway_setting_is_reported_by_its_key(load_table, text, key)
         load_table(text)
 
 
+def test_user_may_have_a_password_only_on_the_throwaway_cluster(load_table):
+    user = '[users.alice]\npassword_credential = "alice"\nhosts = ["auth.example.org"]'
+    assert "alice" in load_table(f'credentials.alice.environment = "PASSWORD"\n{user}').credentials
+    with pytest.raises(InventoryErrors, match=r"users\.alice\.password_credential"):
+        load_table(user)
+
+
 def test_a_valid_throwaway_table_loads(load_table):
     table = load_table(f'{COMMANDS}skip = ["Job a/*"]\naccept = ["Job b/c"]\n{PATCH}merge.spec.replicas = 1')
     assert table.patches[0].merge == {"spec": {"replicas": 1}}
