@@ -64,7 +64,9 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
         manual = {
             obstacle: obstacle.target
             for obstacle in plan.selection.obstacles
-            if obstacle.target and obstacle.target.kind == "Secret" and existing.has(obstacle.target)
+            if obstacle.target
+            and obstacle.target.kind == "Secret"
+            and (existing.is_declared(obstacle.target) or existing.find_mention(obstacle.target))
         }
         steps, to_do = first_steps.draft_lines(original)
         lines = [*_format_head(original, other_roots), *steps]

@@ -96,7 +96,7 @@ class Viability:
         if target.kind == "Secret" and not prerequisite.providers:
             names = {f"{target.namespace}/{target.name}", f"{placeholders.ANY_NAMESPACE}/{target.name}"}
             return target.name == placeholders.CA_NAME or not names.isdisjoint(self._settings.secrets)
-        return target.kind == CRD and self._existing.has(target)
+        return target.kind == CRD and self._existing.is_declared(target)
 
     def is_lost(self, prerequisite: Prerequisite) -> bool:
         """Return whether only objects that are left out provide a target."""

@@ -40,11 +40,6 @@ SECOND_BOOTSTRAP_CHANGES = Rule(
     "node.",
     remediation="Find the unit that manages the object, and look for a value that changes between runs.",
 )
-APPLICATION_NOT_SERVED = Rule(
-    "ApplicationNotServed",
-    summary="On a throwaway cluster, no request through the ingress reaches a selected application.",
-    remediation="Compare the route's class, Service and port with the Service's selector and the container's port.",
-)
 DESTROY_INCOMPLETE = Rule(
     "DestroyIncomplete",
     summary="Resources of the old cluster, other than the persistent layer 00, remain after a destroy.",
