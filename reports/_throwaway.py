@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from clusterspec import text
-from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.reports.model import RED, Run, Scenario, Verdict
 
 PROVIDER = "throwaway"
 BLOCKED = "the bootstrap is blocked at"
@@ -26,6 +27,17 @@ def extend_sentence(sentence: str, run: Run) -> str:
     """Add `describe_extent` to the sentence of a verdict."""
     extent = describe_extent(run)
     return f"{sentence} {'; '.join(extent)}." if extent else sentence
+
+
+def list_missing_evidence(run: Run, *, has_deployed: bool) -> Iterator[str]:
+    """Yield the reasons why a run in which nothing has failed is still not green."""
+    if any(scenario.verdict in RED for scenario in run.scenarios):
+        return
+    if not has_deployed:
+        yield "No application was deployed, so the run shows nothing. See what was not tested."
+    custom = [scenario for scenario in run.scenarios if scenario.is_custom]
+    if custom and all(scenario.verdict is Verdict.UNSUPPORTED for scenario in custom):
+        yield f"None of your features could run. “{custom[0].name}”: {custom[0].reason}"
 
 
 def attribute_skipped_scenarios(run: Run) -> list[Scenario]:

@@ -226,6 +226,9 @@ def test_a_working_tree_is_bootstrapped_without_production_and_its_cluster_is_de
     assert "Kustomization flux-system/flux-system" in {phase.unit for phase in record.phases}
     last = max(record.scenarios, key=lambda scenario: scenario.started)
     assert (last.id, record.facts["watched_seconds"] > 0) == ("bootstrap-without-crash-loop", True)
+    assert "green: 4 of 4 scenarios passed; 1 of 2 applications deployed; watched for " in owner.read(
+        "output"
+    )
     assert "uncommitted" in owner.read("fetched/cluster/settings.yaml")
     assert "git.home.example" not in owner.read("fetched/cluster/gotk-sync.yaml")
     assert "Not tested: CronJob default/backup: left out: it writes or prunes backups." in record.limits

@@ -66,6 +66,12 @@ def test_suspended_kustomization_is_not_tested_and_not_shown_as_ready(ready_run:
     assert name not in {phase.unit for phase in ready_run.run.phases}
 
 
+def test_verdict_says_how_many_applications_were_deployed_and_how_long_they_were_watched(
+    ready_run: Result,
+) -> None:
+    assert "; 4 of 5 applications deployed; watched for " in " ".join(ready_run.log.split())
+
+
 def test_cycle_ends_the_run_at_once_with_one_cause(engine: Engine, tmp_path: Path) -> None:
     result = _run_cases(engine, tmp_path, _CASES["dependency-cycle"])
 
