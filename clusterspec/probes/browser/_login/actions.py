@@ -166,8 +166,10 @@ class Actions:
                 is_ready = progress.prefers_form or not progress.seen.is_awaiting_content
                 return is_ready and self._try_credentials(screen, fields)
             if progress.username_host:  # the form's first page took only the username
+                choice = forms.find_password_button(screen, self._clicked_keys)
+                is_login = controls.names_login(screen) or (choice and "password" in choice.label.lower())
                 return self._try_second_factor(screen) or self._try_choice(
-                    screen, forms.find_password_button(screen, self._clicked_keys)
+                    screen, choice if is_login else None
                 )
         return self._try_login_button(screen, button)
 

@@ -117,13 +117,15 @@ def is_login_offer(screen: Screen, button: Control) -> bool:
         return True
     if shows_sign_out(screen):
         return False
-    return bool(
-        button.url.startswith("http")
-        or " " not in button.label
-        or is_login_endpoint(screen.url)
-        or LOGIN_WORDS.search(" ".join((screen.title, button.label, *screen.lines[:_HEADING_LINES])))
-        or (forms.classify_fields(screen).password and not stores_password(screen))
-    )
+    is_harmless = button.url.startswith("http") or " " not in button.label
+    return is_harmless or bool(LOGIN_WORDS.search(button.label)) or names_login(screen)
+
+
+def names_login(screen: Screen) -> bool:
+    """Return whether a page's URL, title, first lines or password form say that it is part of a login."""
+    has_form = forms.classify_fields(screen).password is not None and not stores_password(screen)
+    heading = " ".join((screen.title, *screen.lines[:_HEADING_LINES]))
+    return has_form or is_login_endpoint(screen.url) or bool(LOGIN_WORDS.search(heading))
 
 
 def stores_password(screen: Screen) -> bool:

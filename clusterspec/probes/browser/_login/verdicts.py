@@ -114,7 +114,8 @@ def _shows_success_text(progress: Progress, screen: Screen) -> bool:
         return False
     if not (progress.sent_password or progress.is_back(screen)):
         return False
-    if controls.find_code_fields(screen, progress.request) or progress.is_unanswered(screen):
+    is_in_error = any(_LOGIN_FAILURE.search(line) and has_words(line, text) for line in screen.lines)
+    if is_in_error or controls.find_code_fields(screen, progress.request) or progress.is_unanswered(screen):
         return False
     if progress.asks_for_credentials(screen):  # only a script's own page may keep the form after a success
         return not (progress.redirects or find_errors(progress, screen))
@@ -242,7 +243,7 @@ def _weigh_evidence(progress: Progress, screen: Screen) -> Verdict:
         return Verdict(Arrived(url, screen.title), wait)
     reason = "nothing shows that the user is signed in: the page has no new sign-out control"
     if success_text := progress.request.success_text:
-        reason += f", {success_text!r} does not depend on the login"
+        reason += f", {success_text!r} also appears without a session"
     if comparison is None:
         stuck = Stuck(url, screen.title, f"{reason}; it reads {text!r}; {_SUCCESS_ADVICE}")
         return Verdict(stuck, max(wait, BRIEF), needs_comparison=True)

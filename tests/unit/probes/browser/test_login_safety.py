@@ -119,6 +119,22 @@ def test_the_sso_button_of_a_login_page_is_clicked(page):
 
 
 @pytest.mark.parametrize(
+    ("page", "clicks"),
+    [
+        (desk(), []),
+        (see(controls=["Password"]), ["Password"]),
+        (see(text="Sign in", controls=["Next"]), ["Next"]),
+    ],
+)
+def test_a_page_after_the_username_gets_a_click_only_on_the_way_to_the_password(page, clicks):
+    script = Script(
+        see(f"{FRONT}login", controls=[NAME]), page, see(controls=[SECRET]), see(controls=[SIGN_OUT])
+    )
+    replay(script)
+    assert script.clicks == clicks
+
+
+@pytest.mark.parametrize(
     ("page", "options", "clicks"),
     [
         (see(controls=["Weiter", SIGN_OUT]), {}, []),

@@ -108,6 +108,7 @@ SUCCESS = {
     "an answered prompt": (change(own(), uses_prompt=True), ARRIVED, BRIEF),
     "a comparison": (compared(own()), ARRIVED, NOW),
     "the success text": (named("Notes"), ARRIVED, NOW),
+    "the success text beside a logged failure": (named("Notes", FRONT, "Notes|Login failed"), ARRIVED, NOW),
     "the success text of a saved session": (
         begin(see(texts=("Notes",)), has_session=True, success_text="Notes"),
         ARRIVED,
@@ -204,7 +205,7 @@ NO_SUCCESS = {
     ),
     "a success text of the login page": (
         named("Notes", form=see(controls=FORM, texts=("Notes",))),
-        unproven(detail=", 'Notes' does not depend on the login"),
+        unproven(detail=", 'Notes' also appears without a session"),
         BRIEF,
         True,
     ),
@@ -216,6 +217,11 @@ NO_SUCCESS = {
     "the success text in a script's error": (
         named("anna", FRONT, "Invalid: anna", FORM, navigates=False),
         Refused(APP, "Invalid: anna"),
+        BRIEF,
+    ),
+    "the success text in a failure": (
+        named("anna", FRONT, "Wrong password for anna"),
+        Refused(APP, "Wrong password for anna"),
         BRIEF,
     ),
     "the success text beside a code field": (
