@@ -22,6 +22,20 @@ install_all() {
   python3 -m venv trac && trac/bin/pip install trac==1.6 setuptools==80.9.0 gunicorn
   python3 -m venv wagtail && wagtail/bin/pip install wagtail==8.0.1
   python3 -m venv pgadmin && pgadmin/bin/pip install pgadmin4==9.18 gunicorn
+  # Only the corpus of logins uses the rest.
+  apt-get download 'phpliteadmin=1.9.8*' && dpkg -x phpliteadmin_*.deb debian
+  npm install --ignore-scripts --prefix tiddlywiki tiddlywiki@5.4.1
+  while read -r name packages; do
+    # shellcheck disable=SC2086 # several packages
+    python3 -m venv "$name" && "$name/bin/pip" install $packages
+  done <<END
+otterwiki otterwiki==2.26.1 gunicorn
+jupyterlab jupyterlab==4.6.6
+motioneye motioneye==0.44.0
+deluge deluge==2.2.0 libtorrent setuptools==80.9.0
+copyparty copyparty==1.20.26
+datasette datasette==0.65.7 datasette-auth-passwords==1.1.1
+END
 }
 
 prepare_sandbox() {
