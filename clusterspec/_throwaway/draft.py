@@ -21,6 +21,7 @@ from clusterspec._throwaway.selection import Request, Slice
 from clusterspec._throwaway.viability import KIND_STORAGE_CLASS, Obstacle
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.reading.clusters import decode_data
+from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
 from clusterspec.repository.values import RenderedObject, iter_mappings
 from clusterspec.text import join_with_and, pluralize, sanitize_text, truncate_end
@@ -120,7 +121,11 @@ def _choose_first(plan: Plan, solved: Iterable[Obstacle]) -> Application | None:
         size = sum(map(is_workload, chosen.members)) + 3 * sum(
             "app-template" not in chart for chart in charts
         )
-        return len(targets), size, len(chosen.members)
+        # An operator with a dashboard is not what a user wants to see first.
+        own = (
+            release for member in viability.layout.list_members(application) for release in member.releases
+        )
+        return len(targets), any(map(_charts.list_api_groups, own)), size, len(chosen.members)
 
     deployed = [
         app for app in plan.selection.applications if app.name in plan.selection.deployed and app.workloads

@@ -229,7 +229,8 @@ class Slice:
             return
         self.members[member] = None
         application = self._layout.get_application(member)
-        if why and not (application and application.name in self.applications):
+        is_obvious = member.object.kind in {"Namespace", "AppProject"}
+        if why and not is_obvious and not (application and application.name in self.applications):
             self.reasons.setdefault(name_member(member), why)
         self._add_unit(unit)
         if not is_flux_component(member):

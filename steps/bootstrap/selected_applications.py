@@ -12,7 +12,7 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
-from clusterspec.steps.bootstrap._rules import APPLICATION_NOT_SERVED
+from clusterspec.steps.vocabulary._throwaway_rules import APPLICATION_NOT_SERVED
 from clusterspec.steps.vocabulary.record import Recorder
 from clusterspec.steps.wiring import Wait
 
