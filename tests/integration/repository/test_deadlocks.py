@@ -506,6 +506,10 @@ HARMLESS = {
         {},
     ),
     "a person creates the decryption key": (two_stages([SETTINGS], [SECRET], **KEY), {}),
+    "a script applies Secrets with SOPS": (
+        two_stages([SETTINGS], [EXTERNAL], **KEY),
+        {"up.sh": "sops -d $file | kubectl apply -f -\n"},
+    ),
     "Flux waits neither for a Gateway nor for an address": (
         two_stages([GATEWAY, BALANCER], [SECRET, POOL]),
         {},

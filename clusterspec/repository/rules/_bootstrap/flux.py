@@ -134,12 +134,10 @@ def _connect_stage(cluster: Cluster, stage: Stage, providers: Providers, *, is_r
     obj = stage.object
     # The bootstrap creates the root's source and credentials.
     if not is_root:
-        key = references.read_reference(obj, "Secret", "spec", "decryption", "secretRef")
         wanted = [
             *references.read_references(obj, "ConfigMap", "spec", "postBuild", "substituteFrom"),
             *references.read_reference(obj, "GitRepository", "spec", "sourceRef"),
-            # The manifest of a key is itself encrypted, so a person must create that key first.
-            *providers.keep_known(key, unless_kind="Secret"),
+            *providers.list_key_references(obj),
         ]
         providers.add_needs(stage.started, _omit_root_source(cluster, wanted))
     for member in stage.members:

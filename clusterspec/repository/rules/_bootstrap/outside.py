@@ -41,6 +41,12 @@ class ExistingObjects:
             self._mentions[target] = self._search_texts(target) if self._repo.trusts_mentions else None
         return self._mentions[target]
 
+    @cached_property
+    def has_key_instructions(self) -> bool:
+        """Whether a script or guide uses SOPS with kubectl, as it does to put the key into a new cluster."""
+        texts = _mentions.read_instructions(self._repo).values()
+        return any("sops" in line and "kubectl" in line for text in texts for line in text.split("\n"))
+
     def is_applied_by_hand(self, obj: RenderedObject) -> bool:
         """Whether a script or guide applies the file or folder of an object that is also in the simulation."""
         if not self._repo.trusts_mentions:

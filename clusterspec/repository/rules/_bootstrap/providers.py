@@ -133,12 +133,16 @@ class Providers:
         possible = tuple(self._get_possible(target))
         return Use(user, reference, providers, possible, is_declared or bool(mention), mention)
 
-    def keep_known(self, wanted: Iterable[Reference], *, unless_kind: str = "") -> Iterator[Reference]:
-        """Yield the references whose target the simulation creates, and not as an object of ``unless_kind``."""
-        for reference in wanted:
-            known = self._providers.get(reference.target)
-            if known and all(member.object.kind != unless_kind for _, member in known):
-                yield reference
+    def keep_known(self, wanted: Iterable[Reference]) -> Iterator[Reference]:
+        """Yield the references whose target the simulation creates."""
+        return (reference for reference in wanted if self._providers.get(reference.target))
+
+    def list_key_references(self, kustomization: RenderedObject) -> Iterator[Reference]:
+        """Yield the decryption key if only an operator creates it. A key's manifest is encrypted, so a person must."""
+        wanted = references.read_reference(kustomization, "Secret", "spec", "decryption", "secretRef")
+        for key in self.keep_known(wanted):
+            if all(member.object.kind != "Secret" for _, member in self._providers[key.target]):
+                yield replace(key, certain=not self._existing.has_key_instructions)
 
     def list_steps(self, target: Target) -> list[Step]:
         """Return the steps at which an object is ready, or at least exists if a chart or operator creates it."""
