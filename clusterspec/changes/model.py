@@ -9,11 +9,12 @@ from typing import Literal
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
+from clusterspec.kube import _flattening
 from clusterspec.kube.objects import ALL_NAMESPACES
 
-HIDDEN_PREFIX = "#"
+HIDDEN_PREFIX = _flattening.HIDDEN_PREFIX
 """The prefix of a hidden value. The keyed digest follows if a key was available."""
-PRESENCE_MARKER = "+"
+PRESENCE_MARKER = _flattening.PRESENCE_MARKER
 """The placeholder for a field whose presence alone is recorded."""
 SHORT_COMMIT_LENGTH = 10
 _FIELDS_SHOWN = 4
