@@ -14,7 +14,9 @@ from urllib.parse import urlsplit
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER, NO_CONNECTION, TARGET_PORT_CLOSED
 from clusterspec.diagnosis.website_rules import DEFAULT_PAGE, FAILS_SOMETIMES, REDIRECT_LOOP
 from clusterspec.findings.finding import Finding
+from clusterspec.findings.path import WORKLOAD_KINDS
 from clusterspec.findings.ref import Ref
+from clusterspec.findings.rule import CONTAINER_LOGS
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.health import Snapshot
 from clusterspec.health.fields import get_desired_replicas
@@ -243,9 +245,16 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
     path = failure.path
     guards = {guard.object for guard in path.logins if guard.object != path.route}
     for cause in requests.find_possible_causes(snapshot, failure):
+        behind = [link.subject for link in cause.path[:-1]]
+        # Any workload may log errors. Only those of a workload that handles the request count, and if the backend
+        # responds to a direct request, only those of the login service.
+        if cause.rule and CONTAINER_LOGS in cause.rule.needs and cause.object.kind in WORKLOAD_KINDS:
+            is_indirect = any(ref.kind in WORKLOAD_KINDS for ref in behind)
+            if is_indirect or (pod_answers and guards.isdisjoint(behind)):
+                continue
         if cause.object.kind == "NetworkPolicy":
             yield replace(cause, suspect=not (pod_answers and failure.symptom == "timeout"))
-        elif pod_answers and not guards.isdisjoint(link.subject for link in cause.path[:-1]):
+        elif pod_answers and not guards.isdisjoint(behind):
             yield replace(cause, suspect=False)
         # A missing Service is only inferred from the proxy's settings, where any word may look like a Service name.
         elif not (pod_answers and cause.rule is NOT_FOUND and cause.object.kind == "Service"):

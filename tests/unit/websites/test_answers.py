@@ -6,10 +6,12 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from clusterspec.health import Log, Ref, Snapshot
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.websites import checks
+from tests.unit.health import rawlogs
 from tests.unit.probes.servers import Authority
 from tests.unit.websites.routes import (
     gateway,
@@ -338,3 +340,16 @@ def test_missing_auth_service_is_a_confirmed_cause_if_the_pod_responds(world):
         ANSWER, gateway(), route("wiki", rule(filters=through("door"))), login, *backend()
     ).findings
     assert (cause.object, cause.reason, cause.suspect) == ("Service shop/gone", "NotFound", False)
+
+
+@pytest.mark.parametrize(("pod", "is_blamed"), [(wiki, False), (None, True)])
+def test_a_logged_error_is_not_blamed_if_the_pod_responds(world, pod, is_blamed):
+    world.proxy(always(500))
+    if pod:
+        world.pod(pod)
+    objects = snapshot(gateway(), route(), *backend())
+    errors = rawlogs.log("level=error msg='cannot send the newsletter'")
+    logs = [Log(Ref("Pod", "shop", "wiki-1"), "wiki", "", errors=errors)]
+    objects = Snapshot(objects.objects.values(), objects.taken, objects.complete, logs=logs)
+    (cause,) = checks.check_requirement(checks.WebsiteSurvey(objects, world.visitor()), ANSWER).findings
+    assert ("newsletter" in cause.message) == is_blamed
