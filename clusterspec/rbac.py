@@ -40,6 +40,14 @@ _FILE_HEADER = (
     "# The API permissions that each scenario used. `make rights` writes this file and the manifests "
     "beside it.\n\n"
 )
+_DIAGNOSIS_PERMISSIONS = frozenset(
+    {
+        "list certificatesigningrequests.certificates.k8s.io",
+        "list controllerrevisions.apps",
+        "list replicasets.apps",
+    }
+)
+"""Permissions that only help to explain a failing workload, so that a passing run does not record them."""
 _RBAC = "rbac.authorization.k8s.io"
 
 RecordedPermissions = Mapping[str, Mapping[str, tuple[str, ...]]]
@@ -146,11 +154,12 @@ def get_profile_permissions(recorded: RecordedPermissions, profile: str) -> froz
     selected = [
         permissions for permissions in scenarios.values() if profile != "readonly" or only_reads(permissions)
     ]
-    return frozenset(
+    needed = frozenset(
         permission
         for rights in (*selected, *recorded.get(STARTUP_SECTION, {}).values())
         for permission in rights
     )
+    return needed | _DIAGNOSIS_PERMISSIONS if "list statefulsets.apps" in needed else needed
 
 
 def locate_credential_secrets(settings: Mapping[str, str]) -> dict[str, tuple[str, str]]:

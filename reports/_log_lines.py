@@ -1,4 +1,4 @@
-"""Separates a cause's message from the log lines that are shown below it."""
+"""Separates a cause's message from the log lines and notes that are shown below it."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ import re
 from collections.abc import Callable
 
 from clusterspec import text
-from clusterspec.findings._excerpts import read_excerpts
+from clusterspec.findings._excerpts import read_excerpts, read_notes
 from clusterspec.reports.model import Cause
 
 _LINE_LENGTH = 360
 # 2030/01/02 03:04:05    [2030-01-02T03:04:05.678Z]    E0102 03:04:05.678901 1 main.go:3]
 _LEADING_TIME = re.compile(
-    r"^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC|[+-]\d\d:?\d\d)?\]? (?:- )?|^[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
+    r"^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC| ?[+-]\d\d:?\d\d)?\]? (?:- )?|^[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
 )
 _METADATA_FIELDS = re.compile(
     r'(?i)(?<!\S)(?:ts?|time|caller|(?:trace|span|org)_?id)=(?:"[\w:.+ -]*"|[^\s"]+) '
@@ -34,7 +34,8 @@ def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, lis
     # If the message ends by quoting a log line, cut it off at the colon before the quote.
     for colon in re.finditer(r": ", message):
         quote = message[colon.end() :]
-        if any(line.startswith(quote) or line.endswith(quote) for line in all_lines):
+        is_quoted = any(line.startswith(quote) or line.endswith(quote) for line in all_lines)
+        if is_quoted and not quote.isdecimal():  # a status code may also end a log line
             shortened = shorten(message[: colon.start() + 1])
             break
     shown_lines: list[str] = []
@@ -42,6 +43,12 @@ def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, lis
         prefix = "" if f"{origin} " in message else f"{origin}: "
         shown_lines += [prefix + _shorten_line(line) for line in lines if line not in shortened]
     return shortened, shown_lines
+
+
+def list_notes(cause: Cause, shorten: Callable[[str], str]) -> list[str]:
+    """Return the shortened notes. A known change replaces the note on the revision with which the failure began."""
+    notes = read_notes(cause.evidence)
+    return [shorten(note) for note in notes if not (cause.change and note.startswith("It began "))]
 
 
 def _shorten_line(line: str) -> str:

@@ -6,13 +6,14 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.reports import folding
-from clusterspec.reports._log_lines import split_message
+from clusterspec.reports._log_lines import list_notes, split_message
 from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest, DigestEntry
 
 SCHEMA_FILE = Path(__file__).with_name("brief.schema.json")
 VERSION = 1
 _MAX_LIST_ITEMS = 3
+_MAX_SIMILAR = 5
 _MAX_GAPS = 8
 _MAX_REASON_LENGTH = 160
 
@@ -46,10 +47,14 @@ def build_document(run_digest: Digest) -> dict[str, Any]:
 def _encode_entry(entry: DigestEntry) -> dict[str, Any]:
     cause = entry.cause
     observations = entry.observations if cause.suspect else entry.observations[:_MAX_LIST_ITEMS]
+    merged = entry.root.merged if entry.root else ()
+    similar = [other.object for other in merged if other.reason == cause.reason]
     fields = {
         "observed": [shorten_message(observation) for observation in observations],
         "down": list(cause.affects[:_MAX_LIST_ITEMS]),
         "object": cause.object,
+        "count": len(similar) + 1 if similar else 0,
+        "similar": similar[:_MAX_SIMILAR],
         "reason": entry.reason,
         "rule": entry.rule_name,
         "suspect": cause.suspect,
@@ -57,6 +62,7 @@ def _encode_entry(entry: DigestEntry) -> dict[str, Any]:
         "since": cause.since,
         "message": shorten_message(cause.message),
         "log": split_message(cause, shorten_message)[1],
+        "details": list_notes(cause, shorten_message),
         "new": entry.is_new,
         "change": shorten_message(cause.change),
         "commit": cause.commit,

@@ -15,7 +15,7 @@ from clusterspec import text
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import folding
-from clusterspec.reports._log_lines import split_message
+from clusterspec.reports._log_lines import list_notes, split_message
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.digest import Digest, DigestEntry, NextStep
 from clusterspec.reports.findings import CHANGED_REASON
@@ -352,12 +352,14 @@ class _Writer:
     def _format_message(self, cause: Cause) -> Iterator[str]:
         style = self.style
         is_whole = self.uncut or cause.reason == CHANGED_REASON
-        message, log_lines = split_message(cause, str if is_whole else shorten_message)
-        if style.verbose:
-            message, log_lines = cause.message, list[str]()
-        yield from style.paragraph(message)
-        for line in log_lines:
-            yield from style.paragraph(line, first="  | ", further="  |   ")
+        shorten = str if is_whole else shorten_message
+        message, log_lines = split_message(cause, shorten)
+        yield from style.paragraph(cause.message if style.verbose else message)
+        if not style.verbose:  # the evidence has both
+            for line in log_lines:
+                yield from style.paragraph(line, first="  | ", further="  |   ")
+            for note in list_notes(cause, shorten):
+                yield from style.paragraph(note)
 
     def _format_locations(self, locations: Sequence[str]) -> Iterator[str]:
         visible = locations if self.style.verbose else locations[:_ENTRIES_SHOWN]

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 
 from clusterspec import text
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import _selection, _throwaway, pins
+from clusterspec.reports import _same_fault, _selection, _throwaway, pins
 from clusterspec.reports._working_hosts import LOGIN_FAILURES
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
@@ -183,9 +183,12 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
     comparison = judged.changes.findings
     new_keys = {get_finding_key(finding) for finding in comparison.new if comparison.still_there}
     entries = [
-        replace(entry, is_new=get_finding_key(entry.cause) in new_keys)
-        for entry in map(_make_entry, root_causes)
+        replace(
+            _make_entry(root), is_new=any(get_finding_key(cause) in new_keys for cause in _list_causes(root))
+        )
+        for root in root_causes
     ]
+    warnings = _collect_warnings(judged, root_causes)
     problems = [entry for entry in entries if _is_problem(entry)]
     return Digest(
         place=_describe_cluster(run),
@@ -195,7 +198,7 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
         flaws=tuple(
             flaw for flaw in list_run_reasons(judged, root_causes) if not (entries and flaw == NOTHING_PASSED)
         ),
-        warnings=_collect_warnings(judged, root_causes),
+        warnings=_merge_equal_warnings(warnings) if by_fault else warnings,
         gaps=tuple(_collect_gaps(judged)),
         unsupported=tuple(group_unsupported(judged.results)),
         accepted=_collect_accepted(judged),
@@ -234,21 +237,7 @@ def _make_entry(root: RootCause) -> DigestEntry:
     remediation = root.incident.cure if root.incident else ""
     if root.cause is None:
         return DigestEntry(Cause("", "", root.title, remediation), scenarios, root)
-    occurrences = [
-        cause
-        for result in root.results
-        for cause in result.scenario.diagnosis
-        if (cause.object, cause.reason) == (root.cause.object, root.cause.reason)
-    ]
-    cause = replace(
-        root.cause,
-        remediation=remediation,
-        effects=tuple(
-            dict.fromkeys(effect for cause in (*occurrences, root.cause) for effect in cause.effects)
-        ),
-        latent=all(cause.latent for cause in occurrences or [root.cause]),
-    )
-    return DigestEntry(cause, scenarios, root)
+    return DigestEntry(replace(root.cause, remediation=remediation), scenarios, root)
 
 
 def _is_problem(entry: DigestEntry) -> bool:
@@ -265,7 +254,7 @@ def _rank_severity(entry: DigestEntry) -> tuple[bool, ...]:
 
 
 def _collect_warnings(judged: RunEvaluation, root_causes: Sequence[RootCause]) -> tuple[DigestEntry, ...]:
-    problems = {(root.cause.object, root.cause.reason) for root in root_causes if root.cause}
+    problems = {(cause.object, cause.reason) for root in root_causes for cause in _list_causes(root)}
     entries: dict[tuple[str, str], DigestEntry] = {}
     for scenario in (result.scenario for result in judged.results):
         for cause in scenario.warnings:
@@ -276,6 +265,22 @@ def _collect_warnings(judged: RunEvaluation, root_causes: Sequence[RootCause]) -
     for cause in find_unrelated_problems(judged, root_causes):
         entries.setdefault((cause.object, cause.reason), DigestEntry(cause, ()))
     return _newest_first([entry for key, entry in entries.items() if key not in problems])
+
+
+def _list_causes(root: RootCause) -> tuple[Cause, ...]:
+    return (root.cause, *root.merged) if root.cause else ()
+
+
+def _merge_equal_warnings(entries: Sequence[DigestEntry]) -> tuple[DigestEntry, ...]:
+    groups: dict[object, list[DigestEntry]] = {}
+    for index, entry in enumerate(entries):
+        groups.setdefault(_same_fault.make_key(entry.cause) or index, []).append(entry)
+    return tuple(
+        replace(first, cause=_same_fault.combine_equal(first.cause, [entry.cause for entry in others]))
+        if others
+        else first
+        for first, *others in groups.values()
+    )
 
 
 def _newest_first(entries: Sequence[DigestEntry]) -> tuple[DigestEntry, ...]:

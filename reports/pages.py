@@ -18,7 +18,7 @@ from markupsafe import Markup, escape
 
 from clusterspec import text
 from clusterspec.reports import console, folding, view
-from clusterspec.reports._log_lines import split_message
+from clusterspec.reports._log_lines import list_notes, split_message
 
 MAX_ENTRIES = 200
 """Maximum number of problems, and of warnings, on one page."""
@@ -113,6 +113,7 @@ def _environment() -> Environment:
         few=text.join_with_and,
         shortened=console.shorten_message,
         with_log_lines=partial(split_message, shorten=console.shorten_message),
+        notes=partial(list_notes, shorten=console.shorten_message),
         reasons=folding.count_by_reason,
         varied=folding.sample_by_reason,
         title_of_chapter=view.get_category_title,

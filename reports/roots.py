@@ -1,13 +1,15 @@
 """Groups the failed scenarios of an evaluated run by root cause. All functions are pure.
 
 `group_by_root_cause` makes one group for each diagnosed cause, adds the scenarios without a diagnosis, and sorts the
-groups. Four passes then merge groups that describe the same failure, in this order:
+groups. Several passes then merge groups that describe the same failure, in this order:
 
 1. TLS errors at a host join the broken certificate that explains them.
 2. The same failure on every node becomes one group.
 3. A "blamed" cause, which is only the object that a failed step named, joins a diagnosed ("traced") cause that
    covers all its scenarios and more.
 4. An application's login failures join the most informative one.
+5. A workload's pod failures become one group, and a cause that restates an earlier one joins it.
+6. Causes that differ only in their object become one group.
 """
 
 from __future__ import annotations
@@ -18,8 +20,17 @@ from dataclasses import dataclass, replace
 from typing import Any, cast
 
 from clusterspec import text
+from clusterspec.findings._excerpts import make_note, read_notes
 from clusterspec.findings.slugs import format_reason
-from clusterspec.reports import _negative_tests, _same_login, _working_hosts, same_failure, step_failures
+from clusterspec.reports import (
+    _negative_tests,
+    _same_fault,
+    _same_login,
+    _working_hosts,
+    same_failure,
+    step_failures,
+)
+from clusterspec.reports.causes import cause_to_finding
 from clusterspec.reports.model import Cause, Incident, Run, Scenario, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 
@@ -27,6 +38,7 @@ CONFIRMED = "confirmed"
 SUSPECT = "suspect"
 UNKNOWN = "unknown"
 _CAUSE = "cause"
+_MAX_COMPARED_CAUSES = 20
 _Key = tuple[str, ...]
 """The key by which scenarios are grouped under one root cause.
 
@@ -47,6 +59,7 @@ class RootCause:
         again: The command that reruns the first scenario.
         since: A sentence that says how long the first scenario has been failing.
         cause: The broken object and the evidence. None if unknown, and in runs saved by early releases.
+        merged: The other causes that the output lists under this one.
 
     """
 
@@ -57,6 +70,7 @@ class RootCause:
     again: str
     since: str
     cause: Cause | None = None
+    merged: tuple[Cause, ...] = ()
 
     @property
     def certainty(self) -> str:
@@ -112,7 +126,7 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
     Causes that affect users come first, then other known causes, each ordered by the number of scenarios explained.
     Causes that describe the same failure are merged at the position of the first.
 
-    With ``by_fault``, a broken login is one cause, and errors from negative tests are not suspects. A comparison with a
+    With ``by_fault``, passes 4 to 6 apply, and errors from negative tests are not suspects. A comparison with a
     baseline must turn this off, or an old problem could absorb a new one.
     """
     incidents = {incident.slug: incident for incident in run.incidents}
@@ -141,7 +155,66 @@ def group_by_root_cause(run: Run, judged: RunEvaluation, *, by_fault: bool = Tru
     if by_fault:
         merged = _merge_login_failures(merged, _same_login.LoginMatcher(run.settings))
     working_hosts = _working_hosts.list_working_hosts(result.scenario for result in judged.results)
-    return tuple(_without_working_hosts(root, working_hosts) for root in merged)
+    merged = [_without_working_hosts(root, working_hosts) for root in merged]
+    return tuple(_merge_equal(_merge_related(merged)) if by_fault else merged)
+
+
+def _merge_related(root_causes: Sequence[RootCause]) -> list[RootCause]:
+    """Merge each root into an earlier one about the same workload's pods, or one that it restates."""
+    merged: list[RootCause] = []
+    workloads: dict[str, int] = {}
+    may_be_restated: dict[int, Cause] = {}
+    for root in root_causes:
+        cause, position = root.cause, len(merged)
+        rule = cause_to_finding(cause).rule if cause and not cause.suspect else None
+        if cause and rule and rule.check == "workloads":
+            position = workloads.setdefault(cause.object, position)
+        elif cause:
+            restated = (
+                index for index, other in may_be_restated.items() if _same_fault.restates(other, cause)
+            )
+            position = next(restated, position)
+        if cause and position < len(merged) and (first := merged[position].cause):
+            merged[position] = _join_roots(
+                merged[position], [root], _same_fault.combine_related(first, cause)
+            )
+        else:
+            merged.append(root)
+            # The comparison is quadratic, and thousands of causes are not one fault anyway.
+            if cause and len(may_be_restated) < _MAX_COMPARED_CAUSES:
+                may_be_restated[position] = cause
+    return merged
+
+
+def _merge_equal(root_causes: Sequence[RootCause]) -> list[RootCause]:
+    """Merge the roots that differ only in their object, at the position of the first."""
+    groups: dict[object, list[RootCause]] = {}
+    for index, root in enumerate(root_causes):
+        # Merging would hide repository locations, and the other failures of a workload.
+        stands_alone = root.merged or any(scenario.findings for scenario in _list_scenarios(root))
+        key = _same_fault.make_key(root.cause) if root.cause and not stands_alone else None
+        groups.setdefault(key or index, []).append(root)
+    return [
+        _join_roots(
+            first, others, _same_fault.combine_equal(first.cause, [o.cause for o in others if o.cause])
+        )
+        if first.cause and others
+        else first
+        for first, *others in groups.values()
+    ]
+
+
+def _join_roots(first: RootCause, others: Sequence[RootCause], cause: Cause) -> RootCause:
+    roots = (first, *others)
+    shown = {result.scenario.id: result for root in roots for result in root.shown}
+    consequences = {result.scenario.id: result for root in roots for result in root.consequences}
+    return replace(
+        first,
+        cause=cause,
+        shown=tuple(shown.values()),
+        consequences=tuple(result for name, result in consequences.items() if name not in shown),
+        merged=(*first.merged, *(root.cause for root in others if root.cause)),
+    )
 
 
 def _without_working_hosts(root: RootCause, working_hosts: frozenset[str]) -> RootCause:
@@ -251,17 +324,7 @@ def _combine_node_roots(first: RootCause, others: Sequence[RootCause]) -> RootCa
         evidence=(*first_cause.evidence, *(f"Also affected: {cause.statement}" for cause in causes)),
         affects=tuple(dict.fromkeys(host for root in all_roots for host in root.affects)),
     )
-    results_by_id = {result.scenario.id: result for root in all_roots for result in root.shown}
-    consequences_by_id = {result.scenario.id: result for root in all_roots for result in root.consequences}
-    return replace(
-        first,
-        title=cause.headline,
-        cause=cause,
-        shown=tuple(results_by_id.values()),
-        consequences=tuple(
-            result for name, result in consequences_by_id.items() if name not in results_by_id
-        ),
-    )
+    return replace(_join_roots(first, others, cause), title=cause.headline)
 
 
 def _group_by_diagnosis(
@@ -323,9 +386,13 @@ def _merge_causes(causes: Sequence[Cause]) -> Cause | None:
     )
     others = list(dict.fromkeys(cause.object for cause in causes if cause.object != best.object))
     also_affected = [f"Also affected: {text.join_with_and(others)}"] if others else []
+    same_object = [cause for cause in causes if cause.object == best.object]
+    notes = (str(make_note(note)) for cause in same_object for note in read_notes(cause.evidence))
     return replace(
         best,
-        evidence=(*best.evidence, *also_affected),
+        evidence=tuple(dict.fromkeys((*best.evidence, *notes, *also_affected))),
+        effects=tuple(dict.fromkeys(effect for cause in same_object for effect in cause.effects)),
+        latent=all(cause.latent for cause in same_object),
         affects=tuple(dict.fromkeys(_describe_host(host) for cause in causes for host in cause.affects)),
     )
 

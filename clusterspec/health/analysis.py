@@ -82,10 +82,7 @@ def _replace_log_advice(finding: Finding) -> Finding:
     """Do not send the user to a controller's log if the finding already quotes its error."""
     controllers_quoted = (Ref.read(origin) for origin, _ in read_excerpts(finding.evidence))
     if any(controller.kubectl("logs") in finding.remediation for controller in controllers_quoted):
-        advice = (
-            f"Compare the controller's error with the object's spec: `{finding.object.kubectl('describe')}`"
-        )
-        return replace(finding, remediation=advice)
+        return replace(finding, remediation=f"`{finding.object.kubectl('describe')}`")
     return finding
 
 

@@ -237,6 +237,9 @@ def test_references_to_unreadable_kinds_are_not_reported_as_missing(server):
     let_read(server, "bob", ["pods", "deployments", "services", "ingresses"], "misnamed-secret")
     taken = health.capture_snapshot(api_of(server, "bob"), "misnamed-secret", logs=False)
     assert {"Secret", "IngressClass", "Node"} <= taken.unread.keys()
+    assert (
+        not {"CertificateSigningRequest", "ControllerRevision"} & taken.unread.keys()
+    )  # no check needs them
     assert [one.finding.reason for one in health.find_root_causes(taken)] == ["CreateContainerConfigError"]
 
 

@@ -26,8 +26,10 @@ def select_kind(items, kind):
 
 
 @pytest.mark.parametrize("file", sorted(REPORTS.glob("*.yaml")), ids=lambda file: file.stem)
-def test_the_first_finding_names_the_object_and_the_cause(file, capsys):
+def test_the_first_finding_names_the_object_and_the_cause(file, capsys, request):
     expected = EXPECTED[file.stem]
+    if "missed" in expected:
+        request.applymarker(pytest.mark.xfail(reason=expected["missed"], strict=True))
     status = main(["check", f"--snapshot={file}"])
     output = capsys.readouterr().out
     assert status == expected["status"], output
@@ -37,6 +39,10 @@ def test_the_first_finding_names_the_object_and_the_cause(file, capsys):
     assert expected["object"] in first_finding.partition("It causes")[0]
     assert expected["cause"] in first_finding
     assert expected.get("advice", "") in first_finding.partition("Next:")[2]
+    assert expected.get("change", "") in first_finding
+    assert (
+        "wrong_advice" not in expected or expected["wrong_advice"] not in first_finding.partition("Next:")[2]
+    )
     assert len(headline) <= 100
     if "advice" in expected or expected.get("only_entry"):
         assert headline.endswith(": 1 problem" if status else ": no problems, 1 warning")

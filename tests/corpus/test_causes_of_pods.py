@@ -31,7 +31,7 @@ CAUSES = {
     "red-exit-0-within-reach-of-a-liveness-probe": (
         "Pod monitoring/operator: CrashLoopBackOff",
         "after 50 s; suspect: its liveness probe (port 8080/healthz",
-        "for failures of that probe",
+        "describe pod/",
     ),
 }
 

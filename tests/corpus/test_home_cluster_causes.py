@@ -105,8 +105,8 @@ def test_pods_that_may_wait_for_volumes_do_not_implicate_the_network():
         ),
         (REJECTED * 5 + "INFO shutting down", "CredentialsRefused", "password"),
         ("INFO retrying: Name or service not known\n" * 5, "StartupProbeFailed", "hostname"),
-        (REJECTED * 5 + "INFO connected", "StartupProbeFailed", "failureThreshold"),
-        (REJECTED, "StartupProbeFailed", "failureThreshold"),
+        (REJECTED * 5 + "INFO connected", "StartupProbeFailed", "logs pod/"),
+        (REJECTED, "StartupProbeFailed", "describe pod/"),
         (
             "03:04:05 UTC [41] FATAL:  password authentication failed\n" * 5,
             "StartupProbeFailed",

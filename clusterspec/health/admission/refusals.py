@@ -29,7 +29,7 @@ from clusterspec.kube.conditions import get_condition
 FAILED_CREATE = Rule(
     "FailedCreate",
     summary="The API server rejects a workload's pods.",
-    remediation="Read the workload's status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="A workload's pods use a ServiceAccount that does not exist.",
     harmless="A pod was rejected once, and the workload has all its pods now.",
     check="workloads",

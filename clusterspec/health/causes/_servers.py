@@ -1,4 +1,4 @@
-"""Traces a client's error to a server that is ready but logs errors: the cluster DNS, or an HTTP server.
+"""Traces a client's error to a server that is ready but logs errors: the cluster DNS, an HTTP server or a provider.
 
 Errors in a ready container's log are normally side issues (`Finding.aside`). They become a cause if a failing client
 confirms them: a pod logs a DNS timeout, for example, while CoreDNS logs that its upstream server is unreachable.
@@ -14,6 +14,7 @@ from clusterspec.findings._excerpts import quote_excerpt
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.analysis import collect_findings
+from clusterspec.health.causes import _providers
 from clusterspec.health.fields import PodIndex, get_pod_template, is_ready, to_single_line
 from clusterspec.health.logs import _advice, lines, origins
 from clusterspec.health.logs.quotes import list_log_evidence, quote_log
@@ -22,6 +23,8 @@ from clusterspec.health.network.addresses import extract_addresses
 from clusterspec.health.network.name_servers import describe_custom_dns, list_dns_pods
 from clusterspec.health.network.service_names import resolve_service
 from clusterspec.health.network.services import Service
+from clusterspec.health.nodes._certificate_requests import NODE_CERTIFICATE_NOT_APPROVED
+from clusterspec.health.nodes.kubelets import KUBELET_REFUSES
 from clusterspec.health.references import messages
 from clusterspec.health.snapshot import Log, Snapshot
 from clusterspec.jsonobjects import get_mapping
@@ -45,10 +48,24 @@ def list_resolvers(snapshot: Snapshot, effect: Finding) -> list[Ref]:
 
 def find_failing_servers(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
     """Yield the errors logged by the servers whose failed requests `effect` quotes."""
-    for finding in (*_find_dns_errors(snapshot, effect), *_find_server_errors(snapshot, effect)):
+    yield from _find_missing_kubelet_certificates(snapshot, effect)
+    providers = _providers.list_erring_providers(snapshot, effect)
+    for finding in (
+        *_find_dns_errors(snapshot, effect),
+        *_find_server_errors(snapshot, effect),
+        *(finding for provider in providers for finding in _list_log_findings(snapshot, provider)),
+    ):
         is_disabled = snapshot.expectations.is_disabled(finding.reason, finding.rule)
         if finding.object != effect.object and not is_disabled:
             yield finding
+
+
+def _find_missing_kubelet_certificates(snapshot: Snapshot, effect: Finding) -> Iterator[Finding]:
+    is_refused = effect.rule is KUBELET_REFUSES and "tls:" in effect.message
+    nodes = _providers.list_nodes_with_tls_errors(snapshot, "\n".join(_list_errors(effect)))
+    for node in [effect.object] if is_refused else nodes:
+        findings = snapshot.derived(collect_findings).get(node, ())
+        yield from (finding for finding in findings if finding.rule is NODE_CERTIFICATE_NOT_APPROVED)
 
 
 def _list_errors(effect: Finding) -> list[str]:

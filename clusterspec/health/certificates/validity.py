@@ -142,7 +142,7 @@ def _build_secret_finding(snapshot: Snapshot, rule: Rule, secret: Ref, message: 
         rule,
         secret,
         f"{message}; {users[0]} uses it",
-        remediation=f"Find out why the certificate is not renewed: `{producers[0].kubectl('describe')}`"
+        remediation=f"`{producers[0].kubectl('describe')}`"
         if producers and rule is not CERTIFICATE_FOR_OTHER_NAMES
         else None,
         related=users,

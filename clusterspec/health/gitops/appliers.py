@@ -7,8 +7,9 @@ from collections.abc import Iterable, Iterator
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.causes.model import Change
-from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_pod_template
+from clusterspec.health.fields import get_creation_time
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.workloads import _history
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_mapping
 from clusterspec.kube import argocd, flux
 from clusterspec.kube.gitops import AppliedObject
@@ -95,31 +96,8 @@ def _list_changes(snapshot: Snapshot, ref: Ref) -> Iterator[Change]:
 
 
 def _describe_rollout(snapshot: Snapshot, ref: Ref, time: str) -> str:
-    """Describe how a Deployment's last two pod templates differ, if the latest was created at `time`."""
-    owned = snapshot.derived(PodIndex).owned.get(ref, ())
-    replica_sets = sorted(
-        (snapshot.get(child) for child in owned if child.kind == "ReplicaSet"), key=get_creation_time
-    )
-    if (
-        len(replica_sets) <= 1
-        or abs(snapshot.age(get_creation_time(replica_sets[-1])) - snapshot.age(time)) > _SLACK_SECONDS
-    ):
-        return ""
-    old, new = get_pod_template(replica_sets[-2]), get_pod_template(replica_sets[-1])
-    differences = [
-        key
-        for key in _find_changed_keys(get_mapping(old, "spec"), get_mapping(new, "spec"))
-        if key not in {"containers", "initContainers"}
-    ]
-    for before, after in zip(get_containers(old), get_containers(new), strict=False):
-        differences += (
-            f"image {before.get(key)} to {after.get(key)}"
-            if key == "image"
-            else f"{key} of container {after['name']}"
-            for key in _find_changed_keys(before, after)
-        )
-    return f"changed {join_with_and(differences)}" if differences else ""
-
-
-def _find_changed_keys(before: JsonObject, after: JsonObject) -> list[str]:
-    return [key for key in sorted({*before, *after}) if before.get(key) != after.get(key)]
+    """Describe how a workload's last two pod templates differ, if the latest was created at `time`."""
+    rollout = _history.get_last_rollout(snapshot, ref)
+    if rollout and rollout.changes and abs(snapshot.age(rollout.at) - snapshot.age(time)) <= _SLACK_SECONDS:
+        return f"changed ({rollout.summary})"
+    return ""

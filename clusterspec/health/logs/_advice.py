@@ -9,6 +9,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import get_containers
 from clusterspec.health.logs.rules import REQUESTS_FAIL
 from clusterspec.health.network.name_servers import list_dns_pods
+from clusterspec.health.network.service_names import resolve_service
+from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import _sharing
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
@@ -24,6 +26,7 @@ _FILE_LOCK = re.compile(
 _OTHER_LOCK = re.compile(
     r"(?i)advisory|migration|change ?log|\blease|leader|account|permission denied|read-only"
 )
+_SERVICE_LINK = re.compile(r"(?:tcp|udp)://\[?([0-9a-f.:]+?)\]?:\d+(?![\w:.]\w)")
 _READ_ONLY = re.compile(r"(?i)read-only file system")
 _DENIED = re.compile(r"(?i)permission denied|\bEACCES\b")
 _PATH = re.compile(r"""(?<![^\s'"=])/[\w.@/-]*\w""")
@@ -31,11 +34,6 @@ _SCRATCH_PATH = re.compile(r"/\.?(?:tmp|temp|run|cache|logs?)(?:/|$)")
 _PROGRAM_PATH = re.compile(r"(?<!^/var)/(?:s?bin|lib|lib64|node_modules|site-packages)/")
 # read udp 10.42.0.7:41722->192.0.2.53:53: i/o timeout    dial tcp 192.0.2.53:853: connect: connection refused
 _UPSTREAM = re.compile(r"(?:->|dial \w+ )(\S+):(?:53|853): ")
-
-
-def advise_on_settings(pod: Ref) -> str:
-    """Return generic advice for a quoted error that has no known fix."""
-    return f"Compare the error with the pod's image, arguments, variables and volumes: `{pod.kubectl('describe')}`"
 
 
 def advise_on_logged_error(snapshot: Snapshot, pod: Ref, container: str, rule: Rule, errors: str) -> str:
@@ -47,14 +45,20 @@ def advise_on_logged_error(snapshot: Snapshot, pod: Ref, container: str, rule: R
             "in the Corefile or in the nodes' resolver settings."
         )
     general_advice = "" if rule is REQUESTS_FAIL else rule.remediation
-    return find_fix(snapshot, pod, container, errors) or general_advice or advise_on_settings(pod)
+    return (
+        find_fix(snapshot, pod, container, errors)
+        or general_advice
+        or f"`{pod.kubectl('logs', '-c', container)}`"
+    )
 
 
 def find_fix(snapshot: Snapshot, pod: Ref, container: str, errors: str) -> str:
-    """Return the fix for errors that the pod's volumes explain; "" if they explain none."""
+    """Return the fix for errors that the pod's volumes or injected variables explain; "" if there is none."""
     item = snapshot.get(pod)
     spec = next((spec for spec in get_containers(item) if spec["name"] == container), JsonObject())
     for text in errors.splitlines():
+        if advice := _advise_on_service_link(snapshot, pod, spec, text):
+            return advice
         if _FILE_LOCK.search(text) and not _OTHER_LOCK.search(text):
             mounted = {mount["name"] for mount in get_list(spec, "volumeMounts")}
             if advice := _sharing.advise_on_shared_volume(snapshot, pod, mounted):
@@ -64,6 +68,26 @@ def find_fix(snapshot: Snapshot, pod: Ref, container: str, errors: str) -> str:
         if len(paths) == 1 and (advice := _advise_on_path(item, spec, paths.pop(), text)):
             return advice
     return ""
+
+
+def _advise_on_service_link(snapshot: Snapshot, pod: Ref, spec: JsonObject, error: str) -> str:
+    """Recognize a rejected value as the variable that the kubelet sets for each Service of the namespace."""
+    link = _SERVICE_LINK.search(error)
+    service = resolve_service(snapshot, link[1], pod.namespace) if link else None
+    has_links = get_mapping(snapshot.get(pod), "spec").get("enableServiceLinks") is not False
+    if (
+        not (link and service and has_links)
+        or service.namespace != pod.namespace
+        or NO_CONNECTION.search(error)
+    ):
+        return ""
+    variable = f"{service.name.upper().replace('-', '_')}_PORT"
+    if any(entry.get("name") == variable for entry in get_list(spec, "env")):
+        return ""
+    return (
+        f"Kubernetes sets {variable}={link[0]} for {service}. "
+        f"Set enableServiceLinks: false in the pod template, or set {variable} yourself."
+    )
 
 
 def _advise_on_read_only_root(path: str) -> str:

@@ -2,23 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from clusterspec.findings._excerpts import quote_excerpt
+from clusterspec.findings._excerpts import make_note, quote_excerpt
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.health.fields import is_ready, to_single_line
-from clusterspec.health.logs import _advice, _entries, crashes, lines
+from clusterspec.health.logs import _advice, _entries, _launchers, crashes, lines
 from clusterspec.health.logs.causes import ContainerLog, read_final_log
 from clusterspec.health.references import messages
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.kube._pods import list_container_statuses
+from clusterspec.text import pluralize
 
 _MAX_NEIGHBORS = 2
 _NEIGHBOR_LINES = 2
+_SHOWN_LINES = 4
+_NUMBERS_AND_IDS = re.compile(r"\b[a-fA-F-]*\d[\w.:-]*|\d+")
+_WORD = re.compile(r"[^\W\d]{2,}")
 
 
 def explain_with_excerpts(
-    finding: Finding, log: ContainerLog, *, has_exited: bool, server_fails: bool = False
+    finding: Finding,
+    log: ContainerLog,
+    *,
+    has_exited: bool,
+    server_fails: bool = False,
+    was_killed: bool = False,
 ) -> Iterator[Finding]:
     """Like `ContainerLog.explain`, but also use the pod's other logs, and add the lines to show without ``-v``."""
     symptom, *causes = log.explain(finding, server_fails=server_fails)
@@ -30,19 +41,35 @@ def explain_with_excerpts(
         )
     )
     symptom = replace(symptom, because=tuple(dict.fromkeys((*symptom.because, *services))))
-    yield symptom.with_evidence(*_quote_excerpts(log, has_exited=has_exited))
+    shown = _list_shown_lines(log, has_exited=has_exited, was_killed=was_killed)
+    symptom = symptom.with_evidence(*_quote_excerpts(log, shown))
+    if omitted := _count_omitted_errors(log, shown):
+        command = "" if " logs " in symptom.remediation else f": {_build_command(log)}"
+        symptom = symptom.with_evidence(
+            make_note(f"Its log has {pluralize(omitted, 'other error')}{command}")
+        )
+    yield symptom
     yield from causes
 
 
-def advise_on_log(log: ContainerLog, *, has_exited: bool, previous: bool = False) -> str:
-    """Return the advice for an unknown cause. Suggest reading the log only if the finding does not quote it."""
-    entries = _entries.split_entries(log.text.splitlines())
-    is_fully_quoted = has_exited and 0 < len(entries) <= len(_list_lines(log, has_exited=True))
-    if is_fully_quoted or _quote_excerpts(log, has_exited=False):
-        return _advice.advise_on_settings(log.pod)
-    options = ("-c", log.container, *(["--previous"] if previous else ()))
-    lead = "Its last lines show no error. Read the whole log" if log.text else "Read its log"
-    return f"{lead}: `{log.pod.kubectl('logs', *options)}`"
+def advise_on_log(log: ContainerLog, *, has_exited: bool) -> str:
+    """Return the command that shows more about an unknown cause: the log, unless the finding quotes all of it."""
+    shown = _list_shown_lines(log, has_exited=has_exited)
+    is_fully_quoted = shown and len(_index_distinct(_list_program_lines(log))) <= len(shown)
+    return f"`{log.pod.kubectl('describe')}`" if is_fully_quoted else _build_command(log)
+
+
+def _build_command(log: ContainerLog) -> str:
+    """Return the command for this run's log. The log of a waiting container is that of its last run."""
+    snapshot, statuses = log.snapshot, list_container_statuses(log.snapshot.get(log.pod))
+    has_restarted = any(
+        status["name"] == log.container
+        and status.get("restartCount")
+        and "running" in get_mapping(status, "state")
+        for status in statuses
+    )
+    is_previous = has_restarted and (not log.text or log.text != snapshot.log(log.pod, log.container))
+    return f"`{log.pod.kubectl('logs', '-c', log.container, *(['--previous'] if is_previous else ()))}`"
 
 
 def find_fix(log: ContainerLog) -> str:
@@ -59,8 +86,42 @@ def _list_lines(log: ContainerLog, *, has_exited: bool) -> list[str]:
     return [to_single_line(" ".join(entry)) for entry in entries]
 
 
-def _quote_excerpts(log: ContainerLog, *, has_exited: bool) -> list[Evidence]:
-    own_lines = _list_lines(log, has_exited=has_exited)
+def _index_distinct(texts: Iterable[str]) -> dict[str, str]:
+    """Return the last of each group of lines that differ only in numbers, in the order of their first occurrence."""
+    return {_NUMBERS_AND_IDS.sub("", text): text for text in texts if _WORD.search(text)}
+
+
+def _list_program_lines(log: ContainerLog) -> list[str]:
+    entries = [" ".join(entry) for entry in _entries.split_entries(log.text.splitlines())]
+    return [*map(to_single_line, entries[: _launchers.find_epilogue(entries)])]
+
+
+def _list_errors(log: ContainerLog) -> dict[str, str]:
+    return _index_distinct(
+        text
+        for text in _list_program_lines(log)
+        if lines.is_error(text) and lines.parse_level(text) != "warning"
+    )
+
+
+def _list_shown_lines(log: ContainerLog, *, has_exited: bool, was_killed: bool = False) -> list[str]:
+    """Return the lines of the last failure, after the first error of the run and before a killed run's last lines."""
+    selected = _list_lines(log, has_exited=has_exited)
+    shown = _index_distinct(selected)
+    first_errors = [text for key, text in [*_list_errors(log).items()][:1] if key not in shown and has_exited]
+    if not was_killed:
+        return [*first_errors, *selected]
+    # A program that is killed has not failed by its own account, so no keyword marks the line that matters.
+    distinct = _index_distinct(_list_program_lines(log))
+    last = [key for key in distinct if key not in shown][min(len(shown) - _SHOWN_LINES, -1) :]
+    return [*({key: text for key, text in distinct.items() if key in shown or key in last} | shown).values()]
+
+
+def _count_omitted_errors(log: ContainerLog, shown: list[str]) -> int:
+    return len(_list_errors(log).keys() - _index_distinct(shown).keys())
+
+
+def _quote_excerpts(log: ContainerLog, own_lines: list[str]) -> list[Evidence]:
     quotes = quote_excerpt(f"container {log.container}", own_lines)
     for neighbor in _list_failing_neighbors(log):
         texts = [text for text in _list_lines(neighbor, has_exited=False) if text not in own_lines]

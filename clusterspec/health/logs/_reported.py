@@ -15,6 +15,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import get_mapping
 
 _WORD = re.compile(r"[^\W\d]+")
+_ERROR_SEPARATOR = re.compile(r": | = ")
 
 
 def find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Finding]) -> list[Finding]:
@@ -34,9 +35,17 @@ def find_reports(snapshot: Snapshot, pod: Ref, text: str, known: Collection[Find
             is_reported = is_quoted or controllers.names_object(text, finding.object)
         else:
             is_reported = is_quoted and _mentions_object(snapshot, text, finding.object)
-        if is_reported:
+        is_neighbor = is_controller or finding.object.namespace == pod.namespace
+        if is_reported or (is_neighbor and finding.check == "conditions" and _has_final_cause(text, finding)):
             reports.append(finding)
     return reports
+
+
+def _has_final_cause(text: str, finding: Finding) -> bool:
+    """Whether a line quotes the innermost error of a finding's message. Many servers lose connections alike."""
+    cause = _ERROR_SEPARATOR.split(finding.message)[-1]
+    is_specific = len(cause.split()) > 1 and not origins.is_connection_failure(cause)
+    return is_specific and cause != finding.message and cause in text
 
 
 def _mentions_object(snapshot: Snapshot, text: str, ref: Ref) -> bool:

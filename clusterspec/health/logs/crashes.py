@@ -12,7 +12,7 @@ from itertools import takewhile
 
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import to_single_line
-from clusterspec.health.logs import _entries, levels, lines, origins, retries, signatures
+from clusterspec.health.logs import _entries, _launchers, levels, lines, origins, retries, signatures
 from clusterspec.text import sanitize_text
 
 __all__ = ["classify_failure_line", "error_lines", "find_key_line", "find_raw_key_line"]
@@ -43,6 +43,7 @@ class _Relevance(IntEnum):
     """The reasons to show a log entry, best first."""
 
     KEY_LINE = auto()
+    FIRST_ERROR = auto()
     ERROR = auto()
     WARNING = auto()
     FINAL_OUTPUT = auto()
@@ -59,9 +60,12 @@ def find_raw_key_line(log: str) -> str:
     """Return the line that best explains a failure, exactly as it was logged.
 
     In order of preference: a "Caused by" line, a panic, a fatal line, an exception, a retried error, any other error,
-    a complaint about a command-line option, and the last line.
+    a complaint about a command-line option, and the last line. A program's error outranks its launcher's.
     """
     texts = _strip_stack_frames(log)
+    program_texts = texts[: _launchers.find_epilogue(texts)]
+    if _has_severe_error(program_texts[-_SAME_FAILURE_LINES:]):
+        texts = program_texts
     errors = _list_last_failure_errors(texts)
     for is_match in (_entries.CAUSED_BY.match, _PANIC.match):
         if matches := [text for text in errors if is_match(text)]:
@@ -80,51 +84,64 @@ def find_raw_key_line(log: str) -> str:
     )
 
 
+def _has_severe_error(texts: list[str]) -> bool:
+    return any(_is_error_line(text) and lines.parse_level(text) != "warning" for text in texts)
+
+
 def select_failure_entries(log: str, *, has_exited: bool) -> list[list[str]]:
     """Return up to three distinct entries of the last failure, oldest first, each as its lines.
 
-    One line is rarely enough: the fatal line often says only what failed, and a nearby line says why. If the
+    One line is rarely enough: the fatal line often says only what failed, and the first error says why. If the
     container has exited, its last lines count even if they do not look like errors.
     """
-    entries = [
-        entry for entry in _entries.split_entries(sanitize_text(log).splitlines()) if _WORD.search(entry[0])
-    ]
+    entries = _split_worded_entries(log)
     relevance = _rate_entries(log, entries, has_exited=has_exited)
     texts = {index: " ".join(entries[index]) for index in relevance}
     # Among duplicate entries, keep the most relevant one, and then the latest.
     worst_first = sorted(relevance, key=lambda index: (-relevance[index], index))
     distinct = {_NUMBERS_AND_IDS.sub("", texts[index]): index for index in worst_first}.values()
-    # Among equally good entries, the first error tends to be the cause, and the last ones its consequences.
-    first_error = min((index for index in distinct if relevance[index] is _Relevance.ERROR), default=None)
-    best_first = sorted(
-        distinct,
-        key=lambda index: (relevance[index], _rank_vagueness(texts[index]), index != first_error, -index),
-    )
-    return [entries[index] for index in sorted(best_first[:_SHOWN_ENTRIES])]
+
+    def rank(index: int) -> tuple[int, bool, int]:
+        # Later errors tend to be consequences of earlier ones, whereas any other line matters near the end.
+        position = index if relevance[index] is _Relevance.ERROR else -index
+        return relevance[index], not signatures.match_failure(texts[index][:_MAX_LINE_LENGTH]), position
+
+    return [entries[index] for index in sorted(sorted(distinct, key=rank)[:_SHOWN_ENTRIES])]
+
+
+def _split_worded_entries(log: str) -> list[list[str]]:
+    entries = _entries.split_entries(sanitize_text(log).splitlines())
+    return [entry for entry in entries if _WORD.search(entry[0])]
 
 
 def _rate_entries(log: str, entries: list[list[str]], *, has_exited: bool) -> dict[int, _Relevance]:
     """Return the relevance of each entry that is worth showing, by index."""
-    key_line, last = find_raw_key_line(log), len(entries) - 1
-    key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=last)
-    errors = {*_list_last_failure_errors(_strip_stack_frames(log)), *retries.find_last_attempts(log)}
-    relevance: dict[int, _Relevance] = {}
-    for index, entry in enumerate(entries):
+    key_line, texts = find_raw_key_line(log), _strip_stack_frames(log)
+    epilogue = _launchers.find_epilogue([entry[0] for entry in entries])
+    key_index = max((index for index, entry in enumerate(entries) if key_line in entry), default=epilogue - 1)
+    errors = {*_list_last_failure_errors(texts), *retries.find_last_attempts(log)}
+    relevance: dict[int, _Relevance] = (
+        {key_index: _Relevance.KEY_LINE} if entries and (has_exited or errors) else {}
+    )
+    # The program's last output precedes the launcher's lines, which only repeat that it has exited.
+    is_unexplained = not errors or key_index >= epilogue
+    for index, entry in enumerate(entries[:epilogue]):
         text, level = " ".join(entry)[:_MAX_LINE_LENGTH], lines.parse_level(entry[0])
-        is_near = min(abs(index - key_index), last - index) <= _NEARBY_ENTRIES
+        is_near = min(abs(index - key_index), epilogue - 1 - index) <= _NEARBY_ENTRIES
         has_keyword = not all(_rank_vagueness(levels.without_zero_counts(text)))
         may_explain_exit = has_exited and not level
-        if index == key_index and (has_exited or errors):
-            relevance[index] = _Relevance.KEY_LINE
-        elif not errors.isdisjoint(entry):
+        if index in relevance:
+            continue
+        if not errors.isdisjoint(entry):
             relevance[index] = _Relevance.WARNING if level == "warning" else _Relevance.ERROR
-        elif is_near and may_explain_exit and (index > key_index or not errors):
+        elif is_near and may_explain_exit and (index > key_index or is_unexplained):
             relevance[index] = _Relevance.FINAL_OUTPUT
         elif is_near and (level == "warning" or has_keyword) and not origins.is_excused(text):
             relevance[index] = _Relevance.NEARBY_WARNING_OR_KEYWORD
         elif may_explain_exit and index == key_index - 1 and not lines.match_rule(key_line):
             relevance[index] = _Relevance.BEFORE_UNRECOGNIZED_KEY_LINE
-    return relevance
+    first_error = min((index for index in relevance if relevance[index] is _Relevance.ERROR), default=None)
+    return relevance if first_error is None else {**relevance, first_error: _Relevance.FIRST_ERROR}
 
 
 def _is_retry_decisive(retried_error: str, severe_errors: list[str], texts: list[str]) -> bool:

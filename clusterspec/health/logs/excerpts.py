@@ -16,7 +16,7 @@ from functools import partial
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.access.rights import FORBIDDEN_PATTERN
-from clusterspec.health.fields import is_ready
+from clusterspec.health.fields import PodIndex, is_ready
 from clusterspec.health.logs import (
     _entries,
     controllers,
@@ -33,6 +33,7 @@ from clusterspec.health.network import clients, service_ports
 from clusterspec.health.network.name_servers import list_dns_pods
 from clusterspec.health.references.messages import NO_CONNECTION
 from clusterspec.health.snapshot import Log, Snapshot, UnreadLog
+from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.objects import MAX_CONCURRENT_REQUESTS
 from clusterspec.probes.together import map_concurrently
 from clusterspec.text import sanitize_text
@@ -64,7 +65,7 @@ def collect_excerpts(
     """
     pods_with_logs = {run.pod for run in present or ()}
     failing = selection.select_failing(snapshot.objects.values(), pods_with_logs)
-    healthy = selection.select_healthy(snapshot, pods_with_logs)
+    healthy = selection.select_healthy(snapshot, pods_with_logs or _list_agents_of_stuck_pods(snapshot))
     changed = selection.select_reconfigured(snapshot)
     reader = _ExcerptReader(
         snapshot,
@@ -91,6 +92,18 @@ def collect_excerpts(
         UnreadLog(pod, container, failure.why.value, failure.detail)
         for (pod, container), failure in unread.items()
     ]
+
+
+def _list_agents_of_stuck_pods(snapshot: Snapshot) -> set[Ref]:
+    """Return the DaemonSet pods on nodes that cannot set up a pod. Only one pod of each workload is read."""
+    nodes = {ref: get_mapping(pod, "spec").get("nodeName") for ref, pod in snapshot.of("Pod").items()}
+    stuck = {
+        node
+        for ref, node in nodes.items()
+        if snapshot.events(ref, "FailedCreatePodSandBox", "FailedMount") and not is_ready(snapshot.get(ref))
+    }
+    find_workload = snapshot.derived(PodIndex).top
+    return {ref for ref, node in nodes.items() if node in stuck and find_workload(ref).kind == "DaemonSet"}
 
 
 class _ExcerptReader:
@@ -203,7 +216,12 @@ def _excerpt_failure(log: str) -> str:
         *(text for entry in crashes.select_failure_entries(log, has_exited=False) for text in entry),
     } - {*tail}
     earlier_errors = dict.fromkeys(text for text in texts[: -len(tail)] if text in wanted)
-    return "\n".join((*earlier_errors, *tail))
+    excerpt = "\n".join((*earlier_errors, *tail))
+    severe_errors = (text for text in crashes.error_lines(log) if loglines.parse_level(text) != "warning")
+    first_error = next(severe_errors, "")
+    extended = excerpt if first_error in excerpt else f"{first_error}\n{excerpt}"
+    # Next to the later errors, the run's first error could be mistaken for the main one.
+    return extended if crashes.find_raw_key_line(extended) == crashes.find_raw_key_line(excerpt) else excerpt
 
 
 def extract_last_errors(log: str, now: datetime) -> str:

@@ -5,6 +5,8 @@ Healthy programs log errors too, so even a warning requires additional evidence.
 
 from __future__ import annotations
 
+import re
+
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_creation_time, get_owner
 from clusterspec.health.logs import lines, origins, signatures
@@ -36,7 +38,9 @@ def explain_significance(snapshot: Snapshot, pod: Ref, error: Line) -> str:
     if level != "error" or NO_CONNECTION.search(error.text) or origins.may_be_inbound(error.text):
         return ""
     if job := _find_calling_job(snapshot, pod, age):
-        return f"is ready, but failed when {job} called it"
+        # Any other client may have called at the same time, so the time alone does not identify the caller.
+        is_named = _names_pod_of(snapshot, job, error.text)
+        return f"is ready, but {f'failed when {job} called it' if is_named else 'its log ends with an error'}"
     starting = ready_seconds - age < _START_SECONDS and not _is_probed(snapshot, pod)
     is_login_failure = (
         lines.CREDENTIALS_REFUSED_PATTERN.search(error.text) or "password" in error.text.lower()
@@ -66,8 +70,14 @@ def _was_recently_rolled_out(snapshot: Snapshot, pod: Ref) -> bool:
     )
 
 
+def _names_pod_of(snapshot: Snapshot, job: Ref, error: str) -> bool:
+    pods = snapshot.derived(PodIndex).owned.get(job, ())
+    addresses = (mapping_or_empty(snapshot.get(pod), "status").get("podIP") for pod in pods)
+    return not {*re.findall(r"[\w.-]*\w", error)}.isdisjoint((*(pod.name for pod in pods), *addresses))
+
+
 def _find_calling_job(snapshot: Snapshot, pod: Ref, age: float) -> Ref | None:
-    """Return a completed Job that calls this pod and ran at the time of the error or just before it."""
+    """Return a completed Job that is configured to call this pod and ran at the time of the error or just before it."""
     for ref, job in snapshot.of("Job").items():
         status = mapping_or_empty(job, "status")
         start_age = snapshot.age(status.get("startTime"))

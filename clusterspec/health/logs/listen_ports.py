@@ -16,15 +16,16 @@ _NOT_REACHABLE = re.compile(
 _MAX_LINE_LENGTH = 500
 
 
-def find_announcement(log: str, port: int) -> str:
-    """Return the first line that says that the program listens on a port; "" if there is none."""
-    port_pattern = re.compile(rf"(?i)(?::|\bport(?:\(s\))?\W{{1,4}}|\b(?:on|at) ){port}(?![\w:]|\.\d)")
+def find_announcement(log: str, port: int | None) -> str:
+    """Return the first line that says that the program listens on a port, or on any if None; "" if there is none."""
+    number = port or r"\d{2,5}"
+    port_pattern = re.compile(rf"(?i)(?::|\bport(?:\(s\))?\W{{1,4}}|\b(?:on|at) ){number}(?![\w:]|\.\d)")
     for text in log.splitlines():
         if (
             len(text) <= _MAX_LINE_LENGTH
             and port_pattern.search(text)
             and _ANNOUNCEMENT.search(text)
-            and not (_NOT_REACHABLE.search(text) or lines.is_error(text))
+            and not ((port and _NOT_REACHABLE.search(text)) or lines.is_error(text))
         ):
             return text
     return ""

@@ -105,9 +105,9 @@ def _build_no_address_finding(snapshot: Snapshot, ref: Ref) -> Finding:
         message += f", and no free address is left in {join_with_and([*map(str, exhausted_pools)])}"
     if balancers:
         message += f"; an address is assigned when a pod of {balancers[0]} is ready"
-        remediation = f"Find out why the load balancer has no ready pod: `{balancers[0].kubectl('describe')}`"
+        remediation = f"`{balancers[0].kubectl('describe')}`"
     elif failed_conditions:
-        remediation = "Compare the error with the Service's annotations and spec: `kubectl describe`"
+        remediation = "`kubectl describe`"
     errors = failed_conditions or events
     controllers: list[Ref] = []
     if errors:

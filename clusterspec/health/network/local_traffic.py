@@ -61,7 +61,9 @@ def _check_service(snapshot: Snapshot, service: Ref) -> Iterator[Finding]:
     if not callers:
         return
     clients = tuple(dict.fromkeys(map(pods.top, callers)))
-    nodes = sorted({_get_node_name(snapshot, pod) for pod in callers})
+    # Only one log of each workload is read, but its other pods on nodes without a backend are cut off too.
+    replicas = (pod for client in clients for pod, _ in pods.alive(client) if is_cut_off(pod))
+    nodes = sorted({_get_node_name(snapshot, pod) for pod in (*callers, *replicas)})
     yield Finding.of(
         NO_LOCAL_ENDPOINT,
         service,

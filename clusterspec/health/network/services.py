@@ -297,7 +297,7 @@ class Service:
             SELECTOR_MATCHES_NO_POD,
             self.ref,
             f"it selects the template of {workload}, but the running pod {pod.name} has {join_with_and([*differing])}",
-            remediation=f"Find out why the pod is not replaced: `{workload.kubectl('describe')}`",
+            remediation=f"`{workload.kubectl('describe')}`",
             related=(workload, pod),
             because=(workload,),
         )

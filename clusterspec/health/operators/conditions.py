@@ -11,6 +11,7 @@ from clusterspec.health.admission.refusals import find_rejecting_objects
 from clusterspec.health.fields import WORKLOAD_KINDS
 from clusterspec.health.network.load_balancers import lacks_address
 from clusterspec.health.nodes import optional_nodes
+from clusterspec.health.nodes._certificate_requests import get_requesting_node
 from clusterspec.health.operators import (
     dependencies,
     failure_text,
@@ -50,7 +51,11 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
             yield from reconciliation.find_unreconciled(snapshot, ref)
         elif ref.kind == "Node":
             yield from _check_node(snapshot, ref)
-        elif ref.kind in _CHECKED_ELSEWHERE or _belongs_to_offline_node(snapshot, ref):
+        elif (
+            ref.kind in _CHECKED_ELSEWHERE
+            or get_requesting_node(item)
+            or _belongs_to_offline_node(snapshot, ref)
+        ):
             continue
         elif ref.kind == "Service" and lacks_address(item):
             continue  # the finding about the address quotes the conditions

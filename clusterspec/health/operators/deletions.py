@@ -153,7 +153,7 @@ def _report_stuck_deletion(snapshot: Snapshot, ref: Ref) -> Finding:
     elif finalizers and not blockers:
         remediation = _advise_on_finalizer(snapshot, ref, finalizers[0])
     else:
-        remediation = f"Find out what blocks the deletion: `{ref.kubectl('describe')}`"
+        remediation = f"`{ref.kubectl('describe')}`"
     notes += (quote.text for quote in evidence[-1:])
     workload = snapshot.derived(PodIndex).top(ref)
     has_failed = any(str(condition.get("type")).endswith("Failure") for condition in blocking_conditions)

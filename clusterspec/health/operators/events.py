@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -19,8 +20,9 @@ from clusterspec.kube.rollouts import RolloutStatus
 
 EVENT_REPEATS = Rule(
     "EventRepeats",
-    summary="A controller keeps emitting failure Events for an object that has no Ready condition.",
-    remediation="Read its status and Events: `kubectl describe`",
+    summary="A controller keeps emitting failure Events for an object that has no Ready condition. "
+    "If the object is still Ready, this is a warning.",
+    remediation="`kubectl describe`",
     failing="A Service has had the Event `SyncLoadBalancerFailed` nine times in ten minutes, and still gets it.",
     harmless="The most recent failure Event is an hour old.",
     check="conditions",
@@ -30,7 +32,7 @@ EVENT_REPEATS = Rule(
 FAILED_UPDATE = Rule(
     "FailedUpdate",
     summary="The StatefulSet controller cannot replace pods, so they still use an outdated pod template.",
-    remediation="Read its status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="A StatefulSet has outdated pods, and repeated Events `FailedUpdate`.",
     harmless="A StatefulSet has `FailedUpdate` Events, but all its pods are up to date.",
     check="workloads",
@@ -71,10 +73,16 @@ def analyze_further(snapshot: Snapshot, known: Collection[Finding]) -> Iterator[
             yield from _check_failed_update(snapshot, ref)
         elif ref.kind == "Pod":
             yield from _check_failed_reloads(snapshot, ref)
-        elif not (
-            ref.kind in _CHECKED_ELSEWHERE or get_condition(item, "Ready") or suspensions.is_suspended(item)
-        ):
+        elif ref.kind in _CHECKED_ELSEWHERE or suspensions.is_suspended(item):
+            continue
+        elif not (ready := get_condition(item, "Ready")):
             yield from _check_repeated_event(snapshot, ref)
+        elif ready.get("status") == "True":
+            # The object is Ready with its old output, unless it has recovered since the Events began.
+            for finding in _check_repeated_event(snapshot, ref):
+                if snapshot.age(ready.get("lastTransitionTime")) > snapshot.age(finding.since):
+                    message = f"it is Ready, but its controller has failed {finding.message}"
+                    yield replace(finding, message=message, level="warning", latent=True, because=())
 
 
 def _check_repeated_event(snapshot: Snapshot, ref: Ref) -> Iterator[Finding]:

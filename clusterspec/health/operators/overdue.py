@@ -158,7 +158,7 @@ def _report_overdue(snapshot: Snapshot, ref: Ref, timetable: Timetable, schedule
     verb = "succeeded" if timetable.of_success else "run"
     history = f"not {verb} since {timetable.last}" if timetable.last else f"never {verb}"
     message = f'it has {history}, although its schedule is "{schedule}"'
-    remediation = f"Find out what is blocking the scheduled run: `{ref.kubectl('describe')}`"
+    remediation = f"`{ref.kubectl('describe')}`"
     override_paths = (entry.overridden_by for entry in descriptions.find_matching_entries(snapshot, item))
     if override := next((path for path in override_paths if any(descriptions.values_at(item, path))), ""):
         message += f"; {override} is set, which disables the schedule"

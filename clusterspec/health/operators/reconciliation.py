@@ -116,7 +116,7 @@ def advise_on_controller(snapshot: Snapshot, ref: Ref) -> str:
     """Return the advice for an object that waits for its controller."""
     workloads = controllers_of(snapshot, ref)
     if len(workloads) == 1:
-        return f"Read the log of its controller: `{workloads[0].kubectl('logs')}`"
+        return f"`{workloads[0].kubectl('logs')}`"
     return "Check that its controller runs: `kubectl get pods --all-namespaces`"
 
 

@@ -38,7 +38,7 @@ from clusterspec.kube.conditions import get_condition
 CONDITION_FAILED = Rule(
     "ConditionFailed",
     summary="A status condition of an object reports a failure. The finding uses the condition's reason.",
-    remediation="Read its status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="A Certificate has `Ready=False` for an hour.",
     harmless="A database has `Ready=False` with the reason `Hibernated`.",
     check="conditions",
@@ -218,9 +218,7 @@ def _report_node(snapshot: Snapshot, ref: Ref, failing: Sequence[_FailedConditio
         *(quote_event(ref, event) for event in events),
         *further,
         reason=reason,
-        remediation=optional_nodes.build_node_remediation(
-            snapshot, ref, f"Read its conditions and Events: `{ref.kubectl('describe')}`"
-        ),
+        remediation=optional_nodes.build_node_remediation(snapshot, ref, f"`{ref.kubectl('describe')}`"),
         since=since,
     )
 
@@ -252,7 +250,7 @@ def _report_object(
         message = f"{first.location}: {message}"
     is_progressing = reports_progress and not is_retrying
     within_grace = is_progressing and snapshot.age(since) < _get_grace_seconds(snapshot, ref, condition)
-    remediation = f"Inspect the full status: `{ref.kubectl('describe')}`"
+    remediation = f"`{ref.kubectl('describe')}`"
     if is_progressing and not within_grace and since:
         message += f"; unchanged since {since}"
     if is_progressing and get_condition_status(condition) == "Unknown" and not events:

@@ -23,7 +23,7 @@ from clusterspec.jsonobjects import mapping_or_empty
 STATUS_FAILED = Rule(
     "StatusFailed",
     summary="An object's phase, state, health or result reports a failure. The finding uses that value as its reason.",
-    remediation="Fix the error reported in the object's status.",
+    remediation="`kubectl describe`",
     failing="Last night's Backup has the phase `PartiallyFailed`.",
     harmless="A later Backup of the same schedule has completed.",
     check="conditions",
@@ -32,7 +32,7 @@ STATUS_FAILED = Rule(
 KNOWN_STATE = Rule(
     "KnownState",
     summary="An object is in a state that an `[[operator]]` entry classifies as a problem or a warning.",
-    remediation="Fix the error reported in the object's status.",
+    remediation="`kubectl describe`",
     failing="An Argo CD Application that syncs automatically has been `Missing` for days.",
     harmless="The Application uses manual sync and has not been synced yet.",
     check="conditions",
@@ -128,7 +128,7 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
 
 
 def _build_remediation(ref: Ref) -> str:
-    return f"Inspect the full status: `{ref.kubectl('describe')}`"
+    return f"`{ref.kubectl('describe')}`"
 
 
 def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:

@@ -13,7 +13,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_READY
 from clusterspec.health.access import rights
 from clusterspec.health.fields import get_creation_time, is_ready, quote_event, to_single_line
-from clusterspec.health.logs import _advice, _failures, crashes
+from clusterspec.health.logs import _failures, crashes, listen_ports
 from clusterspec.health.logs.causes import INIT_CONTAINER_HANGS, ContainerLog
 from clusterspec.health.logs.lines import NO_SPACE_PATTERN
 from clusterspec.health.logs.rules import CREDENTIALS_REFUSED
@@ -32,6 +32,7 @@ from clusterspec.health.pods.probes import (
 from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.snapshot import last_seen
+from clusterspec.health.workloads import _history
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
@@ -40,7 +41,7 @@ from clusterspec.text import pluralize
 CRASH_LOOP_BACK_OFF = Rule(
     "CrashLoopBackOff",
     summary="A container keeps exiting.",
-    remediation="Fix the error in the container's log, or roll back the last change.",
+    remediation="",
     failing="A container has exited five times after a second each, and has just been started again.",
     harmless="Several containers of a node exited together when the node was restarted.",
     check="workloads",
@@ -50,7 +51,7 @@ CRASH_LOOP_BACK_OFF = Rule(
 CREATE_CONTAINER_ERROR = Rule(
     "CreateContainerError",
     summary="The kubelet cannot create or start a container.",
-    remediation="Read its status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="A container sets `runAsNonRoot`, but its image runs as root.",
     harmless="A container is being created.",
     check="workloads",
@@ -76,6 +77,8 @@ _REMEDIATIONS = (
         "Remove the capabilities that the node does not grant, such as SYS_MODULE on Talos, from the securityContext.",
     ),
 )
+# The kubelet's own errors for a probe that does not fit the image or the server's protocol.
+_PROBE_MISFITS = re.compile(r"executable file not found|HTTP response to HTTPS")
 _PROBE_REJECTED = re.compile(r"statuscode: 40[013]")
 _CANNOT_RUN_CODES = (126, 127)
 """The exit codes of a shell for a command that it cannot execute or find."""
@@ -225,8 +228,7 @@ class Container(ContainerStatus):
         elif suspected_probe := self.guess_killing_probe():
             message = f"keeps exiting ({exit_summary}) after {restarts.get_run_seconds(termination):.0f} s; suspect: "
             message += f"its {suspected_probe.kind} probe {suspected_probe.explain(log.complaint())}"
-            advice = f"Check its Events for failures of that probe: `{self.ref.kubectl('describe')}`"
-            finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state, remediation=advice)
+            finding = self._build_finding(CRASH_LOOP_BACK_OFF, message, state)
             yield from self._explain_probe_failure(finding, suspected_probe, log)
         else:
             summary = f"keeps exiting ({exit_summary})" if self._restarts else f"exited with code {code}"
@@ -260,19 +262,38 @@ class Container(ContainerStatus):
                 finding, rule=CREDENTIALS_REFUSED, reason=CREDENTIALS_REFUSED.reason, message=message
             )
             server_fails = False
-        if not probe.is_hopeless and (fix := _failures.find_fix(log)):
-            finding = replace(finding, remediation=fix)
-        elif error_rule and error_rule.remediation:
-            finding = replace(finding, remediation=error_rule.remediation)
-        elif not probe.is_hopeless and finding.rule in _RULE_BY_PROBE_KIND.values() and log.last_errors():
-            finding = replace(finding, remediation=_advice.advise_on_settings(self.ref))
-        elif _PROBE_REJECTED.search(probe.answer):
-            advice = (
+        fix = "" if probe.is_hopeless else _failures.find_fix(log)
+        advice = fix or (error_rule and error_rule.remediation) or self._advise_on_probe(finding, probe, log)
+        yield from _failures.explain_with_excerpts(
+            replace(finding, remediation=advice),
+            log,
+            has_exited=False,
+            server_fails=server_fails,
+            was_killed=probe.kind != "readiness",
+        )
+
+    def _advise_on_probe(self, finding: Finding, probe: Probe, log: ContainerLog) -> str:
+        """Blame a probe only if it has changed or contradicts the spec. Otherwise the program may be at fault."""
+        rollout = _history.get_last_rollout(self.snapshot, self.workload)
+        field = f"[{self._name}].{probe.kind}Probe"
+        has_changed = rollout is not None and any(field in path for path in rollout.paths)
+        is_refused = "refused" in probe.answer
+        contradicts_spec = _PROBE_MISFITS.search(probe.answer) or (is_refused and probe.asks_undeclared_port)
+        command = _failures.advise_on_log(log, has_exited=False)
+        if _PROBE_REJECTED.search(probe.answer) and (has_changed or rollout is None):
+            return (
                 "The server rejects the probe's request. Give the probe the Host header or scheme that the server "
                 "expects, or use a path that needs no login."
             )
-            finding = replace(finding, remediation=advice)
-        yield from _failures.explain_with_excerpts(finding, log, has_exited=False, server_fails=server_fails)
+        if contradicts_spec or (has_changed and probe.is_hopeless):
+            return "Correct the probe, so that it uses a port, path or command that the container has."
+        if has_changed and not log.last_errors():
+            return f"Correct or revert the change to the probe. For details: {command}"
+        if finding.rule is CRASH_LOOP_BACK_OFF:  # only the pod's Events can confirm the suspected probe
+            return f"`{self.ref.kubectl('describe')}`"
+        if is_refused and not log.last_errors() and not listen_ports.find_announcement(log.text, None):
+            return f"If the log shows that it was still starting, give it more time with a startup probe: {command}"
+        return command
 
     def _advise_on_exit(self, error_text: str, crash_rule: Rule | None, log: ContainerLog) -> str:
         code = self.ended.get("exitCode")
@@ -289,7 +310,7 @@ class Container(ContainerStatus):
         may_be_killed = ran_long_enough_for_probe and not self.snapshot.events(self.ref)
         if code == 0 and not may_be_killed and not crashes.error_lines(error_text):
             return "Run the container's command in the foreground, or use a Job for a one-off task."
-        return _failures.advise_on_log(log, has_exited=True, previous=self._is_running)
+        return _failures.advise_on_log(log, has_exited=True)
 
     def _report_oom_kill(self, detail: str, *evidence: Evidence) -> Finding:
         if limit := restarts.describe_memory_limit(self.pod, self.spec):
@@ -349,7 +370,6 @@ class Container(ContainerStatus):
             rule,
             message,
             *events,
-            remediation=None if probe.is_hopeless else _failures.advise_on_log(log, has_exited=False),
         )
         uptime = self.snapshot.age(self._started)
         was_ready = math.isfinite(uptime) and self.snapshot.age(finding.since) < uptime - 1

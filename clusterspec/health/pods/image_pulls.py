@@ -15,7 +15,7 @@ from clusterspec.jsonobjects import get_list, get_mapping
 IMAGE_PULL_BACK_OFF = Rule(
     "ImagePullBackOff",
     summary="A node cannot pull the image of a container.",
-    remediation="Read its status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="The registry has no such tag.",
     harmless="A pull failed once, and the container runs now.",
     check="workloads",
@@ -47,7 +47,7 @@ def explain_pull_failure(
     finding = replace(
         finding,
         message=f"{finding.message} {image}: {explanation}" if explanation else f"{finding.message} {image}",
-        remediation=failure.remediation or f"Read its Events: `{pod.kubectl('describe')}`",
+        remediation=failure.remediation or f"`{pod.kubectl('describe')}`",
         permanent=failure.permanent,
         young=failure.transient and is_new,
     )

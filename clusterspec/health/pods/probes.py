@@ -28,7 +28,7 @@ READINESS_FLAPS = Rule(
 LIVENESS_PROBE_FAILED = Rule(
     "LivenessProbeFailed",
     summary="The kubelet keeps killing a container because its liveness probe fails.",
-    remediation="Point the probe at a port and path that the server serves, or add a startup probe.",
+    remediation="Correct the probe if it has changed or contradicts the container's ports; otherwise fix the program.",
     failing="A probe on a wrong port has killed a container, and still fails.",
     harmless="The liveness probe caused one restart and has not failed since.",
     check="workloads",
@@ -38,7 +38,7 @@ LIVENESS_PROBE_FAILED = Rule(
 STARTUP_PROBE_FAILED = Rule(
     "StartupProbeFailed",
     summary="A container does not pass its startup probe in the time that the probe allows.",
-    remediation="Point the probe at a port and path that the server serves, or raise its failureThreshold.",
+    remediation="Correct the probe if it has changed or contradicts the container's ports; otherwise fix the program.",
     failing="The kubelet has killed a container five times because its startup probe failed.",
     harmless="The probe allows ten minutes, and has been failing for only three minutes.",
     check="workloads",
@@ -47,7 +47,7 @@ STARTUP_PROBE_FAILED = Rule(
 READINESS_PROBE_FAILED = Rule(
     "ReadinessProbeFailed",
     summary="A container runs, and fails its readiness probe.",
-    remediation="Point the probe at a port and path that the server serves.",
+    remediation="Correct the probe if it has changed or contradicts the container's ports; otherwise fix the program.",
     failing="The probe has failed since the container started five minutes ago.",
     harmless="The container started twenty seconds ago.",
     check="workloads",

@@ -47,7 +47,7 @@ CONTAINER_CREATING = Rule(
 FAILED_MOUNT = Rule(
     "FailedMount",
     summary="The kubelet cannot mount a volume of a pod.",
-    remediation="Make the volume named in the mount error available to the pod.",
+    remediation="",
     failing="An NFS server has refused the mount for two minutes.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",
@@ -67,7 +67,7 @@ FAILED_ATTACH_VOLUME = Rule(
 FAILED_CREATE_POD_SAND_BOX = Rule(
     "FailedCreatePodSandBox",
     summary="A node cannot set up the sandbox or the network of a pod.",
-    remediation="Fix the CNI plugin or the container runtime on the pod's node.",
+    remediation="",
     failing="For two minutes the CNI plugin has had no address for a pod.",
     harmless="The first attempt failed, and the pod runs now.",
     check="workloads",
@@ -160,7 +160,7 @@ def explain_unready_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: floa
         workload,
         f"pod {ref.name} {message}",
         *(quote_condition(ref, pod_condition) for pod_condition in unmet_conditions),
-        remediation=f"Read its Events: `{ref.kubectl('describe')}`",
+        remediation=f"`{ref.kubectl('describe')}`",
         related=(ref,),
         because=(
             *(reference.target for reference in references if reference.need == "start" and reference.volume),
@@ -219,7 +219,7 @@ def _build_event_finding(snapshot: Snapshot, workload: Ref, ref: Ref, event: Jso
         message,
         quote_event(ref, event),
         reason=event["reason"],
-        remediation=remediation,
+        remediation=remediation or f"`{ref.kubectl('describe')}`",
         related=(ref, node) if node.name else (ref,),
         because=dict.fromkeys(
             (*messages.find_blamed_objects(snapshot, message, ref.namespace), *possible_causes)

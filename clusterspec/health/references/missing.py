@@ -122,7 +122,7 @@ def _build_finding(snapshot: Snapshot, rule: Rule, target: Ref, message: str, us
         *filter(None, [get_owner(snapshot, target)]),
     )
     if producers:
-        remediation = f"Find out why its controller has not written it: `{producers[0].kubectl('describe')}`"
+        remediation = f"`{producers[0].kubectl('describe')}`"
     else:
         remediation = f"{rule.remediation.removesuffix('.')} in {referrers[0]}."
     # The message already names the first referring object; the evidence lists the others.

@@ -5,15 +5,16 @@ A chain is a root cause together with the findings that it causes.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from datetime import date
 
-from clusterspec.findings import catalogue
+from clusterspec.findings import _excerpts, catalogue
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.rule import Check
 from clusterspec.findings.rules import QUOTA_NEARLY_FULL
+from clusterspec.health.causes import _context, _onset
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.causes.outages import map_findings_to_down_hosts
 from clusterspec.health.causes.walk import explain
@@ -56,6 +57,13 @@ def evaluate_scenario(
             if not chain.accepted and not is_intended:
                 causes_by_root[chain.open[-1]].append(cause)  # the root, with any expired acceptance noted
     root_findings = [_summarize_root_cause(snapshot, root, causes) for root, causes in causes_by_root.items()]
+    counts = Counter((root.object.kind, root.reason) for root in root_findings)
+    root_findings = [
+        root.with_evidence(*_excerpts.quote_providers(_context.list_providers(snapshot, root)))
+        if counts[root.object.kind, root.reason] > 1
+        else root
+        for root in root_findings
+    ]
     problems, warnings = _split_by_level(root_findings, snapshot.expectations)
     return Sorted(
         problems,
@@ -115,9 +123,17 @@ def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Ca
         notes.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
     if causes[0].change:
         notes.append(f"just before: {causes[0].change}")
+    details = (
+        _context.resolve_identifiers(snapshot, root),
+        _context.quote_informative_effect(snapshot, root, effects),
+        _onset.describe_onset(snapshot, root, effects),
+    )
+    has_only_command = root.remediation.startswith("`")
+    advice = _onset.advise_on_rollout(snapshot, root) if has_only_command else ""
     confirmed = any(map(_is_confirmed, causes))
     return replace(
-        root_finding.with_evidence(*notes),
+        root_finding.with_evidence(*notes, *map(_excerpts.make_note, filter(None, details))),
+        remediation=f"{advice}. For details: {root.remediation}" if advice else root.remediation,
         level="problem" if confirmed else "warning",
         latent=all(finding.latent for finding in (root, *effects)),
         since=next((finding.since for finding in (root, *effects) if finding.since), ""),

@@ -112,7 +112,7 @@ def _report_unprocessed_pod(
     elif scheduler != _DEFAULT_SCHEDULER:
         possible_causes = [other for other in snapshot.of("Deployment") if other.name == scheduler]
     elif within_grace or _has_scheduled_since(snapshot, since):
-        remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+        remediation = f"`{ref.kubectl('describe')}`"
     else:
         possible_causes = [SCHEDULER_LEASE]
         yield Finding.of(
@@ -189,9 +189,9 @@ def _report_unschedulable_pod(
     if conflict:
         remediation = obstacles.VOLUME_AFFINITY.remediation
     elif blocking_nodes:
-        remediation = f"Find out why the node is unschedulable: `{blocking_nodes[0].kubectl('describe')}`"
+        remediation = f"`{blocking_nodes[0].kubectl('describe')}`"
     else:
-        remediation = (shortage or obstacle).remediation or f"Read its Events: `{ref.kubectl('describe')}`"
+        remediation = (shortage or obstacle).remediation or f"`{ref.kubectl('describe')}`"
 
     may_be_transient = _may_resolve_itself(snapshot, workload, spec, obstacle, eligible)
     return Finding.of(

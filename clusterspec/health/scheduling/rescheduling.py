@@ -200,7 +200,7 @@ def _report_stranded_workloads(
     if taint == scheduler.CORDONED:
         remediation = roles.advice_on_cordon(snapshot, node)
     elif node_fit.is_state_taint(taint.removeprefix(scheduler.TAINT)):
-        remediation = f"Find out why the node is unschedulable: `{node.kubectl('describe')}`"
+        remediation = f"`{node.kubectl('describe')}`"
     else:
         remediation = roles.advice_on_taint(snapshot, node)
     return Finding.of(

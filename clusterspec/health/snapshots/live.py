@@ -12,6 +12,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.logs import excerpts as log_excerpts
 from clusterspec.health.logs import selection
 from clusterspec.health.logs.requests import ApiLogs, NoLogs
+from clusterspec.health.nodes._certificate_requests import get_requesting_node
 from clusterspec.health.pods.restarts import START_ERROR_REASONS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
@@ -36,9 +37,7 @@ _TABLE_MEDIA_TYPE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _IGNORED_KINDS = frozenset(
     {
         "ComponentStatus",
-        "ControllerRevision",
         "CSIStorageCapacity",
-        "CertificateSigningRequest",
         "Endpoints",
         "IPAddress",
         "Lease",
@@ -51,6 +50,8 @@ _IGNORED_KINDS = frozenset(
     }
 )
 """Kinds that can be very numerous and are irrelevant to health."""
+_OPTIONAL_KINDS = frozenset({"CertificateSigningRequest", "ControllerRevision"})
+"""Kinds that only help to explain failures. A user who may not list them misses no check."""
 _IGNORED_GROUPS = (
     "metrics.k8s.io",
     "events.k8s.io",
@@ -101,10 +102,15 @@ def _read_snapshot(
     ]
     responses = _list_kinds(api, relevant_kinds, namespace, keys=secrets == "keys")
     items: list[JsonObject] = []
+    optional_items: list[JsonObject] = []
     complete: dict[str, set[str]] = {}
     unread: dict[str, str] = {}
     for kind in relevant_kinds:
         response = responses[kind]
+        if kind.name in _OPTIONAL_KINDS:
+            listed = [] if isinstance(response, CannotObserve) else response
+            optional_items += ({**item, "kind": kind.kind, "apiVersion": kind.version} for item in listed)
+            continue
         if isinstance(response, CannotObserve):
             unread[kind.name] = response.because
             continue
@@ -119,7 +125,8 @@ def _read_snapshot(
     if not logs:
         drop_termination_messages(items)
     scrubber = Scrubber()
-    scrubber.objects(items)
+    scrubber.objects([*items, *optional_items])
+    items += filter(get_requesting_node, optional_items)
     objects_only = Snapshot(items, now, complete)
     source = ApiLogs(unrecorded_api, objects_only)
     excerpts, unread_logs = log_excerpts.collect_excerpts(objects_only, source if logs else NoLogs())
@@ -148,7 +155,8 @@ def _list_kinds(
                     _list_secrets(api.unrecorded(), path) if keys else _list_secret_names(api, namespaces())
                 )
             # Call the base class, because a subclass may filter the results of `list` for scenarios.
-            return Api.list(api, f"the {kind.plural}", path, metadata=kind.kind == _CRD_KIND, **selectors)
+            client = api.unrecorded() if kind.name in _OPTIONAL_KINDS else api
+            return Api.list(client, f"the {kind.plural}", path, metadata=kind.kind == _CRD_KIND, **selectors)
         except CannotObserve as error:
             if kind.name == "Pod":
                 raise

@@ -36,6 +36,7 @@ from clusterspec.health.snapshots import free_text, kept_fields, tokens
 from clusterspec.health.snapshots.deduplication import PodFieldDeduplicator
 from clusterspec.health.snapshots.masking import SecretMasker
 from clusterspec.health.storage import data_paths
+from clusterspec.health.workloads import _history
 from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.probes.capacity import counts
@@ -147,6 +148,7 @@ class Scrubber:
             datetime.now(UTC),
             {},
         )
+        rollouts = [*_history.compare_all_revisions(items)]
         deduplicate = PodFieldDeduplicator()
         for item in items:
             deduplicate(item)
@@ -159,6 +161,9 @@ class Scrubber:
                     if isinstance(value, str)
                     else [*map(self._scrub_address, value)]
                 )
+        for workload, rollout in rollouts:
+            workload["metadata"][_history.ROLLOUT_FIELD] = rollout
+            self._message_fields += ((rollout["changes"], index) for index in range(len(rollout["changes"])))
 
     def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
         """Redact the messages in the objects; return the redacted logs."""
@@ -208,6 +213,8 @@ class Scrubber:
             self._scrub_config_map(item)
         elif item["kind"] == "Secret" and version == "v1":
             self._scrub_secret(item)
+        elif item["kind"] == "ControllerRevision":
+            item.pop("data", None)  # any operator may store anything here
         self._inspect_containers(item)
         is_custom = not _BUILT_IN_API_VERSION.fullmatch(version)
         backup_values = backup_tools.extract_preserved_values(item)

@@ -23,6 +23,8 @@ _ATTACHER = re.compile(r"(?:csi|external)-attacher")
 _PROVISIONER = re.compile(r"(?:csi|external)-provisioner")
 _PLUGIN_FOLDER = re.compile(r"/plugins/([\w-]+(?:\.[\w-]+)+)")
 _COMMON_WORDS = frozenset({"csi", "io", "com", "org", "dev", "net", "k8s", "driver", "storage", "kubernetes"})
+# The kubelet passes on a gRPC error of the driver, or reports that the driver has not responded.
+_DRIVER_ERROR = re.compile(r"rpc error|timed out|deadline exceeded")
 _UNREGISTERED = re.compile(r"does not contain driver|not found in the list of registered CSI drivers")
 
 
@@ -32,7 +34,9 @@ def add_volume_causes(snapshot: Snapshot, finding: Finding) -> Finding:
         return _explain_attachment(snapshot, finding)
     if finding.rule is CLAIM_PENDING and not get_bound_pv(snapshot, finding.object).name:
         provisioners = _find_driver_workloads(snapshot, read_driver(snapshot, finding.object), _PROVISIONER)
-        return _annotate(finding, _select_without_ready_pods(snapshot, provisioners), "")
+        has_no_error = not finding.evidence and finding.remediation.startswith("`")
+        advice = _advise_reading_driver_log(provisioners) if has_no_error else ""
+        return _annotate(finding, _select_without_ready_pods(snapshot, provisioners), advice)
     for pod, volume, pvc in list_failing_volumes(snapshot, finding):
         if "Multi-Attach" in finding.message:
             finding = _explain_multi_attach(snapshot, finding, pod, volume, pvc)
@@ -50,6 +54,18 @@ def list_failing_volumes(snapshot: Snapshot, finding: Finding) -> Iterator[tuple
             for volume, pvc in _sharing.map_volumes_to_pvcs(snapshot, pod).items():
                 if not names.isdisjoint((volume, get_bound_pv(snapshot, pvc).name)):
                     yield pod, volume, pvc
+
+
+def list_responsible_drivers(snapshot: Snapshot, finding: Finding) -> list[Ref]:
+    """Return the workloads of the CSI driver that has failed to provision, attach or mount a finding's volume."""
+    if finding.rule is CLAIM_PENDING and finding.reason in {CLAIM_PENDING.reason, "ProvisioningFailed"}:
+        is_static = get_bound_pv(snapshot, finding.object).name
+        pvcs, role = [] if is_static else [finding.object], _PROVISIONER
+    else:
+        is_from_driver = _DRIVER_ERROR.search(" ".join((finding.message, *finding.evidence)))
+        pvcs = [pvc for _, _, pvc in list_failing_volumes(snapshot, finding) if is_from_driver]
+        role = _NODE_PLUGIN if finding.rule is FAILED_MOUNT else _ATTACHER
+    return [ref for pvc in pvcs for ref in _find_driver_workloads(snapshot, read_driver(snapshot, pvc), role)]
 
 
 def read_driver(snapshot: Snapshot, pvc: Ref) -> str:
@@ -121,7 +137,7 @@ def _explain_driver_failure(snapshot: Snapshot, finding: Finding, pod: Ref, pvc:
         if node_of(item) == node
     }
     advice = ""
-    if plugin_pods_on_node and (is_unregistered or finding.remediation == FAILED_MOUNT.remediation):
+    if plugin_pods_on_node and (is_unregistered or finding.remediation.startswith("`")):
         advice = _advise_reading_driver_log([*plugin_pods_on_node])
     elif is_unregistered and plugins and snapshot.knows("Pod", plugins[0].namespace):
         advice = (
@@ -164,7 +180,7 @@ def _select_without_ready_pods(snapshot: Snapshot, workloads: list[Ref]) -> list
 def _advise_reading_driver_log(refs: list[Ref]) -> str:
     if not refs:
         return ""
-    return f"Read the CSI driver's log: `{refs[0].kubectl('logs', '--all-containers', '--tail=50')}`"
+    return f"`{refs[0].kubectl('logs', '--all-containers', '--tail=50')}`"
 
 
 def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str]) -> list[Ref]:

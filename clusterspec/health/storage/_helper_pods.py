@@ -35,7 +35,7 @@ def add_helper_failure(snapshot: Snapshot, finding: Finding) -> Finding:
             )
     return replace(
         finding,
-        remediation=f"Find out why its helper pod does not finish: `{helper.kubectl('describe')}`",
+        remediation=f"`{helper.kubectl('describe')}`",
         because=(*finding.because, helper),
     )
 
@@ -49,4 +49,4 @@ def _advise_on_helper(snapshot: Snapshot, helper: Ref, error: str) -> str:
             f"Make {path} on {node_of(pod)} writable for containers: check its owner, its mount options and, "
             "with SELinux, that it has the type container_file_t."
         )
-    return f"Compare the error with the helper pod's command and volumes: `{helper.kubectl('describe')}`"
+    return f"`{helper.kubectl('describe')}`"

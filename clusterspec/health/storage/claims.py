@@ -65,7 +65,7 @@ CLAIM_LOST = Rule(
 VOLUME_FAILED = Rule(
     "VolumeFailed",
     summary="A released volume could not be reclaimed.",
-    remediation="Read its status and Events: `kubectl describe`",
+    remediation="`kubectl describe`",
     failing="A volume has the phase Failed.",
     harmless="A PersistentVolume is Released and has the reclaim policy Retain.",
     check="conditions",
@@ -152,7 +152,7 @@ def _report_pending_pvc(
     static = provisioner == _NO_PROVISIONER or bool(spec.get("volumeName") or spec.get("selector"))
     explanation = next(_explain_unbound(snapshot, ref, static=static), None)
     rule, notes = CLAIM_PENDING, [to_single_line(event.get("message")) for event in events]
-    remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+    remediation = f"`{ref.kubectl('describe')}`"
     # An empty class is deliberate: it requests a statically provisioned volume.
     if spec.get("storageClassName") is None and not spec.get("volumeName"):
         rule, remediation = NO_STORAGE_CLASS, NO_STORAGE_CLASS.remediation
@@ -162,9 +162,7 @@ def _report_pending_pvc(
         notes.append("its storageClassName is empty, and no volume without a class is available")
     elif storage_class and events and events[0].get("reason") == "ProvisioningFailed":
         command = Ref("StorageClass", "", spec["storageClassName"]).kubectl("describe")
-        remediation = (
-            f"Compare the error with the configuration of {provisioner} and its StorageClass: `{command}`"
-        )
+        remediation = f"`{command}`"
     if explanation:
         notes.append(explanation.text)
         remediation = explanation.remediation if rule is CLAIM_PENDING else remediation

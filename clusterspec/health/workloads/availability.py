@@ -14,6 +14,7 @@ from clusterspec.health.fields import (
     WORKLOAD_KINDS,
     PodIndex,
     get_desired_replicas,
+    is_alive,
     is_ready,
     quote_condition,
     to_single_line,
@@ -53,7 +54,7 @@ UNAVAILABLE = Rule(
 PROGRESS_DEADLINE_EXCEEDED = Rule(
     "ProgressDeadlineExceeded",
     summary="A rollout has made no progress within its deadline.",
-    remediation="Find out why its new pods do not become available, or roll it back.",
+    remediation="`kubectl describe`",
     failing="A Deployment has the condition Progressing=False with reason ProgressDeadlineExceeded.",
     harmless="The rollout is in progress and has not reached its deadline.",
     check="workloads",
@@ -276,7 +277,7 @@ def _check_pod(snapshot: Snapshot, workload: Ref, ref: Ref, grace: float) -> Ite
 
 def _report_unready_node(snapshot: Snapshot, workload: Ref, pod: Ref, node: Ref) -> Finding:
     since = get_condition(snapshot.get(node), "Ready").get("lastTransitionTime") or ""
-    state, advice, young = "not Ready", f"Find out why: `{node.kubectl('describe')}`", False
+    state, advice, young = "not Ready", f"`{node.kubectl('describe')}`", False
     if is_offline_optional_node(snapshot, node):
         state, advice = "offline", "Use node affinity or taints to keep its pods off optional nodes."
         young = snapshot.age(since) < _EVICTION_SECONDS
@@ -343,7 +344,7 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
                 ref,
                 to_single_line(progress.get("message")),
                 quote_condition(ref, progress),
-                remediation=f"Find out why its new pods do not become available: `{ref.kubectl('describe')}`",
+                remediation=f"`{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
     elif _count_ready_pods(ref, item) + allowed_missing_pods < get_desired_replicas(ref, item):
@@ -370,7 +371,7 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
         for workload_condition in list_conditions(item)
         if workload_condition.get("status") == "False"
     ]
-    remediation = f"Read its Events: `{ref.kubectl('describe')}`"
+    remediation = f"`{ref.kubectl('describe')}`"
     if stranded := [
         pod_ref
         for pod_ref in deletion_times
@@ -383,6 +384,11 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
         remediation = "Use node affinity or taints to keep its pods off optional nodes."
     elif get_mapping(item, "spec").get("paused"):
         message = "it is paused"
+    elif ended := _find_unreplaced_pod(snapshot, ref):
+        message = f"pod {ended.name} has ended and was not replaced: {_explain_end(workload_pods[ended])}"
+        # The ended pod keeps the name or the node that its replacement needs.
+        if ref.kind in {"StatefulSet", "DaemonSet"}:
+            remediation = f"Delete the pod so that it is recreated: `{ended.kubectl('delete')}`"
     else:
         message = false_conditions[0].text if false_conditions else "Kubernetes gives no reason"
     return Finding.of(
@@ -394,3 +400,19 @@ def _report_unavailable(snapshot: Snapshot, ref: Ref) -> Finding:
         because=(*deletion_times, *pods.labelled("kube-system", {"component": "kube-controller-manager"})),
         young=min(map(snapshot.age, change_times)) < UNAVAILABLE.grace,
     )
+
+
+def _find_unreplaced_pod(snapshot: Snapshot, workload: Ref) -> Ref | None:
+    """Return the newest ended pod of a workload that lacks pods."""
+    pods = {ref: snapshot.get(ref) for ref in snapshot.derived(PodIndex).of.get(workload, ())}
+    ended = [
+        ref for ref, pod in pods.items() if not is_alive(pod) and "deletionTimestamp" not in pod["metadata"]
+    ]
+    lacks_pods = len(pods) - len(ended) < get_desired_replicas(workload, snapshot.get(workload))
+    return pod_revisions.newest_first(snapshot, ended)[0] if ended and lacks_pods else None
+
+
+def _explain_end(pod: JsonObject) -> str:
+    status = get_mapping(pod, "status")
+    explanation = status.get("message") or get_condition(pod, "DisruptionTarget").get("message")
+    return to_single_line(explanation or f"its phase is {status.get('phase')}")

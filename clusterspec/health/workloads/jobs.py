@@ -299,7 +299,7 @@ def _check_hung_jobs(snapshot: Snapshot, ref: Ref, jobs: Sequence[Ref]) -> Itera
 
 
 def _advise_reading_log(job: Ref) -> str:
-    return f"Find out what the Job is waiting for: `{job.kubectl('logs')}`"
+    return f"`{job.kubectl('logs')}`"
 
 
 def _longest_run_seconds(snapshot: Snapshot, jobs: Sequence[Ref]) -> float:
@@ -359,9 +359,7 @@ def _check_schedule(
         ref,
         f"it missed the run due at {since} and has started no Job since{detail}",
         *events,
-        remediation=_advise_reading_log(active[0])
-        if active
-        else f"Read its Events: `{ref.kubectl('describe')}`",
+        remediation=_advise_reading_log(active[0]) if active else f"`{ref.kubectl('describe')}`",
         related=active,
         since=since,
     )

@@ -66,7 +66,7 @@ def find_unfinished_rollouts(snapshot: Snapshot) -> Iterator[Finding]:
                 ROLLOUT_UNFINISHED,
                 ref,
                 f"it has {pluralize(rollout.old, 'pod')} of an earlier version",
-                remediation=f"Find out why the old pods are not replaced: `{ref.kubectl('describe')}`",
+                remediation=f"`{ref.kubectl('describe')}`",
                 because=(ref,),
             )
 

@@ -233,7 +233,8 @@ def test_short_output_is_small_and_matches_its_schema(check):
     assert len(green.encode()) < 2000
     assert (len(red.encode()) - len(green.encode())) / 40 < 550
     first = json.loads(red)["problems"][0]
-    assert (status, first["down"], first["reason"]) == (1, ["site0.example.org"], "CrashLoopBackOff")
+    assert (status, first["down"][0], first["reason"]) == (1, "site0.example.org", "CrashLoopBackOff")
+    assert (first["count"], len(first["similar"])) == (40, 5)
 
 
 def test_long_message_is_truncated_unless_verbose(check):
@@ -302,3 +303,11 @@ def test_a_known_issue_can_be_disabled_by_its_slug(check, slug, status):
     site = Site("batch")
     site.workload("worker", ended(137, "OOMKilled"))
     assert check([site], f"--disable={slug}")[0] == status
+
+
+def test_accepting_one_of_several_equal_findings_leaves_the_others(check, tmp_path):
+    sites = [crashing(name) for name in ("blog", "photos", "wiki")]
+    assert "Same for 2 more: " in check(sites)[1]
+    status, said = check(sites, accepting(tmp_path, "Deployment blog/web", "CrashLoopBackOff"))
+    assert status == 1
+    assert "Same for 1 more: Deployment wiki/web" in said

@@ -74,7 +74,7 @@ def test_a_consequence_of_another_failure_gets_no_blamed_cause(monkeypatch):
 def test_blamed_causes_are_listed_after_traced_causes_regardless_of_count():
     many = [replace(failed(), id=name) for name in "abc"]
     found = problems(*many, failed(SUSPECT, name="shop"), failed(CONFIRMED, name="blog"))
-    assert found == [CONFIRMED.object, SUSPECT.object, "CronJob wiki/index", "CronJob shop/index"]
+    assert found == [CONFIRMED.object, SUSPECT.object, "CronJob wiki/index"]  # with its equal in "shop"
 
 
 def test_scenarios_that_share_a_suspect_are_one_problem():

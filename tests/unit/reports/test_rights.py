@@ -150,3 +150,8 @@ def test_the_command_prints_a_manifest_or_updates_the_folder(
     assert main(["rights", str(tmp_path / "out"), "--save"]) == 0
     assert {"looks", "later"} <= rights.load_recorded_permissions()["conformance"].keys()
     assert "jobs" in (tmp_path / "rbac/readonly.yaml").read_text()
+
+
+def test_a_role_that_lists_workloads_may_read_their_history() -> None:
+    recorded = {"conformance": {"workloads": ("list statefulsets.apps",)}}
+    assert "list controllerrevisions.apps" in rights.get_profile_permissions(recorded, "readonly")

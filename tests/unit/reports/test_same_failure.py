@@ -84,15 +84,15 @@ def test_the_cause_of_an_invalid_certificate_takes_precedence_over_the_symptom()
     "known", [{"nodes": tuple("abc")}, {"settings": {f"nodes.{n}.name": n for n in "abc"}}]
 )
 @pytest.mark.parametrize(
-    ("reasons", "count"), [(["Full"] * 3, 1), (["Full"] * 2, 2), (["Full", "Full", "Slow"], 3)]
+    ("reasons", "count"), [(["Full"] * 3, 1), (["Full"] * 2, 1), (["Full", "Full", "Slow"], 2)]
 )
-def test_failures_on_all_nodes_are_merged_only_if_they_are_the_same(known, reasons, count):
+def test_failures_on_several_nodes_are_merged_only_if_they_are_the_same(known, reasons, count):
     rows = [
         red(name, Cause(f"Node {name}", why, "no room")) for name, why in zip("abc", reasons, strict=False)
     ]
     found = problems(*rows, **known)
     assert len(found) == count
-    assert found[0].cause.message.startswith("all 3 nodes") is (count == 1)
+    assert found[0].cause.message.startswith("all 3 nodes") is (reasons == ["Full"] * 3)
     assert sum(len(problem.scenarios) for problem in found) == len(rows)
 
 
@@ -101,3 +101,24 @@ def test_a_finding_whose_reason_was_renamed_is_neither_new_nor_fixed(former, is_
     compared = compare_findings([Cause("Tunnel vps", former)], [Cause("Tunnel vps", "TunnelBroken")])
     assert len(compared.still_there) == is_the_same
     assert len(compared.new) == len(compared.mended) == (not is_the_same)
+
+
+@pytest.mark.parametrize(
+    ("reason", "other_message", "count"),
+    [
+        ("SyncFailed", "cannot read b at 10:00:07: store is sealed", 1),
+        ("SyncFailed", "cannot read b at 10:00:07: no such key", 2),
+        ("CrashLoopBackOff", "cannot read b at 10:00:07: store is sealed", 2),
+    ],
+)
+def test_causes_are_merged_if_they_differ_only_in_their_object(reason, other_message, count):
+    first = Cause("Thing shop/a", reason, "cannot read a at 10:00:01: store is sealed")
+    found = problems(red("things", first, Cause("Thing blog/b", reason, other_message)))
+    assert len(found) == count
+    assert ("note: Same for 1 more: Thing blog/b" in found[0].cause.evidence) == (count == 1)
+
+
+@pytest.mark.parametrize(("missing", "count"), [("Issuer shop/ca", 1), ("Issuer blog/ca", 2)])
+def test_a_cause_that_names_a_missing_object_is_merged_with_it(missing, count):
+    user = Cause("Certificate shop/web", "IssuerMissing", "Issuer ca does not exist")
+    assert len(problems(red("issuers", Cause(missing, "NotFound", "gone")), red("users", user))) == count

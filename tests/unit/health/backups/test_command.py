@@ -62,7 +62,7 @@ def test_terminal_output_is_coloured_and_fits_the_width(shop, capsys, monkeypatc
     assert "\x1b[1;31mfailing" in coloured
     assert max(map(len, lines)) <= width
     assert any(line.startswith(f"shop/{name}") for line in lines)
-    assert "    kubectl -n shop describe replicationsource/web" in lines
+    assert "  Next: kubectl -n shop describe replicationsource/web" in lines
     assert "PROVEN" not in coloured
     assert ("SCHEDULE" in coloured) is (width > 64)
 

@@ -7,6 +7,7 @@ import pytest
 from clusterspec import health
 from tests.apiserver.objects import READY, waiting
 from tests.apiserver.site import Site, ago, said
+from tests.unit.health import verdicts
 
 OLD = {"creationTimestamp": ago(600)}
 
@@ -128,3 +129,12 @@ def test_auth_secrets_and_services_of_an_ingress_are_traced_as_causes(key, value
     site.add("Secret", "other", data={})
     site.item("Ingress")["metadata"]["annotations"] = {f"nginx.ingress.kubernetes.io/{key}": value}
     assert str(health.trace_root_cause(taken(site), site.host, "http")).startswith(expected)
+
+
+@pytest.mark.parametrize(("ready_for", "expected"), [(86400, ["warning"]), (60, [])])
+def test_failure_events_of_a_ready_object_are_a_warning_unless_it_has_recovered(ready_for, expected):
+    site = Site("shop")
+    site.add("Widget", "web", said("Ready", "True", since=ready_for))
+    site.warn("RenderFailed", "cannot render the next bundle", "Widget", "web")
+    site.item("Event")["firstTimestamp"] = ago(1200)
+    assert [finding.level for finding in verdicts.causes(site)] == expected

@@ -16,6 +16,10 @@ UNTRUSTED = "Get https://login.example.org: x509: certificate signed by unknown 
 
 
 def reasons(site, *lines):
+    return [one.reason for one in findings(site, *lines)]
+
+
+def findings(site, *lines):
     now, log = (
         datetime.now(UTC),
         loglines.parse_timestamped("\n".join(f"{ago(age)} {text}" for age, text in lines)),
@@ -30,7 +34,7 @@ def reasons(site, *lines):
         site.items, logs=[Log(Ref("Pod", "shop", "web-0"), "app", *kept)], taken=now
     )
     saved = json.loads(json.dumps(health.to_json(taken)))
-    return [one.reason for one in health.list_confirmed_findings(health.from_json(saved))]
+    return health.list_confirmed_findings(health.from_json(saved))
 
 
 def server():
@@ -83,6 +87,18 @@ def test_a_single_server_error_is_reported_if_it_coincides_with_a_job_that_calls
     status = {**said("Complete", "True"), "startTime": ago(300), "completionTime": ago(298)}
     site.add("Job", "backup", status, spec={"template": pod})
     assert reasons(site, (age, ERROR)) == ["ErrorLogged"] * count
+
+
+@pytest.mark.parametrize(("client", "is_named"), [("10.244.0.7", True), ("10.244.0.70", False)])
+def test_a_job_is_named_as_the_caller_only_if_the_error_has_its_address(client, is_named):
+    site = server()
+    site.service()
+    pod = {"spec": {"containers": [{"name": "ask", "args": ["http://web/backups"]}]}}
+    status = {**said("Complete", "True"), "startTime": ago(300), "completionTime": ago(298)}
+    site.add("Job", "backup", status, spec={"template": pod})
+    site.add("Pod", "backup-0", {"phase": "Succeeded", "podIP": "10.244.0.7"}, site.owned("Job", "backup"))
+    (finding,) = findings(site, (295, f"{ERROR} ip={client}"))
+    assert ("Job shop/backup" in finding.message) == is_named
 
 
 def job(name, pod, status=None, **spec):

@@ -101,11 +101,11 @@ def crashing(**more):
 
 
 @pytest.mark.parametrize(("text", "cause"), CRASHES.values(), ids=CRASHES)
-def test_a_crash_shows_its_cause_in_three_lines_and_no_advice_to_read_the_log(text, cause):
+def test_a_crash_shows_its_cause_in_three_lines_and_advises_the_log_only_if_it_has_more(text, cause):
     output = show(snapshot_with(crashing(), app=text))
     assert output.count(cause) == 1, output
     assert output.count("\n  | ") <= 3
-    assert " logs " not in output
+    assert (" logs " in output) == ('"closing"' in text)  # the only log with a line that is left out
 
 
 def test_a_rejected_probe_is_shown_with_the_reason_in_the_log():

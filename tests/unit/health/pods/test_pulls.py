@@ -70,8 +70,8 @@ def test_a_denied_pull_is_attributed_to_the_missing_pull_secret(error):
             "Check that",
         ),
         (f'Head "{URL}": dial tcp 192.0.2.1:443: connect: permission denied', "Check that the registry"),
-        ("mkdir /var/lib/containers/storage: permission denied", "Read its Events"),
-        ('exec: "docker-credential-pass": executable file not found in $PATH', "Read its Events"),
+        ("mkdir /var/lib/containers/storage: permission denied", "`kubectl -n shop describe"),
+        ('exec: "docker-credential-pass": executable file not found in $PATH', "`kubectl -n shop describe"),
     ],
 )
 def test_pull_errors_other_than_denial_get_their_own_advice(error, advice):

@@ -82,7 +82,7 @@ def test_tolerating_the_control_plane_taint_is_not_advised():
     site.workload(
         "web", pending("1 node(s) had untolerated taint {node-role.kubernetes.io/control-plane: }.")
     )
-    assert only_cause(site).remediation == "Read its Events: `kubectl -n shop describe pod/web-0`"
+    assert only_cause(site).remediation == "`kubectl -n shop describe pod/web-0`"
 
 
 def labelled(site, name, labels, *taints, **spec):
@@ -254,7 +254,7 @@ def test_a_cordon_of_unknown_age_is_the_cause_if_only_that_node_suits_the_pod(la
         (WORDINGS[0], {"nodeSelector": {"disk": "nvme"}}, "Compare its nodeSelector"),
         (WORDINGS[1], {"nodeSelector": {"disk": "nvme"}}, "Compare its nodeSelector"),
         (WORDINGS[1], {}, "If the pod is meant for these nodes"),
-        ("1 node(s) had untolerated taint(s)", {}, "Read its Events"),
+        ("1 node(s) had untolerated taint(s)", {}, "`kubectl -n shop describe"),
     ],
 )
 def test_without_node_objects_a_taint_is_blamed_only_if_it_is_the_certain_obstacle(wording, pod, advice):
