@@ -149,11 +149,18 @@ def infer_api_groups(chart: str, among: Iterable[str]) -> set[str]:
     return {group for group in among if names & set(group.split(".")[:-1])}
 
 
+def is_retired(file: str) -> bool:
+    """Whether a file is in a folder of examples or of former setups. Templates and hidden folders may be in use."""
+    return bool(
+        re.search(r"(?i)(^|/)[._]?(archi[ev]+d?|attic|deprecated|examples?|legacy|old|retired)/", file)
+    )
+
+
 def list_preinstalled_charts(repo: Repository) -> Iterator[str]:
     """Yield the charts that helmfile, Ansible or Terraform installs. These tools run before Flux is installed."""
     for document in repo.documents:
-        if get(document.body, "apiVersion"):
-            continue  # A Kubernetes manifest or a Chart.yaml.
+        if get(document.body, "apiVersion") or is_retired(document.file):
+            continue  # A Kubernetes manifest, a Chart.yaml, or a former bootstrap.
         for path, value in walk_values(document.body):
             if path and path[-1] in {"chart", "chart_ref"} and isinstance(value, str):
                 yield base_name(value)

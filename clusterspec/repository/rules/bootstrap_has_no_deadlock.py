@@ -26,6 +26,7 @@ def _check(repo: Repository) -> Iterator[Violation]:
                 need.place or FileLocation("."), step.subject, found, expected, "suspended", expected
             )
         yield from map(_report_retry, bootstrap.list_retries())
+    yield from map(_report_deadlock, simulation.simulate_implied_applications(repo).deadlocks)
 
 
 def _report_deadlock(deadlock: Deadlock) -> Violation:

@@ -771,3 +771,46 @@ def test_a_pvc_in_helm_values_needs_its_storage_class_unless_it_names_a_volume(t
     claim = manifest("v1", "PersistentVolumeClaim", "films", {"storageClassName": "shelf", **binding})
     folders = two_stages([release("films", {"extraObjects": [volume, claim]})], [CLASS])
     assert len(audit(tmp_path, folders).judgements["storage-classes-exist"].findings) == count
+
+
+@pytest.mark.parametrize(("wave", "count"), [(1, 1), (-1, 0)])
+def test_sync_waves_are_checked_in_a_kustomization_whose_application_is_not_in_the_repository(
+    tmp_path, wave, count
+):
+    folders = {"argo": [CERT_MANAGER], "shop": [workload(), in_wave(SECRET, wave)]}
+    findings = (
+        audit(tmp_path, folders, {"shop/kustomization.yaml": "resources: [all.yaml]\n"})
+        .judgements[RULE]
+        .findings
+    )
+    assert ["needs Secret default/login" in finding.found for finding in findings] == [True] * count
+
+
+@pytest.mark.parametrize(
+    ("objects", "files"),
+    [
+        ([release("cert-manager"), ISSUER], {"archive/helmfile.yaml": "releases: [{name: cert-manager}]\n"}),
+        (
+            [release("gateway-helm"), manifest("gateway.envoyproxy.io/v1", "EnvoyProxy", "main")],
+            {
+                "early/kustomization.yaml": "resources: [all.yaml, 'https://downloads.example/gateway-api.yaml']\n"
+            },
+        ),
+        (
+            [
+                manifest(
+                    "pkg.crossplane.io/v1",
+                    "Provider",
+                    "a",
+                    {"package": "r.example/provider-kubernetes:v1"},
+                    "",
+                ),
+                manifest("kubernetes.crossplane.io/v1", "Object", "main"),
+            ],
+            {},
+        ),
+    ],
+)
+def test_a_resource_beside_its_only_real_provider_is_an_error(tmp_path, objects, files):
+    (finding,) = audit(tmp_path, two_stages(objects, [SECRET]), files).judgements[RULE].findings
+    assert "which needs the CRDs of" in finding.found

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 
@@ -54,10 +54,30 @@ class _Application:
         return get(self.source.application, "spec", "syncPolicy", "syncOptions", default=[])
 
 
-def build_stages(repo: Repository) -> list[Stage]:
-    """Return the sync waves of all Applications, with all needs."""
+def list_implied_outputs(repo: Repository) -> Iterator[SourceOutput]:
+    """Yield the kustomizations that have sync waves, although no Application in the repository is known to apply them.
+
+    Their sync options are unknown, so they get the most lenient ones, and each is simulated as if it were alone.
+    """
+    applied = {obj.file for output in repo.synced for obj in output.objects}
+    applied |= {obj.file for cluster in repo.clusters for obj in cluster.objects}
+    for render in repo.renders:
+        objects, folder = render.objects, render.objects[0].renderer if render.objects else ""
+        if (
+            len({*map(_read_wave, objects)}) > 1
+            and applied.isdisjoint(obj.file for obj in objects)
+            and "argocd.argoproj.io/" in str([obj.get("metadata", "annotations") for obj in objects])
+        ):
+            spec = {"destination": {"name": folder}, "syncPolicy": {"syncOptions": [SKIP_DRY_RUN]}}
+            yield SourceOutput(
+                Source(objects[0], (), {"path": folder}, f"of {folder}", "", {"spec": spec}), objects
+            )
+
+
+def build_stages(repo: Repository, synced: Iterable[SourceOutput]) -> list[Stage]:
+    """Return the sync waves of these Applications, with all needs."""
     outputs: dict[tuple[int, str], list[SourceOutput]] = defaultdict(list)
-    for output in repo.synced:
+    for output in synced:
         outputs[id(output.source.object), output.source.name].append(output)
     applications = [_build_application(repo, sources) for sources in outputs.values()]
     settings = _read_health_settings(repo)

@@ -45,7 +45,7 @@ PREINSTALLED_GROUPS = ("cilium.io", "helm.cattle.io", "k3s.cattle.io", "talos.de
 PROJECTS = {"gateway.networking.k8s.io": "gateway-api", "monitoring.coreos.com": "prometheus-operator"}
 """The project name that appears in the download URLs of each API group's CRDs."""
 _GENERIC_WORDS = frozenset(
-    {"cluster", "config", "k8s", "monitoring", "networking", "operator", "storage", "x-k8s"}
+    {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "operator", "storage", "x-k8s"}
 )
 _INSTALLER_SUFFIX = re.compile(r"-(?:crds?|controller|operator)$")
 _CRD_SWITCHES = (
@@ -67,8 +67,6 @@ def needs_crd(group: str) -> bool:
 def is_named_after(text: str, group: str) -> bool:
     """Whether a URL or chart name contains the name of the project that defines an API group."""
     words = {*group.split(".")[:-1], PROJECTS.get(group, group)} - _GENERIC_WORDS
-    if group == "gateway.networking.k8s.io":
-        words.discard("gateway")
     return any(word.replace("-", "") in text.lower().replace("-", "") for word in words)
 
 

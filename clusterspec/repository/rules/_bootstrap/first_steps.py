@@ -64,7 +64,12 @@ def list_first_steps(repo: Repository) -> tuple[FirstStep, ...]:
     def read() -> tuple[FirstStep, ...]:
         helmfiles = {document.file for document in repo.documents if _is_helmfile(document.body)}
         helmfiles.update(filter(_HELMFILE.search, repo.files.names))
-        releases = [step for file in sorted(helmfiles) for step in _read_helmfile(repo, file)]
+        releases = [
+            step
+            for file in sorted(helmfiles)
+            if not _charts.is_retired(file)
+            for step in _read_helmfile(repo, file)
+        ]
         releases += (
             _read_terraform(repo, block) for block, _ in _charts.list_terraform_releases(repo.blocks)
         )

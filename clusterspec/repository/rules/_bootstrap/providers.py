@@ -39,6 +39,7 @@ from clusterspec.repository.values import RenderedObject, UnreadFile, get, walk_
 _USABLE_WHEN_READY = re.compile(r"\w*(?:Issuer|SecretStore|Repository)|Bucket|HelmChart")
 _COPY_ANNOTATION = re.compile(r"reflect|replicat|kubed|[./]sync\b")
 _SECRET_DISTRIBUTORS = ("Bundle", "ClusterExternalSecret", "ClusterSecret")
+_CROSSPLANE_GROUP = re.compile(r"(\w+)(?:\.m)?\.(?:crossplane|upbound)\.io$")
 _EMBEDDING_KINDS = ("ResourceSet", "Object")
 
 
@@ -190,6 +191,8 @@ class Providers:
         known = list(self._providers.get(target, ()))
         if target.kind == CRD:
             known += self._providers.get(Target(CRD, kind or "ServiceMonitor", target.name), ())
+            if product := _CROSSPLANE_GROUP.search(target.name):
+                known += self._providers.get(Target("Provider", "", f"{product[1]}.crossplane"), ())
             known += (
                 (member.installed, member)
                 for release, member in self.charts

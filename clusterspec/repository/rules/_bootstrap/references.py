@@ -230,9 +230,15 @@ def list_health_references(obj: RenderedObject) -> Iterator[Reference]:
 
 
 def list_defined_targets(obj: RenderedObject) -> Iterator[Target]:
-    """Yield the addresses of a pool, and the CRDs that a controller such as Crossplane derives from an object."""
+    """Yield the addresses of a pool, and the CRDs that a controller such as Crossplane derives from an object.
+
+    The groups of a Crossplane provider are not known, so it gets a target of its own.
+    """
     if obj.kind in ("CiliumLoadBalancerIPPool", "IPAddressPool"):
         yield _LOAD_BALANCER_ADDRESS
+    if (obj.group, obj.kind) == ("pkg.crossplane.io", "Provider"):
+        product = re.search(r"/provider-(?:upjet-|family-)?([a-z0-9]+)", str(obj.get("spec", "package")))
+        yield from [Target("Provider", "", f"{product[1]}.crossplane")] if product else ()
     group = obj.get("spec", "group") if obj.kind != CRD else None
     kinds = [obj.get("spec", "names", "kind"), obj.get("spec", "claimNames", "kind")]
     if obj.kind == "ConstraintTemplate":

@@ -143,5 +143,11 @@ def simulate_applications(repo: Repository) -> Simulation:
     """Return the bootstrap of the Argo CD Applications."""
     return repo.once(
         f"bootstrap {repo.provided} {repo.trusts_mentions}",
-        lambda: Simulation("Argo CD", argo.build_stages(repo) if repo.synced else (), {}),
+        lambda: Simulation("Argo CD", argo.build_stages(repo, repo.synced) if repo.synced else (), {}),
     )
+
+
+def simulate_implied_applications(repo: Repository) -> Simulation:
+    """Return the first sync of each kustomization that has sync waves but no known Application."""
+    outputs = list(argo.list_implied_outputs(repo))
+    return Simulation("Argo CD", argo.build_stages(repo, outputs) if outputs else (), {})
