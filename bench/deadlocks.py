@@ -21,7 +21,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     if args.repository is None:
         raise OSError("--repository is missing")
     cases, figures = tomllib.loads(CASES.read_text(encoding="utf-8")), dict[str, float]()
-    for group in ("known", "further", "development", "blind"):
+    for group in ("known", "further", "development", "blind", "fresh"):
         reported_count = cleared_count = 0
         for case in cases[group]:
             clone, commit = args.repository / case["repository"].replace("/", "+"), case["commit"]

@@ -16,10 +16,10 @@ from typing import Any
 from clusterspec._throwaway import yaml_files
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.repository.reading import _resource_sets, flux
+from clusterspec.repository.reading._pushed_folders import FOLDER_ANNOTATION
 from clusterspec.repository.reading._resource_sets import GROUP, KIND
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.programs import ProgramRunner
-from clusterspec.repository.reading.sources import FOLDER_ANNOTATION
 from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 _FOLDER = "clusterspec-resource-sets"

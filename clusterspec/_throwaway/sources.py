@@ -14,12 +14,12 @@ from clusterspec._throwaway.deployment import Deployment
 from clusterspec._throwaway.editing import Editor
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.repository.reading import argo, flux
+from clusterspec.repository.reading._pushed_folders import FOLDER_ANNOTATION
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.paths import join_path
 from clusterspec.repository.reading.sources import (
     FLUX_SYSTEM,
-    FOLDER_ANNOTATION,
     get_source_path,
     normalize_repo_url,
 )

@@ -101,9 +101,7 @@ def read(
         addresses=frozenset(sources.own),
         synced=tuple(non_flux_reader.synced),
         supplies=tuple(cluster_builder.supplies),
-        source_folders={
-            obj.at(): folder for obj in objects if (folder := sources.get_folder(obj.get("spec"), obj))
-        },
+        source_folders=dict(sources.pushed),
     )
     # A file that only becomes the value of a ConfigMap need not be YAML.
     unread = [

@@ -70,11 +70,6 @@ def is_application(obj: RenderedObject) -> bool:
     return obj.group == GROUP and obj.kind in ("Application", "ApplicationSet")
 
 
-def is_own_server(server: object) -> bool:
-    """Whether a URL is that of the cluster in which Argo CD runs."""
-    return bool(re.fullmatch(r"https://kubernetes\.default(\.svc(\.cluster\.local)?)?(:443)?/?", str(server)))
-
-
 def list_sources(
     obj: RenderedObject, folders: Iterable[str], files: CheckoutFiles | None = None
 ) -> Iterator[Source]:

@@ -48,8 +48,9 @@ class KustomizationBuilder:
     Failures are recorded as unreadable input. ``undelivered`` lists the failures that Flux would also have.
     """
 
-    def __init__(self, rendering: RenderTracker, deliveries: ArtifactResolver, prefix: str = "") -> None:  # noqa: ARG002 - kept for compatibility
-        self._rendering, self._deliveries = rendering, deliveries
+    def __init__(self, rendering: RenderTracker, deliveries: ArtifactResolver, prefix: str) -> None:
+        """Prepare the builds. ``prefix`` is the repository folder from which an OCI artifact was pushed, or ""."""
+        self._rendering, self._deliveries, self._prefix = rendering, deliveries, prefix
         self._staged: dict[ArtifactContent, tuple[str, Renderer]] = {}
         self.undelivered: list[MissingSourcePath] = []
 
@@ -83,7 +84,7 @@ class KustomizationBuilder:
         elif delivery.copies is None:  # the files keep their repository paths
             kustomization = replace(
                 unresolved,
-                path=self._rendering.files.real(join_path(self._deliveries.find_folder(obj), path)),
+                path=self._rendering.files.real(join_path(delivery.folder or self._prefix, path)),
             )
             return kustomization, self._start_in_checkout(kustomization, delivery)
         elif path in delivery.folders:  # the artifact has a layout of its own

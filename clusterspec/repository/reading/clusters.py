@@ -60,7 +60,7 @@ class ClusterBuilder:
         deliveries = ArtifactResolver(
             self.rendering.files, self.sources, self.written, root.prefix, self._ignored
         )
-        builds = KustomizationBuilder(self.rendering, deliveries)
+        builds = KustomizationBuilder(self.rendering, deliveries, root.prefix)
         discovered = {root_kustomization.key: root_kustomization}
         objects: list[RenderedObject] = []
         variable_sources: Settings = {}

@@ -55,6 +55,7 @@ class ArtifactContent:
         merged: The files that are combined from several inputs.
         sure: Whether the artifact is known to be built from the checked-out commit.
         defects: The errors that prevent Flux from building the artifact.
+        folder: The subfolder of the repository from which the artifact is pushed, if that is known.
 
     """
 
@@ -65,6 +66,7 @@ class ArtifactContent:
     merged: frozenset[str] = frozenset()
     sure: bool = True
     defects: tuple[MissingSourcePath, ...] = ()
+    folder: str = ""
 
     @cached_property
     def files(self) -> Mapping[str, str]:
@@ -128,10 +130,6 @@ class ArtifactResolver:
         """Register the GitRepositories and ArtifactGenerators among newly rendered objects."""
         self._rendered += (obj for obj in objects if obj.kind in (GIT_KIND, GENERATOR_KIND))
 
-    def find_folder(self, by: RenderedObject) -> str:
-        """Return the folder of the repository at which the paths of a Kustomization's source start."""
-        return self._sources.find_folder(by) or self._prefix
-
     def is_awaited(self, by: RenderedObject) -> bool:
         """Return whether an object's source has not been rendered yet, but may appear in a later render."""
         reference = by.get("spec", "sourceRef")
@@ -167,7 +165,7 @@ class ArtifactResolver:
             self._cache[key] = self._external  # stops recursive includes
             self._cache[key] = (
                 self._build_git_source(source, name)
-                if kind == GIT_KIND and not (source and self._sources.get_folder(None, source))
+                if kind == GIT_KIND and not (source and source.at() in self._sources.pushed)
                 else self._build_pushed_source(source, kind)
             )
         if source is None or source in rendered or source.file == by.file:
@@ -200,7 +198,10 @@ class ArtifactResolver:
     def _build_pushed_source(self, source: RenderedObject | None, kind: str) -> ArtifactContent:
         """Approximate an OCI artifact or bucket, whose real content was chosen when it was pushed."""
         return ArtifactContent(
-            self._files, self._load_ignore_rules(source) if kind == "Bucket" else None, sure=False
+            self._files,
+            self._load_ignore_rules(source) if kind == "Bucket" else None,
+            sure=False,
+            folder=self._sources.pushed.get(source.at(), "") if source else "",
         )
 
     def _build_git_source(self, source: RenderedObject | None, name: str) -> ArtifactContent:

@@ -127,7 +127,7 @@ def _find_artifact_prefix(
     path: str, declared: Document, folders: frozenset[str], sources: FluxSources
 ) -> str:
     """Return the folder from which a root's OCI artifact is pushed, or else the only one that has ``path``, or ""."""
-    if pushed := sources.get_folder(get(declared.body, "spec", "sync")):
+    if pushed := sources.pushed.get(declared.at()):
         return pushed
     if _is_ksail_cluster(declared):
         source_folder = get(declared.body, "spec", "workload", "sourceDirectory", default="k8s")
@@ -202,7 +202,7 @@ def _infer_roots(
     if configured_paths and not any(_CLUSTER_FOLDER.search(root_path) for root_path in configured_paths):
         return  # further clusters are only looked for beside a configured one in `clusters/`
     paths = {
-        id(obj): join_path("" if sources.find_folder(obj) else prefix, path)
+        id(obj): join_path(prefix if path == get_source_path(obj) or not sources.pushed else "", path)
         for obj in kustomizations
         if (path := sources.path(obj)) is not None
     }

@@ -12,12 +12,10 @@ from typing import Any
 
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.paths import is_within, join_path, walk_parents
-from clusterspec.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 FLUX_SYSTEM = "flux-system"
 """The default name of the root Kustomization, of its source and of their namespace."""
-FOLDER_ANNOTATION = "clusterspec/folder"
-"""Marks a source that delivers only one folder of the repository. The copy for a throwaway cluster has these."""
 _KINDS = ("Bucket", "GitRepository", "OCIRepository")
 
 
@@ -54,10 +52,10 @@ class FluxSources:
         self,
         written: Iterable[RenderedObject],
         folders: frozenset[str],
-        pushed: Mapping[str, str] | None = None,
+        pushed: Mapping[FileLocation, str] | None = None,
     ) -> None:
-        """``pushed`` has the subfolder from which an OCI artifact is built, by its normalized URL."""
-        objects, self._pushed = tuple(written), pushed or {}
+        """``pushed`` has the subfolder that a source delivers, by the place of its manifest."""
+        objects, self.pushed = tuple(written), pushed or {}
         self._sources = [obj for obj in objects if obj.kind in _KINDS and obj.get("spec", "url")]
         self._generators = [obj for obj in objects if obj.kind == "ArtifactGenerator"]
         urls = [obj.get("spec", "url") for obj in self._sources if obj.name == FLUX_SYSTEM]
@@ -71,18 +69,8 @@ class FluxSources:
             )
             sources = (self.find_source(obj.get("spec", "sourceRef"), obj) for obj in local_kustomizations)
             urls = [source.get("spec", "url") for source in sources if source is not None]
-        urls += (obj.get("spec", "url") for obj in self._sources if self.get_folder(obj.get("spec"), obj))
+        urls += (obj.get("spec", "url") for obj in self._sources if obj.at() in self.pushed)
         self.own = {normalize_repo_url(url) for url in urls if isinstance(url, str)}
-
-    def get_folder(self, spec: Any, source: RenderedObject | None = None) -> str:
-        """Return the subfolder that the source with this ``spec`` delivers, or "" if none is known."""
-        annotated = source.get("metadata", "annotations", FOLDER_ANNOTATION) if source else None
-        return str(annotated or self._pushed.get(normalize_repo_url(str(get(spec, "url"))), ""))
-
-    def find_folder(self, by: RenderedObject) -> str:
-        """Like ``get_folder``, for the source of a Kustomization."""
-        source = self.find_source(by.get("spec", "sourceRef"), by)
-        return self.get_folder(source.get("spec"), source) if source else ""
 
     def find_source(self, reference: Any, by: RenderedObject) -> RenderedObject | None:
         """Return the source that best matches a ``sourceRef``."""
@@ -115,11 +103,9 @@ class FluxSources:
         reference = obj.get("spec", "sourceRef")
         if get(reference, "kind") == "ExternalArtifact":
             return self.of_artifact(str(get(reference, "name")), get_source_path(obj))
-        return (
-            None
-            if self.is_foreign(reference, obj)
-            else join_path(self.find_folder(obj), get_source_path(obj))
-        )
+        source = self.find_source(reference, obj)
+        folder = self.pushed.get(source.at(), "") if source else ""
+        return None if self.is_foreign(reference, obj) else join_path(folder, get_source_path(obj))
 
 
 def _find_copy_origin(copy: Mapping[str, object], path: str) -> str | None:

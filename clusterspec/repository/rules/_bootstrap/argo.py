@@ -36,6 +36,7 @@ _HELM_PHASES = {
     "post-upgrade": "PostSync",
 }
 _OWN_CLUSTER = re.compile(r"in-cluster|https://kubernetes\.default\.svc.*|.*\{\{.*")
+_OWN_SERVER = re.compile(r"https://kubernetes\.default(\.svc(\.cluster\.local)?)?(:443)?/?")
 _HEALTH_KEY = re.compile(r"resource\.customizations(?:\.health\..+)?")
 _APPLICATION_HEALTH = re.compile(r"health\.argoproj\.io_Application\b|argoproj\.io/Application:\s+health")
 
@@ -141,12 +142,12 @@ def find_own_cluster_names(repo: Repository) -> dict[str, RenderedObject | None]
     def find() -> Iterator[tuple[str, RenderedObject | None]]:
         for release in (*repo.releases, *repo.unused_releases):
             for name, entry in get(release.values, "configs", "clusterCredentials", default={}).items():
-                if argo.is_own_server(get(entry, "server")):
+                if _OWN_SERVER.fullmatch(str(get(entry, "server"))):
                     yield name, None
         for obj in repo.manifests:
             if obj.get("metadata", "labels", "argocd.argoproj.io/secret-type") == "cluster":
                 data = decode_data(obj)
-                if argo.is_own_server(data.get("server")) and (name := data.get("name")):
+                if _OWN_SERVER.fullmatch(str(data.get("server"))) and (name := data.get("name")):
                     yield name, obj
 
     return repo.once("own cluster names", lambda: dict(find()))
