@@ -298,7 +298,7 @@ class Prerequisites:
                     f"{target.namespace}/{target.name}",
                     f"{target.namespace}-{target.name}",
                 }
-                last_word = re.split(r"(?=[A-Z][a-z])", target.kind)[-1].lower()
+                last_word = re.split(r"(?=[A-Z][a-z])", target.kind.removesuffix("Class"))[-1].lower()
                 if (is_in_scope or target.kind == "AppProject") and last_word in keys.lower().replace(
                     "certificaterefs", "secret"
                 ):

@@ -71,6 +71,7 @@ class Rewriter:
         original.check_root()
         self.layout = Layout(original)
         self.settings = settings = complete_settings(original) if complete_settings else settings
+        self._is_draft = complete_settings is not None
         self.redirection = Redirection(original, url)
         hosts = original.list_hosts()
         self._replacer = secret_stores.Replacer(
@@ -182,6 +183,10 @@ class Rewriter:
         members = [
             m for m in chosen.members if not (is_flux_component(m) or self.log.is_accepted(name_member(m)))
         ]
+        if (
+            self._is_draft
+        ):  # its summary does not depend on the adaptations, which take up to two more renders
+            members = []
         adapter = adapting.Adapter(map(layout.list_contents, members), self.storage_classes)
         self.node_labels = adapter.labels
         adapted: set[str] = set()

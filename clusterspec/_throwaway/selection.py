@@ -161,6 +161,12 @@ class Slice:
             if any(fnmatchcase(name, pattern) for name in _list_names(application, is_exact=is_derived))
         ]
         members = [member for member in layout.members if name_member(member) == pattern]
+        if not (applications or is_derived):
+            applications = [
+                app
+                for app in layout.applications
+                if any(name.endswith(f"/{pattern}") for name in app.workloads)
+            ]
         if not (applications or members or is_derived):
             units = [
                 unit
@@ -264,6 +270,10 @@ class Slice:
             self._add_application(application, why)
         if isinstance(provider, Member):
             self._add_member(provider, why)
+            group = provider.object.get("spec", "group") if provider.object.kind == CRD else None
+            for other in provider.stage.members if group else ():
+                if other.object.kind == CRD and other.object.get("spec", "group") == group:
+                    self._add_member(other, "")
 
     def _has(self, provider: Provider) -> bool:
         return provider in self.members or provider in self.units
@@ -333,7 +343,7 @@ class Slice:
                 for application in self._layout.applications
                 if application.name in self.applications and application.unit not in suspended
             ),
-            reasons=self.reasons,
+            reasons={name: why for name, why in self.reasons.items() if name not in map(str, substituted)},
             unavailable=viability.unavailable,
             empty=frozenset(
                 str(unit) for unit in self.units if not unit.unread and not any(map(self._has, unit.members))

@@ -1,4 +1,4 @@
-"""`--application` and `--changed-since` with real kind, Flux and Traefik, on a repository made for other hardware."""
+"""`--application` and `--changed-since` with real kind, Flux, Argo CD and Traefik."""
 
 from __future__ import annotations
 
@@ -14,7 +14,12 @@ from clusterspec.provisioning.lab.artifacts.cache import default_root
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from tests.products.throwaway import images
 from tests.products.throwaway.engine import Engine, start_engine
-from tests.products.throwaway.repositories import SAMPLES, create_flux_checkout, run_git
+from tests.products.throwaway.repositories import (
+    SAMPLES,
+    create_argocd_checkout,
+    create_flux_checkout,
+    run_git,
+)
 from tests.products.throwaway.suite import Suite, create_suite
 
 _WEBSITES = "selected-applications-answer"
@@ -87,3 +92,21 @@ def test_changed_applications_are_selected_and_one_whose_route_leads_nowhere_fai
     assert result.verdicts["gitea-sign-in"] == "pass"
     reason = result.get_scenario(_WEBSITES).reason
     assert "homepage answers through the ingress" in reason
+
+
+def test_argocd_application_runs_with_its_ingress_and_without_a_broken_neighbour(
+    engine: Engine, tmp_path: Path
+) -> None:
+    checkout = create_argocd_checkout(tmp_path / "checkout")
+    shutil.copytree(checkout / "components/notes", checkout / "components/drafts")
+    for file in (checkout / "components/drafts").iterdir():
+        file.write_text(file.read_text().replace("notes", "drafts").replace("busybox:", "missing:"))
+    (checkout / "components/drafts/notes.yaml").rename(checkout / "components/drafts/drafts.yaml")
+    application = (checkout / "applications/notes.yaml").read_text()
+    (checkout / "applications/drafts.yaml").write_text(application.replace("notes", "drafts"))
+
+    result = create_suite(engine, checkout, "notes").run_bootstrap("--application=notes")
+
+    assert (result.exit_status, result.verdicts["notes-answer"]) == (0, "pass"), result.log
+    assert "prerequisites: ingress" in result.log
+    assert any(limit.endswith("not selected: drafts.") for limit in result.run.limits)

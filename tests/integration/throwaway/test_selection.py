@@ -145,6 +145,36 @@ def test_inventory_selects_by_default(plan_files):
     assert plan_files(FILES, applications=("blog",)).deployed_applications == ("blog",)
 
 
+def test_application_can_be_selected_by_its_workload(select):
+    files = with_flux({"k8s/a.yaml": kustomization("storefront", "./web"), "web/a.yaml": server("shop")})
+    assert select(files, "shop").deployed_applications == ("storefront",)
+
+
+def test_all_crds_of_a_group_come_without_the_application_that_holds_them(select):
+    crds = [
+        manifest(
+            "CustomResourceDefinition",
+            kind.lower(),
+            "apiextensions.k8s.io/v1",
+            "",
+            spec={"group": "watch.example", "names": {"kind": kind}},
+        )
+        for kind in ("PodMonitor", "ServiceMonitor")
+    ]
+    monitor = manifest("ServiceMonitor", "blog", "watch.example/v1")
+    plan = select(
+        with_flux(
+            {
+                "k8s/metrics/a.yaml": (workload("metrics"), *crds),
+                "k8s/blog/a.yaml": (workload("blog"), monitor),
+            }
+        ),
+        "blog",
+    )
+    assert plan.deployed_applications == ("blog",)
+    assert sum(obj.kind == "CustomResourceDefinition" for obj in plan.deployment.objects) == 2
+
+
 def test_name_of_a_kustomization_selects_those_of_its_applications_that_can_run(select):
     assert {"wiki", "blog", "login"} <= {*select(FILES, "apps").selection.requested}
 
