@@ -25,6 +25,12 @@ install_all() {
   # Only the corpus of logins uses the rest.
   apt-get download 'phpliteadmin=1.9.8*' && dpkg -x phpliteadmin_*.deb debian
   npm install --ignore-scripts --prefix tiddlywiki tiddlywiki@5.4.1
+  npm install --ignore-scripts --prefix verdaccio verdaccio@6.8.0
+  mkdir -p shaarli && (
+    cd shaarli
+    apt-get install -s --no-install-recommends shaarli | awk '/^Inst/ && !/apache|libapr/ {print $2}' | xargs apt-get download
+    for package in ./*.deb; do dpkg -x "$package" .; done
+  )
   while read -r name packages; do
     # shellcheck disable=SC2086 # several packages
     python3 -m venv "$name" && "$name/bin/pip" install $packages
@@ -35,6 +41,10 @@ motioneye motioneye==0.44.0
 deluge deluge==2.2.0 libtorrent setuptools==80.9.0
 copyparty copyparty==1.20.26
 datasette datasette==0.65.7 datasette-auth-passwords==1.1.1
+sqliteweb sqlite-web==0.8.2
+roundup roundup==2.6.0
+calibreweb calibreweb==0.6.27
+pyload pyload-ng==0.5.0b3.dev101
 END
 }
 

@@ -8,13 +8,18 @@ from typing import TYPE_CHECKING
 from clusterspec.probes.browser._login.comparison import compare_sessions
 from clusterspec.probes.browser._login.driver import Driver
 from clusterspec.probes.browser._login.engine import Engine
+from clusterspec.probes.browser._login.observation import Observation
 from clusterspec.probes.browser._login.progress import Progress
 from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginRequest, Outcome
+from clusterspec.probes.browser.outcomes import Arrived
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Window
 
 __all__ = ["LoginRequest", "sign_in"]
+
+_signed_out_pages: dict[tuple[str, str], Observation] = {}
+"""How each URL looks without a session, by URL and success text. It saves a comparison for each saved session."""
 
 
 def sign_in(
@@ -28,8 +33,15 @@ def sign_in(
 
     """
     window.visited.clear()
+    key = (request.url, request.success_text)
     with ExitStack() as cleanup:
-        return Engine(Driver(window, request, cleanup), cleanup, patience, has_session=has_session).run()
+        engine = Engine(Driver(window, request, cleanup), cleanup, patience, has_session=has_session)
+        progress = engine.progress
+        progress.signed_out_page = _signed_out_pages.get(key) if has_session else None
+        outcome = engine.run()
+    if isinstance(outcome, Arrived) and (progress.signed_out_page or progress.sent_password):
+        _signed_out_pages[key] = progress.signed_out_page or Observation()  # a visitor sees no page of it
+    return outcome
 
 
 def explain_lost_session(window: Window, request: LoginRequest, patience: float = PATIENCE_SECONDS) -> str:

@@ -4,9 +4,17 @@ import hashlib
 import json
 import shutil
 import subprocess
+from base64 import b64encode
 from functools import partial
 
-from tests.products.logins.sites import get_work, list_usual_cases, own_login, site, stop_during_login
+from tests.products.logins.sites import (
+    execute,
+    get_work,
+    list_usual_cases,
+    own_login,
+    site,
+    stop_during_login,
+)
 from tests.products.sso.directory import PASSWORD
 
 _PORT = 8300
@@ -110,4 +118,88 @@ def datasette(sandbox):
         "allow": {"id": "alice"},
     }
     (sandbox.folder / "metadata.json").write_text(json.dumps(metadata))
-    return serve(sandbox, [get_work() / "datasette/bin/datasette", "-m", "metadata.json", "-p", _PORT])
+    return serve(
+        sandbox, [get_work() / "datasette/bin/datasette", "-m", "metadata.json", "-p", _PORT], "-/login"
+    )  # no other page links to it
+
+
+@site
+def sqliteweb(sandbox):
+    sandbox.run(["sqlite3", "notes.db", "CREATE TABLE notes (text)"])
+    argv = [
+        get_work() / "sqliteweb/bin/sqlite_web",
+        "--password",
+        "--no-browser",
+        "--port",
+        _PORT,
+        "notes.db",
+    ]
+    return serve(sandbox, argv, SQLITE_WEB_PASSWORD=PASSWORD)
+
+
+@site
+def verdaccio(sandbox):
+    hashed = b64encode(hashlib.sha1(PASSWORD.encode()).digest()).decode()
+    (sandbox.folder / "htpasswd").write_text(f"alice:{{SHA}}{hashed}\n")
+    settings = {
+        "storage": "storage",
+        "auth": {"htpasswd": {"file": "htpasswd"}},
+        "packages": {"**": {"access": "$authenticated"}},
+    }
+    (sandbox.folder / "config.yaml").write_text(json.dumps(settings))
+    program = get_work() / "verdaccio/node_modules/.bin/verdaccio"
+    return serve(sandbox, [program, "--config", "config.yaml", "--listen", f"127.0.0.1:{_PORT}"])
+
+
+@site
+def shaarli(sandbox):
+    credentials = {
+        "login": "alice",
+        "salt": "salt",
+        "hash": hashlib.sha1(f"{PASSWORD}alicesalt".encode()).hexdigest(),
+    }
+    settings = {
+        "credentials": credentials,
+        "general": {"timezone": "UTC"},
+        "updates": {"check_updates": False},
+    }
+    script = f"""mount -t overlay overlay -o lowerdir={get_work()}/shaarli/usr/share:/usr/share /usr/share
+        for folder in lib cache; do mount -t tmpfs none /var/$folder; cp -r {get_work()}/shaarli/var/$folder /var; done
+        cat >/var/lib/shaarli/data/config.json.php"""
+    sandbox.run(["sh", "-ec", script], f"<?php /*\n{json.dumps(settings)}\n*/ ?>")
+    options = ("-d", f"session.save_path={sandbox.folder}", "-t", "/usr/share/shaarli")
+    return serve(sandbox, ["php", "-S", f"127.0.0.1:{_PORT}", *options])
+
+
+@site
+def roundup(sandbox):
+    programs, settings = (
+        get_work() / "roundup/bin",
+        f"tracker_web=http://127.0.0.1:{_PORT}/,mail_domain=example.test,mail_host=localhost",
+    )
+    admin = [programs / "roundup-admin", "-i", "tracker"]
+    sandbox.run([*admin, "install", "classic", "sqlite", settings])
+    sandbox.run([*admin, "initialise", PASSWORD[1:]])
+    sandbox.run([*admin, "create", "user", "username=alice", f"password={PASSWORD}", "roles=User"])
+    code = f"""import socketserver, wsgiref.simple_server as wsgi, roundup.cgi.wsgi_handler as roundup
+class Server(socketserver.ThreadingMixIn, wsgi.WSGIServer): pass
+wsgi.make_server("127.0.0.1", {_PORT}, roundup.RequestDispatcher("tracker"), Server).serve_forever()"""
+    return serve(sandbox, [programs / "python", "-c", code])
+
+
+@site
+def calibreweb(sandbox):
+    argv = [get_work() / "calibreweb/bin/cps", "-p", sandbox.folder / "app.db", "-i", "127.0.0.1"]
+    sandbox.run([*argv, "-s", f"admin:{PASSWORD}"], CALIBRE_PORT=_PORT)
+    execute(sandbox.folder / "app.db", "UPDATE user SET name = 'alice' WHERE name = 'admin'")
+    return serve(sandbox, argv, CALIBRE_PORT=_PORT)
+
+
+@site
+def pyload(sandbox):
+    folders = [f"--{name}dir={sandbox.folder / name}" for name in ("user", "storage", "temp")]
+    sandbox.start_server("application", 8000, [get_work() / "pyload/bin/pyload", *folders])
+    execute(sandbox.folder / "user/data/pyload.db", "UPDATE users SET name = 'alice'")
+    correct = own_login("http://127.0.0.1:8000/", password="pyload")
+    yield from list_usual_cases(correct)
+    yield stop_during_login(correct, partial(sandbox.stop_server, "application"))

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import random
 import re
 import time
 from collections.abc import Callable
@@ -9,8 +10,6 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import MISSING, dataclass, field, fields, replace
 
 from clusterspec.probes.browser._login.driver import Driver
-from clusterspec.probes.browser._login.engine import Engine
-from clusterspec.probes.browser._login.request import PATIENCE_SECONDS
 from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.vantage import LocalVantage
@@ -126,7 +125,9 @@ def _expire(state):
     """Return a session that the server does not know, as after its expiry."""
 
     def alter(text, length=16):
-        return re.sub(f"[A-Za-z0-9]{{{length},}}", lambda match: match[0][::-1], text)
+        return re.sub(
+            f"[A-Za-z0-9]{{{length},}}", lambda match: "".join(random.sample(match[0], len(match[0]))), text
+        )
 
     return {
         "cookies": [cookie | {"value": alter(cookie["value"], 8)} for cookie in state["cookies"]],
@@ -144,24 +145,29 @@ class SiteRecorder:
     """Collects the cases of one site."""
 
     def __init__(self, browser):
-        self._browser, self._state, self._secrets = browser, None, set()
+        self._browser, self._secrets = browser, set()
+        self._saved_by, self._state, self._signed_out_page = "", None, None
         self._pages, self._urls, self._cases = [], [], {}
 
     def record(self, case):
         """Run a case, and return its outcome."""
         request = replay.build_request(case.url, case.username, case.hosts, case.password, **case.overrides)
-        state = case.session and (_expire(self._state) if case.session == "expired" else self._state)
+        state = self._state if case.session else None
+        state = _expire(state) if state and case.session == "expired" else state
         steps = []
-        with self._browser.visitor(Loopback("the sandbox"), state or None) as visitor, ExitStack() as cleanup:
+        with self._browser.visitor(Loopback("the sandbox"), state) as visitor, ExitStack() as cleanup:
             driver = _RecordingDriver(Driver(Window(visitor), request, cleanup), steps, case.sabotage)
-            outcome = Engine(driver, cleanup, PATIENCE_SECONDS, has_session=bool(state)).run()
+            outcome, page = replay.run_engine(
+                driver, cleanup, has_session=bool(state), signed_out_page=state and self._signed_out_page
+            )
             self._secrets |= {request.password, request.totp_seed, *(value for _, value in visitor.secrets())}
-            if replay.classify(outcome) == "signed in":
+            if replay.classify(outcome) == "signed in" and not state:
+                self._saved_by, self._signed_out_page = case.name, page
                 self._state = visitor.context.storage_state()
         overrides = case.overrides | ({"totp_seed": replay.SEED} if request.totp_seed else {})
         self._cases[case.name] = {
             "expected": case.expected,
-            "has_session": bool(state),
+            "after": self._saved_by if state else "",
             "request": {"url": case.url, "username": case.username, "hosts": case.hosts, **overrides},
             "steps": [
                 [action, [[count, seconds, self._encode_poll(seen)] for count, seconds, seen in polls]]

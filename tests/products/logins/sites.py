@@ -279,6 +279,7 @@ def list_cases_behind_keycloak(name, address, sandbox):
         start_application(sandbox, name, 443, address),
         sso_login(f"https://{name}.example.test/", "SSO"),
     )
+    sandbox.run(["curl", "--insecure", "--silent", correct.url])  # pgAdmin listens long before it responds
     yield from list_usual_cases(correct)
     yield vary(correct, "disabled", username="dave")
     yield stop_during_login(correct, stop)

@@ -58,7 +58,9 @@ def _compare_url(
     try:
         with driver.open_tab(has_session=False) as tab:
             delay = _watch_tab(tab, anonymous, url, patience, lambda: _choose_anonymous_wait(anonymous))
-        if is_open:
+        if is_open:  # by now, the window's page has had as long to show a login
+            progress.signed_out_page = anonymous.seen
+            progress.seen = seen if (seen := driver.observe()).screen else progress.seen
             return judge_comparison(url, anonymous, progress)
         with driver.open_tab(has_session=True) as tab:
             _watch_tab(tab, signed_in, url, patience, lambda: _choose_wait(url, anonymous, signed_in, delay))

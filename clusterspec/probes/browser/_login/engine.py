@@ -157,7 +157,7 @@ class Engine:
         progress, start_url = self.progress, self._request.url
         if verdict.needs_comparison:
             comparison = compare_sessions(
-                self._driver, progress, self._patience, is_open=self._relies_on_saved_session
+                self._driver, progress, self._patience, is_open=progress.relies_on_saved_session
             )
             progress.comparisons.append((screen, comparison))
             return None
@@ -210,7 +210,7 @@ class Engine:
         progress = self.progress
         if not progress.is_back(screen) or progress.uses_form or self._request.provider:
             return False
-        is_saved_session = self._relies_on_saved_session
+        is_saved_session = progress.relies_on_saved_session
         has_failed = progress.status >= HTTPStatus.BAD_REQUEST
         # A script may show the login button until it has loaded the session.
         is_signed_out = progress.asks_for_credentials(screen) or (
@@ -229,10 +229,6 @@ class Engine:
         progress.restart()
         return True
 
-    @property
-    def _relies_on_saved_session(self) -> bool:
-        return not (self.progress.sent_password or self.progress.has_returned)
-
     def _assess(self, screen: Screen) -> Verdict:
         """Return the page's verdict, with a longer wait if a retry or a new login should be tried first."""
         progress = self.progress
@@ -246,7 +242,7 @@ class Engine:
         if isinstance(verdict.outcome, Refused) and verdict.wait == BRIEF and is_unsent:
             return verdict._replace(wait=NORMAL)  # `try_again` comes first
         if progress.is_back(screen) and not isinstance(verdict.outcome, Arrived):
-            if self._relies_on_saved_session and isinstance(verdict.outcome, Refused):
+            if progress.relies_on_saved_session and isinstance(verdict.outcome, Refused):
                 return Verdict(verdict.outcome, LONG)  # `_try_new_login` comes first
             is_own_login = progress.status < HTTPStatus.BAD_REQUEST and progress.looks_signed_out(screen)
             if is_own_login and not self._is_public(strip_query(screen.url)):  # the proxy has let the user in

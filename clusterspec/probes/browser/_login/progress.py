@@ -76,7 +76,7 @@ class Progress:
         last_screen: The page on which the last action was performed.
         last_form: The page on which a credential was last submitted.
         login_buttons: The keys of the application's login buttons that were clicked.
-        signed_out_page: The last observation of the application before the login, or None if it showed no page.
+        signed_out_page: An observation of the application without a session, or None if there is none.
         comparisons: The comparisons since the last action, each with the page that the window showed at the time.
 
     """
@@ -157,6 +157,11 @@ class Progress:
         rejection = self.seen.credential_rejection or self.seen.rejection
         is_unavailable = rejection.startswith(("HTTP 502", "HTTP 503", "HTTP 504", "no response"))
         return is_unavailable or bool(self.seen.failure) or self.status >= HTTPStatus.INTERNAL_SERVER_ERROR
+
+    @property
+    def relies_on_saved_session(self) -> bool:
+        """Whether this login has neither sent the password nor been through a provider."""
+        return not (self.sent_password or self.has_returned)
 
     @property
     def comparison(self) -> Comparison | None:

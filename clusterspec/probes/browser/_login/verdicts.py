@@ -258,6 +258,8 @@ def _has_own_evidence(progress: Progress, screen: Screen) -> bool:
     """Whether a page proves the session without a comparison. An error page may have a layout with a sign-out link."""
     if progress.uses_prompt:  # the same URL has asked for a password, and no longer does
         return True
+    if progress.relies_on_saved_session and progress.signed_out_page is None:
+        return False  # the application may show its sign-out control to everyone
     may_be_error = (
         progress.seen.is_submission
         or progress.seen.content.errors

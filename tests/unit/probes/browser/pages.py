@@ -79,13 +79,15 @@ class Script(ReplayedDriver):
     def _act(self, action):
         last_action = self.actions[-1] if self.actions else ""
         self.actions.append(action)
+        if action in self._tabs:  # the first tab goes on loading meanwhile
+            self._first_tab_polls = self._polls[-1:]
         if last_action in self._tabs:
             page, earlier_urls = self._tabs[last_action], ()
             page = page[action.removeprefix("open ")] if isinstance(page, dict) else page
         elif action.startswith(("open", "press", "click", "answer")) and self._pages:
             page, earlier_urls = self._pages.pop(0), self._seen.visited
         else:
-            self._polls = []
+            self._polls = self._first_tab_polls if action == "close the tab" else []
             return
         polls = page if isinstance(page, list) else [page]
         self._polls = [(0.3, replace(seen, visited=earlier_urls + seen.visited)) for seen in polls]

@@ -48,7 +48,7 @@ class ReplayedDriver:
         self.request, self.remaining_steps, self.now = request, list(steps), 0.0
         self.inputs = []
         """Each click and typed text, with the URL of its page."""
-        self._polls, self._seen, self._first_tab = [], Observation(), None
+        self._polls, self._seen = [], Observation()
 
     def _act(self, action):
         expected, runs = self.remaining_steps.pop(0) if self.remaining_steps else ("nothing more", ())
@@ -113,9 +113,16 @@ class ReplayedDriver:
         self._seen = seen
 
 
-def replay(driver, *, has_session=False, is_public=None):
+def run_engine(driver, cleanup, *, has_session=False, is_public=None, signed_out_page=None):
+    """Return the outcome, and how the application looks without a session, as `user_login.sign_in` remembers it."""
+    engine = Engine(driver, cleanup, PATIENCE_SECONDS, has_session=has_session)
+    engine.progress.signed_out_page = signed_out_page
+    return engine.run(is_public), engine.progress.signed_out_page or Observation()
+
+
+def replay(driver, **options):
     with ExitStack() as cleanup:
-        return Engine(driver, cleanup, PATIENCE_SECONDS, has_session=has_session).run(is_public)
+        return run_engine(driver, cleanup, **options)[0]
 
 
 def _decode_page(page):

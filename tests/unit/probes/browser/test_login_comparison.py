@@ -148,6 +148,21 @@ def test_a_saved_session_needs_only_the_side_without_the_session():
     assert script.actions == [f"open {FRONT}", *TABS]
 
 
+@pytest.mark.parametrize("is_known", [False, True])
+def test_a_sign_out_control_that_visitors_see_does_not_prove_a_saved_session(is_known):
+    shell, dialog = see(controls=[SIGN_OUT]), see(controls=[SIGN_OUT, *FORM])
+    script = Script([shell] * 6 + [dialog], anonymous=dialog)
+    assert not isinstance(
+        replay(script, has_session=True, signed_out_page=dialog if is_known else None), Arrived
+    )
+
+
+def test_a_sign_out_control_that_visitors_are_known_to_lack_saves_the_comparison():
+    script = Script(see(controls=[SIGN_OUT]))
+    assert replay(script, has_session=True, signed_out_page=OWN_FORM) == Arrived(FRONT)
+    assert script.actions == [f"open {FRONT}"]
+
+
 def test_a_saved_session_is_not_proven_by_a_page_that_everyone_gets():
     outage = see(text="Down for maintenance")
     assert isinstance(replay(Script(outage, anonymous=outage), has_session=True), Stuck)

@@ -1,5 +1,7 @@
 """The login engine gives the right verdict on recordings of real applications, and acts only on their login pages."""
 
+from contextlib import ExitStack
+
 import pytest
 
 from tests.unit.probes.browser import replay
@@ -11,13 +13,22 @@ CASES = {
 }
 
 
-@pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-def test_a_recorded_login_gets_the_verdict_of_its_setup(case):
+def run_case(name):
+    """A case with a session comes `after` the login that has saved it."""
+    case = CASES[name]
     driver = replay.ReplayedDriver(replay.build_request(**case["request"]), case["steps"])
-    outcome = replay.replay(driver, has_session=case["has_session"])
+    page = run_case(f"{name.partition(',')[0]}, {case['after']}")[2] if case["after"] else None
+    with ExitStack() as cleanup:
+        return driver, *replay.run_engine(driver, cleanup, has_session=bool(page), signed_out_page=page)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_a_recorded_login_gets_the_verdict_of_its_setup(name):
+    case, (driver, outcome, _) = CASES[name], run_case(name)
     assert replay.classify(outcome) in case["expected"].split(" or "), outcome
     assert driver.remaining_steps == []
-    assert sum("type the password" in action for action, _ in driver.inputs) <= 1
+    passwords = sum(action.startswith(("type the password", "answer")) for action, _ in case["steps"])
+    assert passwords == 1 or (passwords == 0 and "saved session" in name)
 
 
 def test_no_recorded_login_clicks_after_the_password_except_to_submit_or_consent():
