@@ -14,6 +14,7 @@ from tests.unit.throwaway.scripted import (
     QUIET,
     RUNNING,
     START,
+    Cluster,
     build,
     checking,
     crashing,
@@ -550,6 +551,23 @@ def test_container_is_watched_until_its_liveness_probe_has_decided(events, secon
 )
 def test_only_servers_and_sidecars_must_stay_up(fields, seconds):
     assert measure(lambda _: join(workload(ready=True, **fields)), uptime=UPTIME) == (True, seconds)
+
+
+def test_container_is_inspected_although_an_earlier_one_is_ready_and_the_kubelet_has_no_statistics(
+    monkeypatch,
+):
+    def get(cluster, what, path, **options):
+        if "/stats/" in path:
+            raise CannotObserve(what, "the workstation", "forbidden")
+        return original(cluster, what, path, **options)
+
+    original = Cluster.get
+    monkeypatch.setattr(Cluster, "get", get)
+    client = workload(RUNNING, name="web-shop", is_init=True, **CALL)
+    result, _ = wait(lambda _: join(workload(RUNNING, name="admin", ready=True), client))
+    assert [(state.ref.name, state.awaits) for state in result.observation.pending] == [
+        ("web-shop", ("Service shop/db",))
+    ]
 
 
 def test_time_that_a_container_needs_to_become_ready_does_not_count_as_uptime():
