@@ -324,7 +324,7 @@ REPORTED = (
 HIDDEN = Case(
     "no-decryption-and-suspended",
     {
-        "ledger": [_object("Secret", "ledger", stringData={"password": _ENCRYPTED}, sops={"mac": _ENCRYPTED}), *_server("ledger", envFrom=[{"secretRef": {"name": "ledger"}}])],
+        "ledger": [_object("Secret", "ledger", stringData={"password": _ENCRYPTED}, sops={"mac": _ENCRYPTED, "lastmodified": "2020-01-01T00:00:00Z"}), *_server("ledger", envFrom=[{"secretRef": {"name": "ledger"}}])],
         "media": _server("media", "exit 1"),
     },
     "ledger.*spec.decryption",
