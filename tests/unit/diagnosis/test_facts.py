@@ -38,6 +38,7 @@ LEFT_OUT = {
     "probes.browser._content.Content": "within one probe",
     "probes.browser._login.observation.Observation": "within one probe",
     "probes.browser._login.request.LoginRequest": "holds a password",
+    "probes.browser._writes.Write": "the changing state of a request, with its body",
     "probes.browser.any_login.Account": "holds a password",
     "probes.browser.forms.Fields": "within one probe",
     "probes.browser.screens.Screen": "within one probe",
