@@ -275,7 +275,7 @@ def test_product_for_raw_disks_is_always_left_out_with_its_bucket_but_not_the_ap
     [
         ("cilium", "cilium", True),
         ("ingress-nginx", "nginx", False),
-        ("ingress-nginx", "ngnix", False),
+        ("ingress-nginx", "mistyped", False),
         ("redis", "traefik", True),
     ],
 )
