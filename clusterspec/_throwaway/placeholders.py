@@ -57,6 +57,7 @@ class Placeholders:
         given: The user's test values, by Secret or file and by key.
         password: The value of every generated secret. A repository often stores one password in two Secrets, such as a
             database's and its client's, and both must still match.
+        variables: The generated values that Flux substitutes, by the name of a Secret without a manifest.
 
     """
 
@@ -64,6 +65,7 @@ class Placeholders:
     given: Mapping[str, Mapping[str, str]]
     domain: str = DEFAULT_DOMAIN
     password: str = field(default_factory=generate_password)
+    variables: dict[str, dict[str, str]] = field(default_factory=dict[str, dict[str, str]])
     _addresses: dict[str, int] = field(default_factory=dict[str, int])
     _keys: dict[str, str] = field(default_factory=dict[str, str])
 
@@ -80,7 +82,8 @@ class Placeholders:
             if entry in {name, f"{namespace}/{name}", f"{ANY_NAMESPACE}/{name}"}
             or (is_namespace_unknown and entry.partition("/")[2] == name)
         ]
-        return {key: value for entry in entries for key, value in self.given[entry].items()}
+        given = {key: value for entry in entries for key, value in self.given[entry].items()}
+        return self.variables.get(name, {}) | given
 
     def generate(self, key: str) -> str:
         """Return a value that has the form which the key's name suggests."""

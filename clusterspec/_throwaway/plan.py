@@ -15,11 +15,12 @@ from typing import Any
 from clusterspec._throwaway import sops, working_tree
 from clusterspec._throwaway.applications import Layout, list_changed
 from clusterspec._throwaway.changes import Change
-from clusterspec._throwaway.deployment import Deployment, name_release, read_deployment
+from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, Placeholders
 from clusterspec._throwaway.rewriting import Rewriter
 from clusterspec._throwaway.selection import Request, Selection
 from clusterspec._throwaway.sources import Redirection
+from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Obstacle, Viability
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
@@ -127,7 +128,7 @@ def read_layout(tree: Path, folder: Path, root: str, placeholders: Placeholders)
     copy = working_tree.copy_working_tree(tree, folder / "copy")
     sops.replace_encrypted_values(copy, placeholders)
     try:
-        return Layout(read_deployment(copy, root))
+        return Layout(read_with_variables(copy, root, placeholders))
     except UserError as error:
         raise UserError(
             f"the earlier revision cannot be compared: {error.says}", "select with --application"

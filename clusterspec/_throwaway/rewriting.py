@@ -28,6 +28,7 @@ from clusterspec._throwaway.editing import Editor
 from clusterspec._throwaway.placeholders import USERNAME, Placeholders
 from clusterspec._throwaway.selection import Request, Selection, Slice
 from clusterspec._throwaway.sources import Redirection
+from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Viability
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory._throwaway import Throwaway
@@ -67,7 +68,7 @@ class Rewriter:
     ) -> None:
         self.copy, self.placeholders, self._url = copy, placeholders, url
         self.replaced_files = sops.replace_encrypted_values(copy, placeholders)
-        self.original = original = read_deployment(copy, settings.root)
+        self.original = original = read_with_variables(copy, settings.root, placeholders)
         original.check_root()
         self.layout = Layout(original)
         self.settings = settings = complete_settings(original) if complete_settings else settings

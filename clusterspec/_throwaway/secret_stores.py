@@ -49,6 +49,16 @@ def describe_replacement(body: Any) -> str:
     return ""
 
 
+def name_created_secret(obj: RenderedObject) -> str:
+    """Return the name of the Secret that an operator creates from an object, or ""."""
+    if obj.kind in _SECRET_NAME_PATHS:
+        return str(obj.get(*_SECRET_NAME_PATHS[obj.kind], default=obj.name))
+    if obj.kind not in {"ExternalSecret", "ClusterExternalSecret"}:
+        return ""
+    spec = obj.get("spec", "externalSecretSpec") or obj.get("spec")
+    return str(get(spec, "target", "name") or obj.get("spec", "externalSecretName") or obj.name)
+
+
 def find_expected_keys(objects: Iterable[RenderedObject]) -> defaultdict[str, set[str]]:
     """Return the keys that objects read, by Secret name."""
     keys = defaultdict[str, set[str]](set)
@@ -169,7 +179,7 @@ class Replacer:
         if obj.kind not in {"ExternalSecret", "ClusterExternalSecret"}:
             return
         spec = obj.get("spec", "externalSecretSpec", default={}) or obj.get("spec", default={})
-        name = str(get(spec, "target", "name", default=obj.name))
+        name = name_created_secret(obj)
         template = get(spec, "target", "template", default={})
         # A template may take the value of a key such as "username" from a field with another name.
         fields = {key: _list_fields(str(text)) for key, text in get(template, "data", default={}).items()}

@@ -213,3 +213,48 @@ def test_value_for_any_namespace_holds_in_each(plan_files):
 )
 def test_substitute_ingress_matches_the_installed_gateway_api(version, tag):
     assert choose_image(version).endswith(f"/traefik:{tag}")
+
+
+def build_with_variables(*creators):
+    """Return a repository whose hostname and StorageClass come from the variables of the Secret "settings"."""
+    sources = {"substituteFrom": [{"kind": "Secret", "name": "settings"}]}
+    rules = {"rules": [{"host": "web.${SECRET_DOMAIN}"}]}
+    return with_flux(
+        {
+            "k8s/web.yaml": kustomization("web", "./web", postBuild=sources),
+            **{f"k8s/secret-{number}.yaml": item for number, item in enumerate(creators)},
+            "web/web.yaml": workload("web"),
+            "web/ingress.yaml": manifest("Ingress", "web", "networking.k8s.io/v1", spec=rules),
+            "web/pvc.yaml": manifest(
+                "PersistentVolumeClaim", "web", spec={"storageClassName": "${CLASS:=ceph}"}
+            ),
+        }
+    )
+
+
+@pytest.mark.parametrize(
+    ("target", "field"),
+    [({}, "SECRET_DOMAIN"), ({"template": {"data": {"SECRET_DOMAIN": "{{ .zone }}"}}}, "zone")],
+)
+def test_variables_from_a_secret_store_are_equal_in_the_plan_and_in_the_store(plan_files, target, field):
+    store = {"kind": "ClusterSecretStore", "name": "safe"}
+    spec = {"secretStoreRef": store, "target": target, "dataFrom": [{"extract": {"key": "home"}}]}
+    external = manifest("ExternalSecret", "settings", SECRETS, "flux-system", spec=spec)
+    plan = plan_files(build_with_variables(VAULT, external))
+    objects = index_objects(plan.deployment)
+    (entry,) = objects["ClusterSecretStore safe"].get("spec", "provider", "fake", "data")
+    assert json.loads(entry["value"]) == {field: "throwaway.test"}
+    assert plan.deployment.list_hosts() == {"web.throwaway.test"}
+    assert objects["PersistentVolumeClaim apps/web"].get("spec", "storageClassName") == "ceph"
+    assert not any(name.startswith("Secret ") for name in objects)
+
+
+def test_variables_of_a_manual_secret_are_generated(plan_files):
+    plan = plan_files(build_with_variables(), secrets={"flux-system/settings": {}})
+    (secret,) = plan.secrets
+    assert base64.b64decode(secret["data"]["SECRET_DOMAIN"]) == b"throwaway.test"
+
+
+def test_secret_with_variables_that_nothing_creates_is_an_obstacle(plan_files):
+    plan = plan_files(build_with_variables())
+    assert any("Secret flux-system/settings" in obstacle.what for obstacle in plan.selection.obstacles)
