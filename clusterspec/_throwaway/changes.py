@@ -54,6 +54,7 @@ class ChangeLog:
     def __init__(self, original: Deployment, accept: Iterable[str]) -> None:
         self._original = original
         self._accept = {*accept}
+        self._accept |= {name_release(item) for item in original.releases if str(item.object) in self._accept}
         self._replaced: set[Change] = set()
         self._unselected: set[str] = set()
         self.changes: set[Change] = set()

@@ -99,6 +99,8 @@ class Deployment:
 def name_release(release: HelmRelease) -> str:
     """Return a release's name in the settings. A chart without a manifest needs its folder to be unique."""
     obj = release.object
+    if obj.kind == "ApplicationSet" or obj.get("spec", "sources"):  # the object has other content too
+        return f"Chart {release.release_name}/{file_name_of(release.chart)}"
     if obj.api_version:
         return str(obj)
     return f"Chart {join_path(folder_of(obj.file), file_name_of(release.chart))}"
@@ -121,7 +123,10 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
         for cluster in sorted(repository.clusters, key=lambda cluster: -len(cluster.objects))
     }
     if selected_root is None and len(clusters) > 1:
-        raise SeveralRoots([path or "." for path in clusters])
+        # A repository that has moved to Flux Operator often still has its former root.
+        values = (entry for document in repository.documents for entry in walk_values(document.body))
+        synced = {join_path("", str(value)) for path, value in values if path[-2:] == ("sync", "path")}
+        raise SeveralRoots([path or "." for path in sorted(clusters, key=lambda path: path not in synced)])
     cluster = next(iter(clusters.values()), None) if selected_root is None else clusters.get(selected_root)
     if cluster:
         if resource_sets.convert(copy, cluster.objects):

@@ -23,7 +23,7 @@ from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
-from clusterspec.repository.values import RenderedObject, iter_mappings
+from clusterspec.repository.values import iter_mappings
 from clusterspec.text import join_with_and, pluralize, sanitize_text, truncate_end
 
 _WIDTH = 120
@@ -92,7 +92,8 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
             "# The repository creates these Secrets by hand. A run generates the keys that workloads read.",
         ]
         lines += (
-            f"[throwaway.secrets.{_quote(f'{target.namespace}/{target.name}')}]" for target in manual.values()
+            f"[throwaway.secrets.{_quote(f'{target.namespace}/{target.name}')}]"
+            for target in dict.fromkeys(manual.values())
         )
     variables = list(_format_variables(plan))
     notes = list(
@@ -237,6 +238,8 @@ def _list_requested_classes(body: object) -> Iterator[str]:
     """Yield the valid StorageClass names in a manifest or in Helm values, which excludes variables."""
     for mapping in yaml_files.iter_nested_mappings(body):
         name = mapping.get("storageClassName") or mapping.get("storageClass")
+        if default := re.fullmatch(r"\$\{\w+:?[-=](.+)\}", str(name)):
+            name = default[1]
         if (
             isinstance(name, str)
             and name == name.lower()
@@ -254,17 +257,15 @@ def _format_variables(plan: Plan) -> Iterator[str]:
         for obj in deployment.objects
         for source in iter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
     }
-    by_name = defaultdict[str, list[RenderedObject]](list)
-    for obj in {str(obj): obj for obj in deployment.objects if str(obj) in generated}.values():
-        by_name[obj.name] += [obj] if (obj.namespace, obj.name) in sources else []
-    for obj, *others in filter(None, by_name.values()):
-        settings = {
-            key: value for key, value in decode_data(obj).items() if value and _is_setting(value, plan)
-        }
-        if settings:
-            namespace = ANY_NAMESPACE if others else obj.namespace
+    values = {**plan.placeholders.variables}
+    for obj in deployment.objects:
+        if str(obj) in generated and (obj.namespace, obj.name) in sources:
+            values[obj.name] = {key: value or "" for key, value in decode_data(obj).items()}
+    for name, entries in values.items():
+        namespace, *others = [namespace for namespace, source in sources if source == name] or [ANY_NAMESPACE]
+        if settings := {key: value for key, value in entries.items() if value and _is_setting(value, plan)}:
             yield f"\n# Flux substitutes these generated values. Replace {DEFAULT_DOMAIN} by your domain."
-            yield f"# [throwaway.secrets.{_quote(f'{namespace}/{obj.name}')}]"
+            yield f"# [throwaway.secrets.{_quote(f'{ANY_NAMESPACE if others else namespace}/{name}')}]"
             yield from (f"# {_quote(key)} = {_quote(value)}" for key, value in settings.items())
 
 

@@ -15,6 +15,7 @@ from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, Deployment
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import charts
+from clusterspec.repository.reading.argo import Source
 from clusterspec.repository.reading.argo_generators import GeneratorExpander
 from clusterspec.repository.reading.argo_templates import fill_template
 from clusterspec.repository.reading.helm import HelmRelease
@@ -41,6 +42,7 @@ class Editor:
         self._document_edits = defaultdict[tuple[str, ...], list[Edit]](list)
         self._template_edits = defaultdict[str, defaultdict[str, list[Edit]]](lambda: defaultdict(list))
         self._removed_fields: set[kustomize_patches.Field] = set()  # patches must stop referring to them
+        self._new_manifests = defaultdict[str, dict[str, Any]](dict)  # by file and name
         self._late_patches = defaultdict[str, list[dict[str, Any]]](list)  # by kustomization file
 
     def edit_document(self, document: Document, edit: Edit) -> None:
@@ -128,14 +130,36 @@ class Editor:
     def leave_out_release(self, release: HelmRelease) -> None:
         """Omit a release's object or, for a chart without one, its entry in `dependencies` or `helmCharts`."""
         obj = release.object
-        if obj.kind == "ApplicationSet":
-            for output in self._deployment.repository.synced:
-                if output.release is release:
-                    self.leave_out_generated(obj, output.source.name)
+        outputs = self._deployment.repository.synced
+        if source := next((output.source for output in outputs if output.release is release), None):
+            self._remove_source(source)
         elif obj.api_version or obj.source is None:
             self.leave_out(obj)
         else:
             self._remove_chart_entry(release)
+
+    def _remove_source(self, source: Source) -> None:
+        """Omit a chart of an Application. Its other sources may have what others need, such as a Gateway or a PVC."""
+        obj, outputs = source.object, self._deployment.repository.synced
+        has_others = any(
+            output.source.object is obj and output.source.name == source.name and output.source is not source
+            for output in outputs
+            if output.objects or output.release
+        )
+        if obj.kind == "ApplicationSet":
+            self.leave_out_generated(obj, source.name)
+            if has_others and not obj.template:
+                manifest = {
+                    "apiVersion": obj.api_version,
+                    "kind": "Application",
+                    **to_builtin_types(source.application),
+                }
+                manifest["metadata"] |= {"namespace": obj.namespace} if obj.namespace else {}
+                _drop_source(self._new_manifests[obj.file].setdefault(source.name, manifest), source)
+        elif has_others:
+            self.edit(obj, partial(_drop_source, source=source))
+        else:
+            self.leave_out(obj)
 
     def _remove_chart_entry(self, release: HelmRelease) -> None:
         obj = release.object
@@ -169,6 +193,8 @@ class Editor:
         for file in {key[0] for key in self._document_edits} & {*self._copy.names}:
             self._save_file(file)
         kustomize_patches.drop_operations(self._copy, self._removed_fields)
+        for file, manifests in self._new_manifests.items():
+            self._copy.save(file, [*self._copy.load(file), *manifests.values()])
         for file, patches in self._late_patches.items():
             kustomize_patches.add_last_patches(self._copy, file, patches)
         return has_edits
@@ -204,6 +230,15 @@ class Editor:
         for release in releases:
             if any(str(obj) in edits for obj in release.rendered or ()):
                 self.leave_out_release(release)
+
+
+def _drop_source(application: dict[str, Any], source: Source) -> None:
+    application["spec"]["sources"] = [
+        entry
+        for entry in iter_mappings(application["spec"].get("sources"))
+        if "ref" in entry
+        or any(str(entry.get(key) or "") != source.text(key) for key in ("repoURL", "chart", "path"))
+    ]
 
 
 def _append(parent: dict[str, Any], key: str, entry: object) -> None:

@@ -10,7 +10,6 @@ from clusterspec._throwaway import editing, outside, secret_stores, yaml_files
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec._throwaway.editing import Editor
-from clusterspec._throwaway.overrides import name_application
 from clusterspec._throwaway.trimming import Trimmer
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.repository.reading import flux
@@ -39,9 +38,7 @@ def list_unavailable(deployment: Deployment) -> Iterator[tuple[str, str]]:
     """Yield the releases and objects that a throwaway cluster cannot run, each with what it needs."""
     for release in deployment.releases:
         if need := classify_release("unavailable", release):
-            is_generated = release.object.kind == "ApplicationSet"
-            outputs = (output for output in deployment.repository.synced if output.release is release)
-            yield name_application(next(outputs).source) if is_generated else name_release(release), need
+            yield name_release(release), need
     for obj in deployment.objects:
         if (obj.source or obj.template) and obj.kind != "CustomResourceDefinition":
             is_workload = obj.kind in {"Deployment", "StatefulSet", "DaemonSet", "Job"}

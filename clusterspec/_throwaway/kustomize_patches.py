@@ -158,16 +158,3 @@ def _is_below(operation: Any, path: tuple[str, ...]) -> bool:
 def split_pointer(pointer: str) -> tuple[str, ...]:
     """Return the steps of a JSON pointer (RFC 6901)."""
     return tuple(step.replace("~1", "/").replace("~0", "~") for step in pointer.split("/")[1:])
-
-
-def filter_list(patch: Any, key: str, is_kept: Callable[[Any], bool]) -> None:
-    """Remove entries of the list `spec.KEY` from a strategic merge patch or a JSON patch."""
-    if isinstance(get(patch, "spec", key), list):
-        patch["spec"][key] = [*filter(is_kept, patch["spec"][key])]
-    for operation in iter_mappings(patch):
-        path, value = split_pointer(str(operation.get("path"))), operation.get("value")
-        if path == ("spec", key) and isinstance(value, list):
-            operation["value"] = [*filter(is_kept, value)]
-        elif path[:-1] == ("spec", key) and isinstance(value, dict) and not is_kept(value):
-            operation.clear()
-            operation.update(_NO_OPERATION)

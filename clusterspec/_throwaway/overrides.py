@@ -25,7 +25,7 @@ def check_names(settings: Throwaway, original: Deployment) -> None:
     """Raise UserError for a name that matches nothing: the user would believe that it had an effect."""
     objects = [*map(str, original.objects)]
     releases = [*map(name_release, original.releases)]
-    applications = [name_application(output.source) for output in original.repository.synced]
+    applications = [_name_application(output.source) for output in original.repository.synced]
     for key, patterns, names in (
         ("skip", settings.skip, [*objects, *releases, *applications]),
         ("accept", settings.accept, [*objects, *releases]),
@@ -42,8 +42,7 @@ def check_names(settings: Throwaway, original: Deployment) -> None:
                 )
 
 
-def name_application(source: Source) -> str:
-    """Return the name of the Application of a source, which an ApplicationSet may generate."""
+def _name_application(source: Source) -> str:
     namespace = get(source.application, "metadata", "namespace", default=source.object.namespace)
     return f"Application {namespace}/{source.name}" if namespace else f"Application {source.name}"
 
@@ -63,7 +62,7 @@ def skip(
     objects = [obj for obj in original.objects if is_skipped(str(obj))]
     releases = [release for release in original.releases if is_skipped(name_release(release))]
     for output in original.repository.synced:
-        name = name_application(output.source)
+        name = _name_application(output.source)
         if output.source.object.kind != "ApplicationSet" or not is_skipped(name):
             continue
         log.record_left_out(name, reasons.get(name, _SKIPPED))

@@ -190,7 +190,10 @@ def _list_deadlocks(layout: Layout) -> Iterator[Obstacle]:
     for deadlock in layout.simulation.deadlocks:
         if deadlock.certain and all(layout.get_unit(step.stage) for step, _ in deadlock.chain if step.stage):
             links = " → ".join(need.text for _, need in deadlock.chain if need.text)
-            yield Obstacle(f"the bootstrap deadlocks: {links}", deadlock.advice)
+            secrets = (
+                need.target for _, need in deadlock.chain if need.target and need.target.kind == "Secret"
+            )
+            yield Obstacle(f"the bootstrap deadlocks: {links}", deadlock.advice, next(secrets, None))
 
 
 def _list_selection_changes(selection: Selection) -> Iterator[Change]:
@@ -247,7 +250,11 @@ def _build_manual_secrets(
     for entry in (entry for entry in placeholders.given if entry not in encrypted_files):
         pattern, name = _parse_secret_name(entry)
         for namespace in sorted(all_namespaces) if pattern == ANY_NAMESPACE else [pattern]:
-            if not any(_creates_secret(obj, namespace, name) for obj in viability.layout.deployment.objects):
+            writers = (
+                obj for obj in viability.layout.deployment.objects if _creates_secret(obj, namespace, name)
+            )
+            # Without values, an entry can only mean that the Secret exists before its writer does.
+            if not (placeholders.given[entry] and any(writers)):
                 generated = {key: placeholders.generate(key) for key in sorted(viability.expected_keys[name])}
                 values_by_name[namespace, name] = generated | placeholders.find_given(namespace, name)
     secrets: dict[str, dict[str, Any]] = {}

@@ -128,9 +128,9 @@ class Rewriter:
         """Return a deployment for a simulation in which only the objects of the run's steps exist from the start."""
         from clusterspec._throwaway.first_steps import restrict_assumptions  # noqa: PLC0415 - it imports the plan
 
-        return replace(
-            deployment, repository=restrict_assumptions(deployment.repository, self.original, self.settings)
-        )
+        repository = restrict_assumptions(deployment.repository, self.original, self.settings)
+        by_hand = (f"Secret {entry}" for entry, values in self.settings.secrets.items() if not values)
+        return replace(deployment, repository=replace(repository, provided=(*repository.provided, *by_hand)))
 
     def _render(self) -> Deployment:
         deployment = read_deployment(self.copy, self.original.root)
@@ -169,6 +169,13 @@ class Rewriter:
         )
         isolating.isolate_files(self.copy, original, editor, log, self._trimmer, replacer)
         self.redirection.edit_manifests(original, editor, log)
+        for obj in (
+            obj
+            for obj in original.repository.written
+            if (obj.kind, obj.get("spec", "sync", "kind")) == ("FluxInstance", "GitRepository")
+        ):
+            # It is left out, but the render would take any other URL than this one for another repository.
+            editor.edit(obj, lambda manifest: manifest["spec"]["sync"].update(url=self._url))
         self._save(original, editor)
         self.redirection.replace_in_texts(original, self.copy)
         if any(obj.get("spec", "decryption") for obj in original.objects if flux.is_kustomization(obj)):
@@ -223,9 +230,8 @@ class Rewriter:
 
     def _save(self, deployment: Deployment, editor: Editor) -> bool:
         """Write the edits, without the references to left-out objects. Return whether there were any."""
-        dangling = [*dependencies.list_dangling(deployment, self.log.gone)]
-        in_patches = dependencies.remove_from_manifests(dangling, editor)
-        return editor.save() | dependencies.remove_from_patches(in_patches, self.copy)
+        dependencies.remove_dangling(deployment, self.log.gone, editor)
+        return editor.save()
 
     def _replace_secrets(self, editor: Editor) -> None:
         objects, files = self.original.objects, self.replaced_files
@@ -287,7 +293,7 @@ class Rewriter:
             is_new = (unread.renderer, unread.place.file) not in original_errors
             if is_applied and is_new and unread.cause and not unread.elsewhere:
                 yield f"{unread.place.file} does not render after the changes for a throwaway cluster: {unread.why}"
-        for owner, key, _, entry in dependencies.list_dangling(deployment, self.log.gone):
+        for owner, key, entry in dependencies.list_dangling(deployment, self.log.gone):
             yield f"{owner} waits for {entry.get('name')}, which is left out, and its {key} cannot be changed"
 
 

@@ -91,6 +91,8 @@ class Viability:
     def _is_supplied(self, prerequisite: Prerequisite) -> bool:
         """Return whether the run itself creates the target."""
         target = prerequisite.target
+        if "${" in target.name:  # only the cluster knows its name
+            return not prerequisite.providers
         if target.kind == "StorageClass":
             return target.name in {KIND_STORAGE_CLASS, "-", *self._settings.storage_classes}
         if target.kind == "Secret" and not prerequisite.providers:
@@ -178,11 +180,8 @@ class Viability:
 
     def _advise(self, target: Target, user: str) -> str:
         if target.kind == "Secret":
-            keys = ", ".join(f'{json.dumps(key)} = "test"' for key in sorted(self.expected_keys[target.name]))
             entry = json.dumps(f"{target.namespace}/{target.name}")
-            return (
-                f"add it to the repository, or to [throwaway.secrets]: {entry} = {{{keys and f' {keys} '}}}"
-            )
+            return f"add it to the repository, or let the run generate it: [throwaway.secrets.{entry}]"
         if target.kind == "StorageClass":
             return (
                 f"add it to the repository, or to [throwaway]: storage_classes = [{json.dumps(target.name)}]"

@@ -115,7 +115,7 @@ class Throwaway(Table):
     secrets: Mapping[str, Mapping[str, TestValue]] = field(default_factory=dict[str, Mapping[str, str]])
     """test values by Secret (`"NAMESPACE/NAME"`, or `"*/NAME"` for every namespace) or encrypted file, and key. A
     Secret that the repository does not define is created with these values, and with generated ones for the other
-    keys that workloads read"""
+    keys that workloads read. An empty table creates the Secret in any case, as a bootstrap script would"""
     credentials: Mapping[str, Credential] = field(default_factory=dict[str, Credential])
     """test credentials that replace those of `[credentials]`. Of the others, scenarios get only those that are read
     from a `kubernetes_secret`"""

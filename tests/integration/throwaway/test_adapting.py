@@ -10,9 +10,11 @@ from clusterspec._throwaway.substitutes import list_volume_folders
 from clusterspec.inventory._throwaway import ThrowawayPatch
 from clusterspec.repository.reading.clusters import decode_data
 from tests.integration.throwaway.repositories import (
+    HTTPS,
     NFS,
     application,
     describe_changes,
+    git_repository,
     index_objects,
     kustomization,
     release,
@@ -191,6 +193,67 @@ def test_decryption_that_a_parent_injects_is_removed(plan_files):
     parent = kustomization("apps", "./apps", patches=[{"patch": to_yaml(patch)}])
     plan = plan_files(with_flux({"k8s/a.yaml": parent, "apps/a.yaml": child, "web/a.yaml": workload("web")}))
     assert index_objects(plan.deployment)["Kustomization flux-system/web"].get("spec") == child["spec"]
+
+
+@pytest.mark.parametrize(
+    ("spec", "field"),
+    [({}, "SECRET_DOMAIN"), ({"target": {"template": {"data": {"SECRET_DOMAIN": "{{ .zone }}"}}}}, "zone")],
+)
+def test_variables_from_an_external_secret_are_rendered_as_the_store_serves_them(plan_files, spec, field):
+    spec = {"dataFrom": [{"extract": {"key": "cluster"}}], **spec}
+    files = {
+        "k8s/a.yaml": (
+            VAULT,
+            manifest("ExternalSecret", "settings", SECRETS, "flux-system", spec=spec),
+            kustomization(
+                "web", "./web", postBuild={"substituteFrom": [{"kind": "Secret", "name": "settings"}]}
+            ),
+        ),
+        "web/a.yaml": (
+            workload("web"),
+            manifest(
+                "Ingress", "web", "networking.k8s.io/v1", spec={"rules": [{"host": "web.${SECRET_DOMAIN}"}]}
+            ),
+        ),
+    }
+    plan = plan_files(with_flux(files))
+    objects = index_objects(plan.deployment)
+    (entry,) = objects["ClusterSecretStore safe"].get("spec", "provider", "fake", "data")
+    assert json.loads(entry["value"]) == {field: "throwaway.test"}
+    assert [application.hosts for application in plan.selection.applications] == [{"web.throwaway.test"}]
+    assert "Secret flux-system/settings" not in objects
+
+
+def test_dependency_that_a_component_adds_with_a_variable_is_removed(plan_files):
+    operation = {"op": "add", "path": "/spec/dependsOn/-", "value": {"name": "${STORAGE:=rook-ceph}"}}
+    files = {
+        "k8s/a.yaml": (
+            release("rook-ceph"),
+            release("db"),
+            kustomization("web", "./web", postBuild={"substitute": {"A": "b"}}),
+        ),
+        "web/a.yaml": release("web", dependsOn=[{"name": "db"}]),
+        "web/kustomization.yaml": {
+            "resources": ["a.yaml"],
+            "patches": [{"target": {"kind": "HelmRelease"}, "patch": json.dumps([operation])}],
+        },
+    }
+    objects = index_objects(plan_files(with_flux(files)).deployment)
+    assert objects["HelmRelease apps/web"].get("spec", "dependsOn") == [{"name": "db"}]
+
+
+def test_flux_instance_beside_another_source_of_the_repository_loses_no_application(plan_files):
+    source = {"kind": "GitRepository", "name": "home"}
+    sync = {"kind": "GitRepository", "url": HTTPS, "path": "k8s"}
+    files = {
+        "k8s/sync.yaml": (git_repository("home", HTTPS), kustomization("cluster", "./k8s", sourceRef=source)),
+        "k8s/web.yaml": kustomization("web", "./web", sourceRef=source),
+        "k8s/flux.yaml": manifest(
+            "FluxInstance", "flux", "fluxcd.controlplane.io/v1", "flux-system", spec={"sync": sync}
+        ),
+        "web/a.yaml": workload("web"),
+    }
+    assert plan_files(files, root="k8s").deployed_applications == ("web",)
 
 
 def test_value_for_any_namespace_holds_in_each(plan_files):

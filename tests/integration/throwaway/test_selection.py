@@ -175,6 +175,43 @@ def test_all_crds_of_a_group_come_without_the_application_that_holds_them(select
     assert sum(obj.kind == "CustomResourceDefinition" for obj in plan.deployment.objects) == 2
 
 
+@pytest.mark.parametrize("is_generated", [False, True])
+def test_manifests_beside_a_left_out_chart_stay_for_those_who_need_them(select, is_generated):
+    def build(name, chart):
+        sources = [
+            {"repoURL": "https://charts.example", "chart": chart},
+            {"repoURL": HTTPS, "path": f"apps/{name}"},
+        ]
+        return {
+            "metadata": {"name": name},
+            "spec": {"sources": sources, "destination": {"namespace": "apps"}},
+        }
+
+    elements = [{"name": "nas", "chart": "csi-driver-nfs"}, {"name": "dns", "chart": "external-dns"}]
+    spec = {"generators": [{"list": {"elements": elements}}], "template": build("{{name}}", "{{chart}}")}
+    plain = [
+        manifest("Application", entry["name"], ARGO, "argocd", spec=build(**entry)["spec"])
+        for entry in elements
+    ]
+    files = {
+        "root/root.yaml": application("root", path="argo"),
+        "argo/all.yaml": manifest("ApplicationSet", "all", ARGO, "argocd", spec=spec)
+        if is_generated
+        else tuple(plain),
+        "argo/films.yaml": application("films", path="apps/films"),
+        "apps/nas/pvc.yaml": manifest("PersistentVolumeClaim", "media"),
+        "apps/dns/settings.yaml": manifest("ConfigMap", "dns"),
+        "apps/films/a.yaml": workload(
+            "films", volumes=[{"name": "a", "persistentVolumeClaim": {"claimName": "media"}}]
+        ),
+    }
+    plan = select(files, "films")
+    assert {unit.name for unit in Layout(plan.deployment).units} == {"root", "films", "nas"}
+    assert (plan.deployment.releases, plan.selection.obstacles) == ((), ())
+    assert plan.selection.unavailable["dns"].what == "it updates DNS records"
+    assert [name for name, text in plan.copy.iter_texts() if "owner/cluster" in text] == []
+
+
 def test_name_of_a_kustomization_selects_those_of_its_applications_that_can_run(select):
     assert {"wiki", "blog", "login"} <= {*select(FILES, "apps").selection.requested}
 
@@ -223,12 +260,12 @@ def test_all_missing_objects_are_named_at_once_each_with_a_line_to_paste(select)
         for obstacle in select(files, "blog").selection.obstacles
     }
     assert advice == {
-        "Deployment apps/blog needs Secret apps/token, which nothing creates": '"apps/token" = { "value" = "test" }',
+        "Deployment apps/blog needs Secret apps/token, which nothing creates": '[throwaway.secrets."apps/token"]',
         "PersistentVolumeClaim apps/pages needs StorageClass fast, which nothing creates": 'storage_classes = ["fast"]',
         "Widget apps/a needs the CRDs of shop.example, which nothing creates": 'skip = ["Widget apps/a"]',
     }
     settings = Throwaway(
-        secrets={"apps/token": {"value": "test"}}, storage_classes=("fast",), skip=("Widget apps/a",)
+        secrets={"apps/token": {}}, storage_classes=("fast",), skip=("Widget apps/a",)
     )
     assert select(files, "blog", settings=settings).selection.obstacles == ()
 
