@@ -112,9 +112,12 @@ class Prerequisites:
             yield from self._list_api_needs(user)
             yield from self._list_mentions(user)
             yield from self._list_helpers(user)
+            yield from self._list_companions(user)
 
     def _convert_use(self, user: Provider, use: Use) -> Iterator[Prerequisite]:
         target, is_certain = use.reference.target, use.reference.certain
+        if (target.kind, target.name) == ("ServiceAccount", "default"):
+            return
         if target.kind == "Service" and not is_certain:
             return  # `_list_mentions` tells a database from a link to a website
         unit = self._layout.get_unit(user.stage) if isinstance(user, Member) else user
@@ -241,6 +244,12 @@ class Prerequisites:
                 if group.startswith(f"{_charts.name_of(m.releases[0])}.")
                 and _charts.list_api_groups(m.releases[0])
             )
+        if not providers and group == GATEWAY_GROUP:  # Traefik's chart brings them for its own Gateway
+            providers += (
+                m
+                for m in self._layout.members
+                if any(get(r.values, "providers", "kubernetesGateway", "enabled") for r in m.releases)
+            )
         # A chart with nothing but CRDs is the smallest.
         return tuple(sorted(providers, key=_runs_pods))
 
@@ -326,6 +335,16 @@ class Prerequisites:
             servers.sort(key=lambda server: -len(_get_prefix(server)))
             if servers and user not in servers[:1]:
                 yield Prerequisite(target, tuple(servers[:1]), needs_pods=True)
+
+    def _list_companions(self, user: Member) -> Iterator[Prerequisite]:
+        """Yield the release that holds the CRDs of this one, such as "istio-base" for "istiod"."""
+        for name in (release.release_name for release in user.releases[:1]):
+            for other in self._servers[get_namespace(user)]:
+                stem, _, suffix = (
+                    other.releases[0].release_name.rpartition("-") if other.releases else ("", "", "")
+                )
+                if suffix in {"base", "crd", "crds"} and name.startswith(stem) and other is not user:
+                    yield Prerequisite(Target(CRD, "", name), (other,), needs_pods=True)
 
     def _list_helpers(self, user: Member) -> Iterator[Prerequisite]:
         """Yield the controllers that act on the annotations of a Secret, such as one that copies it."""

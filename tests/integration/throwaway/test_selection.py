@@ -212,6 +212,11 @@ def test_manifests_beside_a_left_out_chart_stay_for_those_who_need_them(select, 
     assert [name for name, text in plan.copy.iter_texts() if "owner/cluster" in text] == []
 
 
+def test_release_comes_with_the_release_of_its_crds(select):
+    files = {f"k8s/{name}/a.yaml": release(name) for name in ("istiod", "istio-base", "keda-crds")}
+    assert {*select(with_flux(files), "istiod").deployed_applications} == {"istiod", "istio-base"}
+
+
 def test_name_of_a_kustomization_selects_those_of_its_applications_that_can_run(select):
     assert {"wiki", "blog", "login"} <= {*select(FILES, "apps").selection.requested}
 
@@ -264,9 +269,7 @@ def test_all_missing_objects_are_named_at_once_each_with_a_line_to_paste(select)
         "PersistentVolumeClaim apps/pages needs StorageClass fast, which nothing creates": 'storage_classes = ["fast"]',
         "Widget apps/a needs the CRDs of shop.example, which nothing creates": 'skip = ["Widget apps/a"]',
     }
-    settings = Throwaway(
-        secrets={"apps/token": {}}, storage_classes=("fast",), skip=("Widget apps/a",)
-    )
+    settings = Throwaway(secrets={"apps/token": {}}, storage_classes=("fast",), skip=("Widget apps/a",))
     assert select(files, "blog", settings=settings).selection.obstacles == ()
 
 
