@@ -101,7 +101,11 @@ class Rewriter:
         deployment = self._render()
         editor = Editor(self.copy, deployment)
         overrides.repeat_patches(self.settings.patches, self.original, deployment, editor)
-        deployment, _ = self._isolate(self._render() if editor.save() else deployment)
+        deployment = self._render() if editor.save() else deployment
+        # Renders of the whole repository are slow, so dependencies on left-out objects stay until after the selection.
+        editor = Editor(self.copy, deployment)
+        isolating.isolate(deployment, editor, self.log, self._trimmer, may_trim=False)
+        deployment = self._render() if editor.save() else deployment
         settings = replace(self.settings, storage_classes=tuple(self.storage_classes))
         viability = Viability(self.layout, Layout(self.restrict(deployment), self.layout), self.log, settings)
         chosen = Slice(viability)

@@ -95,9 +95,11 @@ class Viability:
             return not prerequisite.providers
         if target.kind == "StorageClass":
             return target.name in {KIND_STORAGE_CLASS, "-", *self._settings.storage_classes}
+        if target.name == placeholders.CA_NAME:
+            return True
         if target.kind == "Secret" and not prerequisite.providers:
             names = {f"{target.namespace}/{target.name}", f"{placeholders.ANY_NAMESPACE}/{target.name}"}
-            return target.name == placeholders.CA_NAME or not names.isdisjoint(self._settings.secrets)
+            return not names.isdisjoint(self._settings.secrets)
         return target.kind == CRD and self._existing.is_declared(target)
 
     def is_lost(self, prerequisite: Prerequisite) -> bool:
