@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -75,13 +75,18 @@ class Engine:
 
 
 @contextmanager
-def start_engine(folder: Path, seed: Path, search_domain: str = "") -> Iterator[Engine]:
+def start_engine(
+    folder: Path,
+    seed: Path,
+    search_domain: str = "",
+    start_network: Callable[[Path], AbstractContextManager[Production]] = start_production,
+) -> Iterator[Engine]:
     """Start the engine and the production; needs root. `folder` must have a short path, because it holds a socket."""
     assert not (machine.CGROUPS / "cgroup.controllers").exists(), "the engine of these tests needs cgroup v1"
     system = debian.unpack_system()
     _install_clients(folder, system)
     with (
-        start_production(folder) as production,
+        start_network(folder) as production,
         start_daemon(
             folder, system, seed, connect=production.connect_network, search_domain=search_domain
         ) as pid,

@@ -1,0 +1,73 @@
+"""Chooses the application of a repository, and lists the charts that it needs. It reads only files.
+
+Usage: python -m tests.products.throwaway.public.choice CHECKOUT NAME
+"""
+
+from __future__ import annotations
+
+import json
+import random
+import re
+import sys
+import tempfile
+from pathlib import Path
+
+from clusterspec._throwaway import serving, working_tree
+from clusterspec._throwaway.placeholders import Placeholders
+from clusterspec._throwaway.plan import build_plan
+from clusterspec._throwaway.rewriting import Rewriter
+from clusterspec._throwaway.selection import Request
+from clusterspec.inventory import load
+from clusterspec.inventory.problem import UserError
+from clusterspec.repository.rules._bootstrap.first_steps import list_first_steps
+
+_SECRET_OR_VOLUME = re.compile(
+    r"secretKeyRef|secretRef|existingSecret|'(External|Sealed)?Secret'"
+    r"|[pP]ersistentVolumeClaim|existingClaim|volumeClaimTemplates|storageClass"
+)
+
+
+def choose_application(checkout: Path, seed: str, folder: Path) -> dict:
+    """Shuffle the applications with a hostname and a Secret or a volume, whether or not they can run."""
+    settings = load(checkout / "inventory.toml").throwaway
+    copy = working_tree.copy_working_tree(checkout, folder / "copy")
+    rewriter = Rewriter(copy, settings, Placeholders(folder, settings.secrets), serving.make_url())
+    layout, original = rewriter.layout, rewriter.original
+    candidates = [
+        application
+        for application in sorted(layout.applications, key=lambda application: application.name)
+        if application.hosts
+        and application.workloads
+        and any(
+            _SECRET_OR_VOLUME.search(str([member.object.body, *(item.values for item in member.releases)]))
+            for member in layout.list_members(application)
+        )
+    ]
+    random.Random(seed).shuffle(candidates)
+    if not candidates:
+        return {"error": "no application has a hostname and a Secret or a volume"}
+    chosen, charts = candidates[0], []
+    try:
+        releases = build_plan(rewriter, Request((chosen.name,))).deployment.releases
+        charts = sorted({f"{release.chart} {release.version}" for release in releases if not release.local})
+    except UserError:
+        pass  # The run reports it.
+    return {
+        "application": chosen.name,
+        "namespace": chosen.namespace,
+        "workloads": sorted(chosen.workloads),
+        "candidates": len(candidates),
+        "charts": charts,
+        "versions": sorted(
+            {
+                f"{item.chart.rpartition('/')[2]} {item.version}"
+                for item in (*original.releases, *list_first_steps(original.repository))
+                if re.fullmatch(r"[\w./:-]+", item.chart) and re.fullmatch(r"v?\d+\.\d+\.\d+", item.version)
+            }
+        ),
+    }
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as temporary:
+        json.dump(choose_application(Path(sys.argv[1]), sys.argv[2], Path(temporary)), sys.stdout)
