@@ -43,7 +43,7 @@ spec:
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
-          lists.range(size(object.webhooks)).map(index,
+          [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15].map(index, index < size(object.webhooks),
           JSONPatch{op: "add", path: "/webhooks/" + string(index) + "/failurePolicy", value: "Ignore"})
 ---
 apiVersion: admissionregistration.k8s.io/v1beta1
