@@ -141,6 +141,8 @@ class Nightly(Table):
     features: Mapping[str, Heartbeat] = field(default_factory=dict[str, Heartbeat])
     """the monitor of each feature, by its path, such as `"apps/wiki"`, or by a folder or a scenario id; with the keys
     of `[nightly.heartbeat]`"""
+    failure_threshold: kinds.Count | None = None
+    """the number of consecutive runs of a schedule that must fail before it notifies; by default, one"""
 
     @property
     def channels(self) -> tuple[str, ...]:

@@ -65,7 +65,7 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
     save the state again with these deliveries. The heartbeat comes last, so that it can report the other failures.
 
     A run in a maintenance window is only recorded, and its heartbeat repeats the previous state. Per-feature
-    monitors always get the real result.
+    monitors always get the real result. A schedule notifies of no failure below `nightly.failure_threshold`.
     """
     reporter, settings = _Reporter.load(config), config.inventory.nightly
     previous_state = reporter.state
@@ -76,11 +76,13 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
         senders["notifications"] = lambda: reporter.notify(name, nightly_run)
     if tracker := settings.issues:
         senders["issues"] = lambda: reporter.update_issue(tracker, nightly_run)
+    is_frequent = bool(config.schedule or config.every)
+    is_unconfirmed = is_frequent and 0 < reporter.state.failures < (settings.failure_threshold or 1)
     for channel, send in senders.items():
-        if not nightly_run.maintenance:
+        if not (nightly_run.maintenance or is_unconfirmed):
             problems += reporter.deliver(channel, nightly_run, send)
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
-            # Nothing is due during maintenance, so a channel that was up to date must not look overdue.
+            # Nothing is due, so a channel that was up to date must not look overdue.
             reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
     if _feature_monitors.select_monitors(config.inventory, config.schedule):
         problems += reporter.deliver(

@@ -36,6 +36,7 @@ class NightlyState:
         findings: The unresolved problems that were reported to each address and to the issue tracker.
         to_pin: The last reminder to update the expected results (the pins file) that was sent to every address.
         scenarios: The status of each scenario after the last run.
+        failures: The number of consecutive runs that were not green, without those in a maintenance window.
 
     """
 
@@ -50,6 +51,7 @@ class NightlyState:
     findings: Mapping[str, tuple[RunFinding, ...]] = field(default_factory=dict[str, tuple[RunFinding, ...]])
     to_pin: str = ""
     scenarios: tuple[ScenarioStatus, ...] = ()
+    failures: int = 0
 
     def with_start(self, at: float) -> NightlyState:
         """Record the start of a run. Until the first run finishes, its start counts as the last green finish."""
@@ -63,7 +65,12 @@ class NightlyState:
         scenarios = nightly_run.scenarios or mark_unknown(
             self.scenarios, nightly_run.finished, text.first_line(next(iter(nightly_run.reasons), ""))
         )
-        return replace(self, finished=nightly_run.finished, ended=ended, scenarios=scenarios)
+        failures = (
+            0 if nightly_run.outcome is Outcome.GREEN else self.failures + (not nightly_run.maintenance)
+        )
+        return replace(
+            self, finished=nightly_run.finished, ended=ended, scenarios=scenarios, failures=failures
+        )
 
     def with_delivery(self, channel: str, at: float) -> NightlyState:
         """Record that a channel has accepted all pending messages."""

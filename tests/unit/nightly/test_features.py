@@ -256,3 +256,19 @@ def test_broken_feature_file_fails_only_the_monitors_of_that_feature(
     assert report(config, verdicts, problems=(f"{file}:7: no step matches",)) == []
     assert [pushed for pushed, _ in watchers.results] == [is_up]
     assert read_metric(config, "scenario_success")["conformance", file] == 0
+
+
+def test_a_schedule_notifies_only_after_consecutive_failures_but_its_monitor_gets_each(config, watchers):
+    frequent = _schedules.configure(changed(config, failure_threshold=2), ["apps/wiki"], None, 5)
+    notified = []
+    for verdict in (PASS, FAIL, PASS, FAIL, FAIL, FAIL, PASS):
+        watchers.hooks.clear()
+        assert report(frequent, ALL_PASS | {"login": verdict}) == []
+        notified.append("".join(hook["title"].split()[3].rstrip(":") for hook in watchers.hooks))
+    assert notified == ["green", "", "", "", "red", "", "green"]
+    assert [is_up for is_up, _ in watchers.results] == [True, False, True, False, False, False, True]
+
+
+def test_the_nightly_run_notifies_of_its_first_failure_despite_a_threshold(config, watchers):
+    report(changed(config, failure_threshold=2), ALL_PASS | {"login": FAIL})
+    assert " is red" in watchers.hooks[0]["title"]

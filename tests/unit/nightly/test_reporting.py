@@ -232,6 +232,7 @@ def test_unversioned_state_file_is_migrated_without_loss(order: NightlyConfig, w
     assert dataclasses.asdict(memory.read(order.memory)) == {
         "to_pin": "",
         "scenarios": (),
+        "failures": 0,
         "findings": {},
         **json.loads(stored),
         "told": {},
