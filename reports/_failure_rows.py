@@ -8,7 +8,7 @@ from itertools import zip_longest
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.reports import _failed_step, _pictures
+from clusterspec.reports import _failed_step, _page_failure, _pictures
 from clusterspec.reports.model import Attachment, Step, Verdict
 from clusterspec.reports.roots import RootCause
 from clusterspec.reports.scenario_result import ScenarioResult
@@ -35,6 +35,11 @@ class FailureRow:
     root_number: int
     screenshot: Attachment | None
     image: str = ""
+
+    @property
+    def page_failure(self) -> dict[str, str]:
+        """The labelled texts of a failure in the browser; empty for any other failure."""
+        return _page_failure.describe_page_failure(self.result.scenario)
 
 
 def build_rows(root_causes: Sequence[RootCause], folder: Path) -> list[FailureRow]:

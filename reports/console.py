@@ -16,6 +16,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import folding
 from clusterspec.reports._log_lines import list_notes, split_message
+from clusterspec.reports._page_failure import describe_page_failure
 from clusterspec.reports.causes import finding_to_cause
 from clusterspec.reports.digest import Digest, DigestEntry, NextStep
 from clusterspec.reports.findings import CHANGED_REASON
@@ -55,6 +56,8 @@ class Style:
     width: int = 0
     unicode: bool = True
     verbose: bool = False
+    printed: frozenset[str] = frozenset()
+    """The ids of the scenarios whose failure in the browser is already on the screen in full."""
 
     @classmethod
     def for_stream(cls, stream: TextIO, *, verbose: bool = False) -> Style:
@@ -236,6 +239,13 @@ def _has_confirmed_cause(entry: DigestEntry) -> bool:
     return bool(entry.cause.object) and not entry.cause.suspect
 
 
+def _list_page_failures(entry: DigestEntry) -> dict[str, dict[str, str]]:
+    """Return the failures of an entry's scenarios by id, if all of them have failed in the browser."""
+    results = entry.root.results if entry.root else ()
+    failures = {result.scenario.id: describe_page_failure(result.scenario) for result in results}
+    return failures if all(failures.values()) else {}
+
+
 class _Writer:
     """Formats digest entries. `scenarios` lists each entry's scenarios; `uncut` disables truncation.
 
@@ -271,6 +281,9 @@ class _Writer:
         return [*observations, *self._format_heading(entry, kind, colour), *self._format_body(entry)]
 
     def _format_observations(self, entry: DigestEntry, indent: str) -> Iterator[str]:
+        if failures := _list_page_failures(entry):
+            yield from self._format_page_failures(failures, indent)
+            return
         observations = entry.observations
         # An unconfirmed cause may be unrelated to the failures listed under it, so show all of them.
         limit = len(observations) if self.uncut or entry.cause.suspect else _NAMES_SHOWN
@@ -282,6 +295,16 @@ class _Writer:
             )
         if len(observations) > limit:
             yield f"{indent}Failed: {len(observations) - limit:,} more (use -v to list them)"
+
+    def _format_page_failures(self, failures: Mapping[str, Mapping[str, str]], indent: str) -> Iterator[str]:
+        ids = [name for name in failures if name not in self.style.printed]
+        limit = len(ids) if self.uncut else _NAMES_SHOWN
+        for name in ids[:limit]:
+            yield from self.style.paragraph(f"Failed: {name}", first=indent)
+            for label, words in failures[name].items():
+                yield from self.style.paragraph(f"{label}: {words}", "", f"{indent}  ", f"{indent}    ")
+        if ids[limit:]:
+            yield f"{indent}Failed: {len(ids) - limit:,} more (use -v to list them)"
 
     def _format_duplicates(self, others: Sequence[DigestEntry]) -> Iterator[str]:
         if not others:
@@ -325,7 +348,7 @@ class _Writer:
         style, cause = self.style, entry.cause
         if locations := entry.places:
             yield from self._format_locations(locations)
-        elif cause.message:
+        elif cause.message and not ((cause.blamed or not cause.object) and _list_page_failures(entry)):
             yield from self._format_message(cause)
         if style.verbose and not locations:
             yield from self._format_evidence(entry)

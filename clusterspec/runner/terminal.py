@@ -16,8 +16,9 @@ import pytest
 from clusterspec.provisioning.terminal import reference, units
 from clusterspec.provisioning.terminal.display import ProgressDisplay
 from clusterspec.provisioning.terminal.forecast import TimedStage, TimeEstimator, UnitsStage
-from clusterspec.reports import store
+from clusterspec.reports import _page_failure, store
 from clusterspec.runner import build_listener, durations, options, progress, scenarios, streams
+from clusterspec.runner._printed import PRINTED_FAILURES
 from clusterspec.runner.durations import BUILD, Forecast, Task
 from clusterspec.runner.progress import Message
 from clusterspec.runner.redactor import get_redactor
@@ -65,6 +66,12 @@ def build_phase_stages(tasks: Sequence[Task], workers: int) -> dict[str, _Phase]
         for name, forecast in forecasts.items()
         if forecast.tasks
     }
+
+
+def _split_page_failure(step: Mapping[str, Any]) -> dict[str, str]:
+    return _page_failure.split_error(
+        step["error"], (attachment["name"] for attachment in step["attachments"])
+    )
 
 
 class Terminal:
@@ -200,20 +207,27 @@ class Terminal:
         record = getattr(report, "scenario_record", {"reason": report.longreprtext})
         verdict = self._failed_verdicts.get(report.nodeid) or record.get("verdict", verdict)
         reason = first_line(record.get("reason", ""))
-        line = f"{verdict.upper()} {selected.scenario.name} [{selected.scenario.id}]{f': {reason}' if reason else ''}"
+        heading = f"{verdict.upper()} {selected.scenario.name} [{selected.scenario.id}]"
+        line = f"{heading}: {reason}" if reason else heading
         # Scenarios that were not run share one reason, which the summary prints once.
         if self._failed_verdicts.get(report.nodeid) in {"fail", "unknown"} and self._verbosity <= 0:
-            self.display.say(line, "bold red")
-            for detail in self._describe_failed_step(selected.scenario.feature_file, record.get("steps", ())):
+            # A clean-up is written before the step that has failed, but runs after it.
+            steps = [step for step in record.get("steps", ()) if step["error"]]
+            steps.sort(key=lambda step: step["text"].startswith("afterwards"))
+            is_whole = bool(steps and _split_page_failure(steps[0]))
+            if is_whole and self._verbosity > progress.SILENT_VERBOSITY:
+                self._config.stash.setdefault(PRINTED_FAILURES, set()).add(selected.scenario.id)
+            self.display.say(heading if is_whole else line, "bold red")
+            for detail in self._describe_failed_step(selected.scenario.feature_file, steps):
                 self.display.say(f"  {detail}")
         else:
             self.display.note(line)
 
     def _describe_failed_step(self, feature_file: str, steps: Sequence[Mapping[str, Any]]) -> Iterator[str]:
-        """Yield the failed step with its location, and the paths of its screenshots."""
-        # A clean-up is written before the step that has failed, but runs after it.
-        for step in (step for step in reversed(steps) if step["error"]):
+        """Yield each failed step with its location, the state of its page, and the paths of its screenshots."""
+        for step in steps:
             yield f"Step: {step['keyword']} {step['text']} ({feature_file}:{step['line']})"
+            yield from (f"{label}: {words}" for label, words in _split_page_failure(step).items())
             for attachment in step["attachments"]:
                 if attachment["media_type"] == "image/png" and attachment["path"]:
                     yield f"Screenshot: {self.details.parent / attachment['path']}"

@@ -174,9 +174,9 @@ def test_an_outage_shows_the_step_and_then_its_cause(suite, inject):
     with inject(GITEA_DOWN):
         outcome = run_failing_example(suite, "gitea", GITEA_DOWN.slug)
     parts = (
-        "503",
-        "expected",
         'Step: Given "alice" is signed in',
+        "expected",
+        "503",
         r"Screenshot: \S+png",
         "Deployment gitea/gitea",
     )

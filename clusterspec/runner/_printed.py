@@ -1,0 +1,8 @@
+"""Tells the summary of a run which failures the progress display has already printed in full."""
+
+from __future__ import annotations
+
+import pytest
+
+PRINTED_FAILURES = pytest.StashKey[set[str]]()
+"""The ids of the scenarios."""
