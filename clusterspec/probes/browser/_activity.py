@@ -75,7 +75,10 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             if (text.length > 400 && element.role !== "alert") continue;
             // One sign alone is often just a red label.
             const signs = ERROR_CLASS.test(readStyle(element)) + ERROR_TEXT.test(text);
-            report(signs > 1 || (signs && (lastInput || isNotice(element))) ? "error" : "notice", text);
+            const style = readStyle(element.closest("[class*=success i]") ?? element);
+            const isSuccess = !signs && (/success|positive/i.test(style) || /(?<!not )\bsuccessful/i.test(text));
+            const isError = signs > 1 || (signs && (lastInput || isNotice(element)));
+            report(isError ? "error" : isSuccess ? "success" : "notice", text);
         }
     };
     const state = {changedAt: 0, restructuredAt: 0, scan};
@@ -140,11 +143,11 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
     }
 }""")
 _HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[key] ?? since) >= since"""
-_REPORT = re.compile(r"clusterspec:(error|notice|alert|confirm|prompt):(.+)", re.DOTALL)
+_REPORT = re.compile(r"clusterspec:(error|notice|success|alert|confirm|prompt):(.+)", re.DOTALL)
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
 _MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
 _MAX_ANSWER_SECONDS = 3.0
-_ERROR, _NOTICE, _MINOR = range(3)  # the values of `PageEvent.rank`, most important first
+_ERROR, _NOTICE, _MINOR, _SUCCESS = range(4)  # the values of `PageEvent.rank`, most important first
 
 
 class ActionObserver(Protocol):
@@ -168,6 +171,8 @@ class PageEvent:
     text: str = field(default="", repr=False)
     is_body: bool = False  # whether `text` is a response body or a WebSocket message
     time: float = field(default_factory=time.time)
+    write: Write | None = field(default=None, repr=False)  # the write that has failed
+    url: str = field(default="", repr=False)  # the URL of a GET request that has failed
 
     def quote_text(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
         """Return the message on one line, without secrets."""
@@ -203,7 +208,7 @@ class PageActivity:
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
         # Finished API writes and their end times. `collect_events` looks for a JSON error behind a success status.
         self._api_writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
-        self._traffic_at = self._relevant_since = 0.0
+        self._traffic_at = self._relevant_since = self._first_acted_at = 0.0
         self._pending_writes: dict[Request, Write] = {}
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
@@ -226,6 +231,7 @@ class PageActivity:
         self.capture_result()
         self.action_started_at = time.time()
         self.acted_at = self.acted_at if opens_page else self.action_started_at
+        self._first_acted_at = self._first_acted_at or self.acted_at
         self.writes.begin_action(opens_page=opens_page)
 
     def add_typed_text(self, text: str) -> None:
@@ -251,6 +257,11 @@ class PageActivity:
         """Whether the page has sent nothing since the last action, or has not sent all typed text."""
         is_silent = self._traffic_at < self.acted_at
         return self.sent_at < self.acted_at and (is_silent or bool(self.writes.unsent_texts))
+
+    @property
+    def has_written(self) -> bool:
+        """Whether a page has sent anything after an action that the application may have stored."""
+        return self.sent_at >= self._first_acted_at > 0 or any(write.action for write in self.writes.writes)
 
     @property
     def is_sending(self) -> bool:
@@ -300,9 +311,22 @@ class PageActivity:
         self._relevant_since = max(self._relevant_since, timestamp)
 
     def select_relevant(self, events: Sequence[PageEvent]) -> list[PageEvent]:
-        """Leave out minor events from before the last action, such as the 401 that precedes a login."""
-        events = [event for event in events if event.time >= self._relevant_since]
-        return [event for event in events if event.rank < _MINOR or event.time >= self.action_started_at > 0]
+        """Leave out successes, recovered requests, greetings, and minor events from before the last action."""
+
+        def is_relevant(event: PageEvent) -> bool:
+            failed = event.write
+            if event.time < self._relevant_since or event.rank == _SUCCESS:
+                return False
+            if failed and any(
+                later.has_succeeded and later.started_at >= failed.started_at and later.repeats(failed)
+                for later in self.writes.writes
+            ):
+                return False
+            if event.rank == _MINOR:  # such as the 401 that precedes a login
+                return event.time >= self.action_started_at > 0
+            return event.rank == _ERROR or event.time >= self._first_acted_at
+
+        return list(filter(is_relevant, events))
 
     def _add_event(self, event: PageEvent) -> None:
         if len(self._events) == _MAX_EVENTS:  # a ticking status line must not displace an error
@@ -349,6 +373,7 @@ class PageActivity:
             rank, subject = {
                 "error": (_ERROR, "the alert"),
                 "notice": (_NOTICE, "the message"),
+                "success": (_SUCCESS, "the message"),
                 "alert": (_ERROR, "the JavaScript alert"),
             }.get(match[1], (_MINOR, "the JavaScript dialog"))
             self._add_event(PageEvent(rank, subject, match[2]))
@@ -375,6 +400,7 @@ class PageActivity:
         if write := self._pending_writes.pop(request, None):
             write.ended_at, write.status = time.time(), status
             if failure:
+                failure.write = write
                 write.has_failed, write.describe, write.get_message = (
                     True,
                     failure.describe,
@@ -386,14 +412,22 @@ class PageActivity:
         is_relevant = request.resource_type in {"document", "xhr", "fetch", "script"}
         if status < HTTPStatus.BAD_REQUEST or not is_relevant:
             self._end_write(request, status, None)
+            if is_relevant and request.method == "GET":
+                self._mark_recovered(request)
             return
         is_refused_write = request.method != "GET" and status != HTTPStatus.UNAUTHORIZED
         # HTTP 501 is a normal response when a page probes for an optional feature.
         is_broken = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
         rank = _ERROR if is_refused_write or is_broken else _MINOR
         self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
+        event.url = request.url if request.method == "GET" else ""
         self._end_write(request, status, event)
         event.text = _read_body(response)  # the browser discards it at the next navigation
+
+    def _mark_recovered(self, request: Request) -> None:
+        for event in self._events:
+            if event.url == request.url:
+                event.rank = _SUCCESS
 
     def _on_request_finished(self, request: Request) -> None:
         if request.method != "GET" and request.resource_type in {"xhr", "fetch"}:

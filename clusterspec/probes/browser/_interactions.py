@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Literal, cast
 
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import _accessibility, page_checks
+from clusterspec.probes.browser import _accessibility, elements, page_checks
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._matches import Match, accept_dialogs, find_matches
 from clusterspec.probes.browser._page_text import has_words, list_loaded_frames
@@ -22,7 +22,7 @@ from clusterspec.probes.browser.page_checks import PageCheck
 from clusterspec.redaction import _excerpts
 
 if TYPE_CHECKING:
-    from playwright.sync_api import ElementHandle, Locator, Page
+    from playwright.sync_api import ElementHandle, FilePayload, Locator, Page
 
     from clusterspec.probes.browser._matches import Kind
     from clusterspec.probes.browser.screens import Screen, Window
@@ -60,6 +60,21 @@ _IS_PLAIN_TEXT_SCRIPT = build_script("""element => getComputedStyle(element).cur
         + "[tabindex]:not([tabindex='-1']), [aria-selected], [aria-current], [role=button], [role=link], [role=tab],"
         + "[role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch], [role=treeitem]"
     ) || depth < 4 && each.matches("[class*=selected i], [class*=active i], [class*=current i]"))""")
+# Returns the element that receives a click at the centre of this one, after scrolling; null outside the window.
+_GET_HIT = """element => {
+    element.scrollIntoViewIfNeeded();
+    const {x, y, width, height} = element.getBoundingClientRect();
+    return element.getRootNode().elementFromPoint(x + width / 2, y + height / 2);
+}"""
+_EXPLAIN_MISS_SCRIPT = build_script(f"""element => {{
+    const hit = ({_GET_HIT})(element);
+    if (contains(element, hit)) return window === top ? "" : "a part of the page covers its frame";
+    return !hit ? "it is outside the window, and scrolling does not reach it"
+        : contains(hit, element) ? `it is clipped or ignores the pointer, so ${{describeTag(hit)}} would get the click`
+        : `it is covered by ${{describeTag(hit)}}`;
+}}""")
+_GET_FILE_FIELD_SCRIPT = f"""element => element.type === "file" ? element
+    : [({_GET_HIT})(element)].find(hit => hit?.type === "file")"""
 _NAME_DIALOGS_SCRIPT = build_script("() => listDialogs().map(nameDialog)")
 _NAME_DIALOG_BUTTONS_SCRIPT = build_script("""() => listDialogs().slice(0, 1).flatMap(listDescendants)
     .filter(each => each.matches("button, [role=button]") && isShown(each))
@@ -153,17 +168,33 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
         is_blocked = looks_blocked and match.locator.evaluate(_IS_DENIED_FOCUS_SCRIPT, match.is_inert)
     elif kind == "checkbox":
         is_blocked = match.is_inert and not match.locator.is_checked()
-    elif kind == "file field" or match.tag.startswith("select"):
+    elif match.tag.startswith("select") or (kind == "file field" and _find_file_field(match.locator)):
         is_blocked = False
     else:
         is_disabled = match.is_disabled and kind != "element"
-        looks_blocked = match.cover or match.is_inert or is_disabled
+        miss = match.locator.evaluate(_EXPLAIN_MISS_SCRIPT) if match.may_be_out_of_reach else ""
+        looks_blocked = miss or match.cover or match.is_inert or is_disabled
         is_blocked = looks_blocked and not _accepts_pointer(match.locator, kind)
         if is_blocked and is_disabled and not match.is_inert:
             empty_fields = ", ".join(map(_quote, match.locator.evaluate(_NAME_EMPTY_FIELDS_SCRIPT)))
             hint = f"; these required fields are empty: {empty_fields}" if empty_fields else ""
             return f"the element is disabled{hint}"
+        if is_blocked and miss and not (match.dialog or match.is_inert):
+            return miss
     return _describe_blocker(match, kind) if is_blocked else ""
+
+
+def _find_file_field(element: Locator) -> ElementHandle | None:
+    """Return the element if it is a file field, or else the transparent file field that covers it."""
+    return element.evaluate_handle(_GET_FILE_FIELD_SCRIPT).as_element()
+
+
+def upload(element: Locator, file: FilePayload) -> None:
+    """Give a file to a file field, to the one that covers an element, or to the chooser that a click opens."""
+    if field := _find_file_field(element):
+        field.set_input_files(file)
+    else:
+        elements.choose_file(element, file)
 
 
 def _describe_blocker(match: Match, kind: Kind) -> str:

@@ -48,6 +48,7 @@ _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
         dialog: dialog ? nameDialog(dialog) : "",
         is_dialog_blocking: !!blocking,
         cover: cover ? describeTag(cover) : hit && dialog && !contains(element, hit) ? describeTag(dialog) : "",
+        may_be_out_of_reach: !contains(element, hit) || window !== top,
         value: readValue(element),
     };
 })""")
@@ -63,6 +64,7 @@ class Match:
         dialog: The name of an open dialog that does not contain the element, or "".
         is_dialog_blocking: Whether that dialog is modal, or lies over the element.
         cover: The element that may receive a click instead, or "".
+        may_be_out_of_reach: Whether a click at the element's centre is not known to reach it without scrolling.
 
     """
 
@@ -77,6 +79,7 @@ class Match:
     is_dialog_blocking: bool = False
     cover: str = ""
     value: str = field(default="", repr=False)
+    may_be_out_of_reach: bool = False
 
 
 def find_matches(
@@ -136,6 +139,7 @@ def _list_locators(frame: Frame, kind: Kind, name: str) -> Iterator[Locator]:
             yield titled.and_(frame.locator("a[href], button, [role=button]"))
             yield _get_by_name_with_shortcut(frame, name)
             yield by_text
+            yield titled
         case "element":
             yield from _list_locators(frame, "button or link", name)
             described = labelled.or_(titled).or_(frame.get_by_alt_text(pattern))

@@ -12,6 +12,7 @@ Feature: Members read and write mail in Roundcube
     And she clicks "Send"
     Then she sees "Test {unique}"
     When she clicks "Test {unique}"
+    And afterwards, she sees "Body {unique}"
     And afterwards, she clicks "Delete"
     Then she sees "Body {unique}"
     When she sends GET to "/?_task=mail&_action=list&_mbox=INBOX&_remote=1"

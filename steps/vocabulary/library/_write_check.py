@@ -47,12 +47,17 @@ def forget_allowed_failure(window: Window, allowed: Sequence[WritePattern]) -> N
             window.failed_script_request = ""
 
 
+def wait_for_delayed_write(window: Window) -> None:
+    """Let the page send the last change. Many pages show a change at once, and send it after a delay."""
+    activity = window.activity
+    quiet_at = activity.acted_at + deadlines.scale_timeout(_interactions.QUIET_SECONDS)
+    _interactions.wait_briefly(window, lambda: time.time() >= quiet_at or not activity.may_send_more)
+
+
 def wait_for_failed_write(window: Window, allowed: Sequence[WritePattern], seconds: float) -> Write | None:
     """Let the page finish saving, and return a write that it does not repeat successfully within `seconds`."""
     activity, seconds = window.activity, min(seconds, _MAX_RETRY_SECONDS)
-    # Many pages show a change at once, and send it after a delay.
-    quiet_at = activity.acted_at + deadlines.scale_timeout(_interactions.QUIET_SECONDS)
-    _interactions.wait_briefly(window, lambda: time.time() >= quiet_at or not activity.may_send_more)
+    wait_for_delayed_write(window)
     _interactions.wait_briefly(
         window, lambda: not (activity.is_sending or list_failed_writes(window, allowed)[0]), seconds
     )

@@ -56,6 +56,20 @@ def open_page(
 
 
 @library_step(
+    rf"{ACTOR} reloads? the page",
+    area="Browser",
+    effect=Effect.READS,
+    examples=["When she reloads the page"],
+)
+def _reload_page(journey: Journey, browser_sessions: BrowserSessions, user: str | None) -> None:
+    """Let the page finish saving, and open its URL again. A text that is still there was stored. No form is resent."""
+    session = browser_sessions.get_session(user)
+    for require_writes in () if journey.is_cleaning_up else journey.final_checks:
+        require_writes()
+    browser_sessions.open_url(session, session.window.page.url, anew=True)
+
+
+@library_step(
     rf"{ACTOR} clicks? {ELEMENT}",
     area="Browser",
     effect=Effect.WRITES,
@@ -73,7 +87,7 @@ def click_element(
     near: str | None,
     by_selector: str | None = None,
 ) -> None:
-    """Click the button, link or text with this whole name, and accept a JavaScript confirmation.
+    """Click the button, link, text or icon with this whole name or title, and accept a JavaScript confirmation.
 
     An ambiguous name fails. In every step that names an element, `next to` selects the row or section with a text,
     and `the element "CSS"` can replace the name as a last resort.
@@ -189,7 +203,7 @@ def upload_file(
         user, "file field", name, near, is_selector=bool(by_selector)
     ) as element:
         browser_sessions.get_session(user).window.activity.writes.add_text(path.name)
-        elements.choose_file(element, payload)
+        _interactions.upload(element, payload)
 
 
 def _read_suite_file(request: pytest.FixtureRequest, path: Path) -> bytes:

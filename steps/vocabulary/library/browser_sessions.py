@@ -235,14 +235,22 @@ class BrowserSessions:
             expected, actual = "the application accepts every write", _write_check.describe_failure(write)
             self.require(window, _write_check.WRITE_FAILED, write.url, expected, actual, holds=False)
 
-    def open_url(self, session: BrowserSession, url: str) -> None:
-        """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects."""
+    def open_url(self, session: BrowserSession, url: str, *, anew: bool = False) -> None:
+        """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects.
+
+        `anew` also loads it if only the fragment differs, as a clean-up always does.
+        """
+        if self._journey.is_cleaning_up:
+            _write_check.wait_for_delayed_write(session.window)
+            session.window.wait_for_writes()
         if _is_at(session, session.opened_url):
             self._users_who_stayed_by_url.setdefault(session.opened_url, set()).add(
                 self._journey.current.name
             )
         window, session.opened_url = session.window, url
         window.activity.begin_action(opens_page=True)
+        if "#" in url and (anew or self._journey.is_cleaning_up):
+            _navigate(window, "about:blank")
         actual = _navigate(window, url)
         has_loaded = isinstance(actual, PageCheck) and actual.status < HTTPStatus.INTERNAL_SERVER_ERROR
         base_url = self._journey.current.base_url.rstrip("/")

@@ -132,6 +132,13 @@ class CleanupBlock:
         if failures:
             raise CleanupFailed("\n".join(failures))
 
+    def _may_have_left_data(self) -> bool:
+        """Return whether the scenario has failed after its page had sent a change."""
+        with contextlib.suppress(ValueError):  # no page was opened
+            activity = self.get_fixture("browser_sessions").get_session(None).window.activity
+            return self.get_fixture("journey").has_failed and activity.has_written
+        return False
+
     def _run_step(self, step: DeferredStep, record: _StepRecord | None, failures: list[str]) -> bool:
         """Run one step, and return whether it has succeeded. Append the message of an error to `failures`.
 
@@ -143,6 +150,8 @@ class CleanupBlock:
         try:
             step.run(self.get_fixture)
         except NotSaved as error:
+            if step.parser.declaration.area == "Browser" and self._may_have_left_data():
+                failures.append(f"{step.text} was skipped, because {error}.")
             self.get_fixture("record")(f"skipped clean-up: {step.text}", str(error))
             has_succeeded = False
         except Exception as error:  # noqa: BLE001 - reported after the remaining steps
@@ -180,6 +189,7 @@ def defer_step(
     use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
     the written order, and the last such group runs first. A request fails on an error status other than 404 or 410,
     on the redirects 301, 307 and 308, and on a redirect to a login page.
+    A group that writes without using `{unique}` or a saved value gets a warning.
     A failed clean-up is red at its step, and turns a pass into *unknown*. If the run is killed,
     [the next run](your-scenarios.md#clean-up-after-a-killed-run) takes over.
     """

@@ -67,6 +67,14 @@ PAGES = {
     "/optimistic": """<input aria-label=Title id=box><script>const save = path => fetch(path,
         {method: "POST", body: JSON.stringify({title: box.value})}).then(() => show(box.value))</script>
         <button onclick="save('/api')">Save</button><button onclick="save('/key')">Retry</button><h1>Title</h1>""",
+    "/reach": """<div title="New folder" style="height: 20px" onclick="show('Created')"></div>
+        <span style="position: relative"><span>Attach</span><input type=file onchange="show(files[0].name)"
+        style="position: absolute; inset: 0; opacity: 0"></span>
+        <button style="position: fixed; left: -500px">Away</button>
+        <div style="height: 2000px"></div><p style="position: relative"><button>Below</button>
+        <span id=veil style="position: absolute; inset: 0"></span></p>""",
+    "/noisy": """<p class="alert alert-success">Welcome back</p><button onclick="fetch('/handshake', {method: 'POST'})
+        .then(() => fetch('/handshake', {method: 'POST', body: 'again'})).then(() => show('Idle'))">Go</button>""",
     "/key": f"""<button onclick="show('Key: {KEY}')">Generate</button><input aria-label=Note>""",
 }
 JSON = {"Content-Type": "application/json", "Cache-Control": "no-store"}
@@ -96,6 +104,14 @@ SCENARIOS = {
         she dismisses the dialog "What's new" if it appears within 0 seconds""",
     "shortcuts": """/shortcuts; she clicks "Create"; she sees "Created"; she clicks "Save"; she sees "Saved";
         she clicks "Rename"; she sees "Renamed" """,
+    "title-and-file": """/reach; she clicks "New folder"; she sees "Created";
+        she uploads "a.txt" containing "Hello" to "Attach"; she sees "a.txt" """,
+    "off-screen": '/reach; she clicks "Away"',
+    "covered-below": '/reach; she clicks "Below"',
+    "recovered": '/noisy; she clicks "Go"; she sees "Idle"; she sees "Done"',
+    "not-stored": """/echo#new; she fills in "Note" with "Milk"; she sees "Milk"; she reloads the page;
+        she sees "Milk" """,
+    "unbound": '/shortcuts; afterwards, she clicks "Save"; she sees "Create"',
     "retried-write": """/optimistic; she fills in "Title" with "Café"; she clicks "Save"; she sees "Title";
         she clicks "Retry"; she sees "Café" """,
     "failed-write": '/optimistic; she fills in "Title" with "Café"; she clicks "Save"; she sees "Café"',
@@ -124,6 +140,10 @@ SCENARIOS = {
         she opens "/key"; she clicks the element "input"; she types "{key}"; she sees "Generate" """,
 }
 FAILURES = {
+    "off-screen": "it is outside the window",
+    "covered-below": "it is covered by span#veil",
+    "recovered": "the page reads",
+    "not-stored": "/echo",
     "failed-write": "the page shows that text, but saving it failed with HTTP 507 for POST /api",
     "echo": "that text is only in a progress or error message",
     "no-shortcut": "the most similar are 'Model F1', ",
@@ -155,8 +175,10 @@ class FinishedRun:
         return self.scenarios[name]["steps"][-1]
 
 
-def respond(_method: str, path: str, _body: str) -> Reply:
+def respond(_method: str, path: str, body: str) -> Reply:
     path = path.partition("?")[0]
+    if path == "/handshake" and not body:
+        return 409, {}, "Send it again"
     return REPLIES.get(path) or (200, {}, OUTPUT + PAGES.get(path, ""))
 
 
@@ -199,7 +221,8 @@ def run(tmp_path_factory: pytest.TempPathFactory) -> FinishedRun:
 
 
 @pytest.mark.parametrize(
-    "name", ["gestures", "unusual-fields", "dismissed", "secret", "shortcuts", "retried-write"]
+    "name",
+    ["gestures", "unusual-fields", "dismissed", "secret", "shortcuts", "retried-write", "title-and-file"],
 )
 def test_a_working_journey_passes(run: FinishedRun, name: str) -> None:
     assert run.scenarios[name]["verdict"] == "pass", run.scenarios[name].get("reason")
@@ -227,6 +250,31 @@ def test_a_failure_message_starts_with_the_earlier_toast_and_error_response(run:
         "the message “SMTP said 451”",
     }
     assert "Disk is full" in run.output
+
+
+def test_a_failure_is_printed_once_in_the_layout_of_watch_mode(run: FinishedRun) -> None:
+    expected, reported, observed, *_ = run.get_last_step("toast")["error"].splitlines()
+    assert f"{expected} {reported} {observed}" in run.output
+    assert run.output.count("SMTP said 451") == 1
+    assert "<dt>The application reported</dt>" in (run.folder / "index.html").read_text(encoding="utf-8")
+
+
+def test_recovered_requests_and_success_messages_are_not_quoted(run: FinishedRun) -> None:
+    assert "the application reported" not in run.get_last_step("recovered")["error"]
+
+
+def test_only_a_cleanup_without_the_own_data_gets_a_warning(run: FinishedRun) -> None:
+    warnings = {
+        name: scenario["warnings"] for name, scenario in run.scenarios.items() if scenario.get("warnings")
+    }
+    assert {name: [each["reason"] for each in found] for name, found in warnings.items()} == {
+        "unbound": ["CleanupNotBound"]
+    }
+
+
+def test_the_report_leads_with_the_failure_before_the_cleanup(run: FinishedRun) -> None:
+    page = (run.folder / "index.html").read_text(encoding="utf-8")
+    assert page.index("“leftover” failed: ") < page.index("The clean-up of “leftover” failed")
 
 
 def test_a_failed_http_step_quotes_the_errors_from_an_iframe(run: FinishedRun) -> None:
