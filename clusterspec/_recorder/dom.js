@@ -2,6 +2,7 @@
 const CONTROL = `button, a[href], summary, input, select, textarea, label, [contenteditable]:not([contenteditable=false]),
     [role=button], [role=link], [role=tab], [role^=menuitem], [role=option], [role=checkbox], [role=radio], [role=switch],
     [role=combobox], [role=textbox]`;
+const ROW = "tr, li, [role=row], [role=listitem], [role=treeitem], [role=option]";
 const UNTYPED = ["button", "submit", "reset", "image", "checkbox", "radio", "file"];
 const findClosest = (node, selector) => listAncestors(node).find(each => each.matches(selector));
 const isTextField = node => node.localName === "textarea" || (node.localName === "input" && !UNTYPED.includes(node.type));
@@ -23,7 +24,20 @@ const isSecretField = node => node.type === "password"
 
 // Copies the document as data: its elements, their visibility, and the icons that are part of a control's name.
 // `marks` maps an element to the value of its `data-clusterspec-mark` attribute. Field values are left out.
-const copyDocument = marks => {
+// With marks, a long list keeps only its beginning, the marked rows, and a few rows that the target's text or
+// `ownWords` occur in. The others become empty elements, which keep each row's position.
+const copyDocument = (marks, ownWords = []) => {
+    const marked = new Set([...marks.keys()].flatMap(listAncestors));
+    const texts = [...ownWords, ...[...marks.keys()].map(node => node.textContent.trim().toLowerCase()).filter(Boolean)];
+    const shorten = parent => {
+        let spare = 10;
+        const isKept = (child, index) => index < 60 || marked.has(child)
+            || child.localName !== child.previousElementSibling?.localName
+            || child.className !== child.previousElementSibling.className && !child.matches(ROW)
+            || spare > 0 && texts.some(text => child.textContent.toLowerCase().includes(text)) && spare--
+            || ownWords.some(word => child.textContent.toLowerCase().includes(word));
+        return [...parent.childNodes].map((child, index) => [child, !marks.size || child.nodeType !== 1 || isKept(child, index)]);
+    };
     const copy = (node, isHidden, inControl) => {
         if (node.nodeType === Node.TEXT_NODE) return [node.data];
         if (node.nodeType !== Node.ELEMENT_NODE || node.matches("script, style, template, noscript, clusterspec-help")) return [];
@@ -41,7 +55,8 @@ const copyDocument = marks => {
                 if (content) attributes[`data-clusterspec-${side}`] = content[1];
             }
         }
-        const copyAll = parent => [...parent.childNodes].flatMap(child => copy(child, isHidden, inControl));
+        const copyAll = parent => shorten(parent).flatMap(([child, isKept]) => isKept
+            ? copy(child, isHidden, inControl) : [{tag: child.localName, attributes: {}, display: "none", children: []}]);
         element.children = node.localName === "textarea" ? [] : copyAll(node);
         if (node.shadowRoot) element.shadow = copyAll(node.shadowRoot);
         return [element];

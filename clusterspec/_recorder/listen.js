@@ -1,17 +1,76 @@
 // Reports the user's input to the recorder. It never delays or changes an event, except for the recorder's own keys.
 // An event carries a copy of the document, because the page may have changed by the time its target gets a name.
 if (window.clusterspecShowHelp) return;
-const DRAG_PIXELS = 12;
+const DRAG_PIXELS = 12, MAX_FILE_BYTES = 5 * 2 ** 20;
 const ids = new WeakMap(), secretFields = new WeakSet(), lengthsBeforeInput = new WeakMap();
 const getId = node => ids.get(node) ?? ids.set(node, `${Math.random()}`).get(node);
 const getTarget = event => event.composedPath().find(node => node.nodeType === Node.ELEMENT_NODE);
-const listen = (type, handler) => addEventListener(type, event => event.isTrusted && handler(event, getTarget(event)), true);
-let press = null, pointed = null, edited = null, clickCount = 0;
+const listeners = [];
+const attachListeners = () => listeners.forEach(([type, listener]) => addEventListener(type, listener, true));
+const listen = (type, handler) => {
+    listeners.push([type, event => event.isTrusted && handler(event, getTarget(event))]);
+    attachListeners();
+};
+// `document.open()`, with which editors write their frames, removes all listeners but no observers.
+new MutationObserver(attachListeners).observe(document, {childList: true});
+let press = null, pointed = null, edited = null, focused = null, clickCount = 0;
+
+// The scenario's own data has one of `OWN_WORDS`, which the recorder defines before this script.
+const isOwn = text => OWN_WORDS.some(word => (text ?? "").toLowerCase().includes(word));
+const HEADING = "h1, h2, h3, h4, [role=heading]", DIALOG = "dialog, [role$=dialog], [aria-modal=true], .modal";
+const listOwnTexts = roots => roots.flatMap(root => {
+    const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), nodes = [];
+    while (walker.nextNode()) if (isOwn(walker.currentNode.data)) nodes.push(walker.currentNode);
+    return nodes.filter(({parentElement: parent}) => parent && isShown(parent)
+        && !findClosest(parent, "clusterspec-help, textarea, [role=alert], [role=status], [aria-live], [class*=toast i], [class*=flash i]"));
+});
+
+// Returns the own text that identifies the row or section of an element. A toolbar above a list has none, even if the
+// list has only that row.
+const findOwnSection = (node, ownTexts) => {
+    const ancestors = listAncestors(node), row = findClosest(node, ROW);
+    const section = ancestors.find(each => ownTexts.some(text => contains(each, text)));
+    const isOneOfMany = each => each.matches(ROW) || each.matches("div, article, section") && [...each.parentNode.children]
+        .some(other => other !== each && other.localName === each.localName && other.className === each.className
+            && !contains(other, node) && tidy(other.textContent));
+    for (const text of section ? ownTexts.filter(text => contains(section, text)) : []) {
+        const isInRow = !!row && contains(row, text), isHeading = !!findClosest(text, HEADING);
+        const between = listAncestors(text).filter(each => !ancestors.includes(each));
+        const isSmall = !row && !section.matches("html, body, main, [role=main]") && section.textContent.length < 500;
+        if (isInRow || ((isSmall || isHeading) && !between.some(isOneOfMany) && !row)) return {
+            own_texts: [text.data, text.parentElement.textContent].map(tidy).join("\n"),
+            own_row: isInRow && row.matches("tr, li") ? row.localName : "",
+            is_own_row: isInRow || (isSmall && !isHeading && !findClosest(node, DIALOG)),
+        };
+    }
+    return {};
+};
+
+const describeScene = node => {
+    const roots = listRoots(), ownTexts = listOwnTexts(roots);
+    const fields = roots.flatMap(root => [...root.querySelectorAll("input, textarea")]).filter(isTextField);
+    const isLayer = each => {
+        const {position, zIndex} = getComputedStyle(each);
+        return /^(fixed|absolute)$/.test(position) && zIndex >= 100;
+    };
+    return {
+        ...findOwnSection(node, ownTexts),
+        shows_own_data: ownTexts.length > 0,
+        is_about_own_data: isOwn(document.title) || fields.some(field => isOwn(field.value) && field.type !== "search" && isShown(field))
+            || ownTexts.some(text => findClosest(text, `h1, h2, ${DIALOG}`) && !findClosest(text, `${ROW}, article`)),
+        is_in_overlay: !!findClosest(node, `${DIALOG}, [role=menu]`)
+            || !findClosest(node, "nav, header, aside") && listAncestors(node).some(isLayer),
+    };
+};
 
 const send = (kind, details = {}, marks = null) => {
+    // Once a rich-text editor has been formatted or left, replacing its text would lose the formatting.
+    if (kind !== "fill" && edited?.isContentEditable) lengthsBeforeInput.set(edited, 1);
     if (kind !== "fill") edited = null;
+    if (kind !== "focus") focused = null;
     if (kind !== "double-click") clickCount = 0;
-    window.clusterspecRecord(JSON.stringify({kind, ...details}), marks ? copyDocument(new Map(marks)) : "");
+    const scene = marks ? describeScene(marks[0][0]) : {};
+    window.clusterspecRecord(JSON.stringify({kind, ...details, ...scene}), marks ? copyDocument(new Map(marks), OWN_WORDS) : "");
 };
 
 // Code editors and terminals read keys through an invisible field, whose value is not their text.
@@ -21,6 +80,7 @@ const findFillable = node => {
         return node.localName === "input" || (box.width > 20 && getComputedStyle(node).opacity !== "0") ? node : null;
     }
     const editor = node.isContentEditable ? findClosest(node, "[contenteditable]") : null;
+    if (editor === document.body) return null;  // the editor is a whole frame, which has no name
     if (editor && !lengthsBeforeInput.has(editor)) lengthsBeforeInput.set(editor, tidy(editor.innerText).length);
     return editor && lengthsBeforeInput.get(editor) === 0 && editor.children.length < 2 ? editor : null;
 };
@@ -46,22 +106,32 @@ const findRevealer = target => {
     return null;
 };
 
-const sendClick = (kind, target) => {
+const sendClick = (kind, target, isFocusNeeded = false) => {
+    if (window.frameElement && (document.body?.isContentEditable || document.designMode === "on")) {
+        return parent.clusterspecSendClick?.(kind, frameElement);
+    }
+    if (target.type === "file") return send("focus", {id: getId(target)});
     const control = findClosest(target, CONTROL) ?? target, input = control.control ?? control;
     const opensList = input.readOnly || input.matches("[role=combobox], [aria-haspopup], [aria-autocomplete]");
-    const isFocus = input.localName === "select" || (findFillable(input) && !opensList);
+    const isFocus = !isFocusNeeded && (input.localName === "select" || (findFillable(input) && !opensList));
+    if (isFocus && kind === "click") {
+        focused = input;
+        return send("focus", {id: getId(input)});
+    }
     const revealer = findRevealer(target);
     send(
-        isFocus && kind === "click" ? "focus" : kind,
+        kind,
         {id: getId(input), checked: control.localName === "input" ? null : control.ariaChecked, is_revealed: !!revealer},
         [[target, "target"], ...revealer ? [[revealer, "revealer"]] : []],
     );
 };
 
+window.clusterspecSendClick = sendClick;
+
 listen("pointermove", (_, target) => { pointed = target; });
 listen("pointerdown", (event, target) => {
     const {x, y} = target === document.documentElement ? {x: 0, y: 0} : target.getBoundingClientRect();
-    const isScrollbar = target.clientWidth > 0 && (
+    const isScrollbar = target.clientWidth > 0 && target.localName !== "input" && (
         (target.scrollHeight > target.clientHeight && event.clientX - x > target.clientWidth + target.clientLeft * 2)
         || (target.scrollWidth > target.clientWidth && event.clientY - y > target.clientHeight + target.clientTop * 2));
     press = null;
@@ -71,7 +141,8 @@ listen("pointerdown", (event, target) => {
 });
 listen("click", event => { clickCount = event.detail; });
 listen("dblclick", (_, target) => findFillable(target) || send("double-click"));
-listen("drop", (_, target) => press && send("drag", {}, [[target, "target"]]));
+listen("drop", (event, target) => event.dataTransfer?.files.length
+    ? send("dropped-file") : press && send("drag", {}, [[target, "target"]]));
 listen("pointerup", event => {
     if (!press || Math.hypot(event.clientX - press.x, event.clientY - press.y) < DRAG_PIXELS) return;
     if (tidy(`${getSelection()}`) || findFillable(press.target)) return send("selection");
@@ -83,14 +154,22 @@ listen("pointerup", event => {
     if (below) send("drag", {}, [[below, "target"]]);
 });
 
-const sendFiles = input => send(
-    "upload", {id: getId(input), text: input.files[0]?.name ?? ""}, input.isConnected ? [[input, "target"]] : null);
-// The events of a file field that is not in the document do not reach the window.
-const click = HTMLInputElement.prototype.click;
-HTMLInputElement.prototype.click = function () {
-    if (this.type === "file" && !this.isConnected) this.addEventListener("input", () => sendFiles(this), {once: true});
-    return click.call(this);
+const sendFiles = input => {
+    const [file, ...others] = input.files, id = getId(input), reader = new FileReader();
+    send("upload", {id, text: file?.name ?? "", has_more: others.length > 0}, input.isConnected ? [[input, "target"]] : null);
+    reader.onload = () => send("file", {id, text: reader.result.split(",").pop()});
+    if (file?.size <= MAX_FILE_BYTES) reader.readAsDataURL(file);
 };
+addEventListener("click", event => getTarget(event)?.type === "file" && send("chooser"), true);
+// The events of a file field that is not in the document do not reach the window.
+for (const name of ["click", "showPicker"]) {
+    const open = HTMLInputElement.prototype[name];
+    HTMLInputElement.prototype[name] = function () {
+        if (this.type === "file") send("chooser");
+        if (this.type === "file" && !this.isConnected) this.addEventListener("input", () => sendFiles(this), {once: true});
+        return open.call(this);
+    };
+}
 
 // A button can turn a password field into a text field.
 const noteSecret = field => isSecretField(field) && secretFields.add(field);
@@ -106,18 +185,27 @@ listen("input", (_, target) => {
         send("check", {id, checked: `${target.checked}`, has_focus: target.matches(":focus-visible")}, marks);
     } else if (field) {
         noteSecret(field);
-        const details = {id: getId(field), text: field.value ?? field.innerText.trim(), is_secret: secretFields.has(field)};
+        const details = {id: getId(field), text: field.value ?? field.innerText.replace(/\u00a0/g, " ").replace(/^\n+|\n+$/g, ""), is_secret: secretFields.has(field)};
         send("fill", details, edited === field ? null : [[field, "target"]]);
         edited = field;
     }
 });
 listen("paste", (event, target) => findFillable(target) || send("type", {text: event.clipboardData.getData("text/plain")}));
 
+// Returns an element's first text with the rest of its sentence, unless that has a number, which may change.
+const readPhrase = node => {
+    const [text] = listTexts(node), block = listAncestors(node).find(each => getComputedStyle(each).display !== "inline");
+    const line = text && block && readText(block, "textarea, button").split("\n").map(tidy).find(each => each.includes(text));
+    const isSentence = line?.length < 120 && !node.closest("a") && !block.querySelector("a") && !/\d/.test(line.replace(text, ""));
+    return isSentence ? line : text;
+};
+
 const RECORDER_KEYS = {
     F4: () => send("clean-up"),
+    F7: () => send("undo"),
     F8: () => {
         const selected = `${getSelection()}`.split(/[\n\t]/).map(tidy).find(Boolean);
-        const text = selected || (pointed?.isConnected && listTexts(pointed)[0]) || "";
+        const text = selected || (pointed?.isConnected && readPhrase(pointed)) || "";
         send("expect", {text, is_selected_by_clicks: !!selected && clickCount > 1});
         getSelection().removeAllRanges();
     },
@@ -145,7 +233,10 @@ listen("keydown", (event, target) => {
     if (!field) return isTyped ? send("type", {text: event.key}) : send("key", {text: key});
     // These keys only edit the value, which the input event reports.
     const editsLines = field.localName === "textarea" && /^(Shift\+)?(Enter|Arrow\w+)$/.test(key);
-    if (!isTyped && !editsLines && !EDITING_KEY.test(key)) send("key", {id: getId(field), text: key});
+    if (isTyped || editsLines || EDITING_KEY.test(key)) return;
+    if (focused === field) sendClick("click", field, true);  // no "fills in" has moved the focus
+    if (field.isContentEditable) lengthsBeforeInput.set(field, 1);
+    send("key", {id: getId(field), text: key});
 });
 
 window.clusterspecShowHelp = text => {

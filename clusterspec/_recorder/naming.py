@@ -7,21 +7,23 @@ browser. The real page has usually changed by then, as a result of the click.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from clusterspec._recorder.sentences import Reference, Writer
 from clusterspec.probes.browser import elements
 from clusterspec.probes.browser._dom import build_script
+from clusterspec.probes.browser._matches import find_matches
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Locator, Page
+    from playwright.sync_api import Frame, Page
 
 _MAX_NAME_LENGTH = 80
-_MAX_NEIGHBOURS = 8
+_MAX_NEIGHBOURS = _MAX_SELECTORS = 8
 _CHANGING_TEXT = re.compile(r"\b\d+\b|\b(?:ago|now|today|yesterday)\b", re.IGNORECASE)
 """Counters and times, which are different in the next run."""
 _ARIA_NAME = re.compile(r"""- '?\w+ "([^"\\]+)\"""")
@@ -53,6 +55,8 @@ class Replica:
         self._source: Frame | None = None
         self._is_loaded = False
         self._proposal: dict[str, Any] = {}  # replica.js's candidates for the chosen element
+        self._own_texts: Sequence[str] = ()
+        self._own_row = ""
         page.evaluate(wrap_script(read_script("replica.js")))
 
     def load(self, document: str, source: Frame | None = None) -> None:
@@ -60,6 +64,10 @@ class Replica:
         self._source, self._is_loaded = source, bool(document)
         if document:
             self._page.evaluate("copy => replica.rebuild(copy)", document)
+
+    def set_own_section(self, texts: Sequence[str], row_tag: str) -> None:
+        """Make later names include one of the texts of the scenario's own row, even if they are unambiguous now."""
+        self._own_texts, self._own_row = self._rank(texts), row_tag
 
     def wait(self, milliseconds: float) -> None:
         """Let Playwright deliver the events of all browsers for a while."""
@@ -94,37 +102,73 @@ class Replica:
         """Return an unambiguous name of the chosen element, with a neighbouring text if it needs one."""
         ambiguous: list[str] = []
         for name in self._list_names():
-            if matches := elements.find_elements(self._page, kind, name):
-                if self._is_chosen(matches) and not self._is_found_in_another_frame(kind, name):
-                    return Reference(name)
-                ambiguous.append(name)
+            if not find_matches(self._page, kind, name):
+                continue
+            if reference := self._find_in_own_section(Reference(name, kind=kind)):
+                return reference
+            ambiguous.append(name)
         neighbours = self._rank(self._proposal["neighbours"])[:_MAX_NEIGHBOURS]
-        for name in ambiguous[:2]:
-            for near in neighbours:
-                matches = elements.find_elements(self._page, kind, name, near)
-                if self._is_chosen(matches) and not self._is_found_in_another_frame(kind, name, near):
-                    return Reference(name, near)
-        return None
+        candidates = (Reference(name, near, kind=kind) for name in ambiguous[:2] for near in neighbours)
+        return next(filter(None, map(self._confirm, candidates)), None)
 
     def find_selector(self, kind: elements.Kind) -> Reference | None:
         """Return a CSS selector that matches only the chosen element."""
         # Without the text, a later run could use the user's own data in the same place, and even delete it.
-        unique_texts = filter(self._writer.is_unique, self._rank(self._proposal["names"]))
-        conditions = [f":has-text('{text}')" for text in unique_texts if not re.search(r"['\\]", text)][:1]
-        selectors = (
+        conditions = _list_conditions(filter(self._writer.is_unique, self._rank(self._proposal["names"])))
+        selectors = [
             selector + condition
             for condition in (*conditions, "")
             for selector in self._proposal["selectors"]
+        ]
+        candidates = (
+            Reference(selector=selector, kind=kind) for selector in filter(self._writer.can_name, selectors)
         )
-        for selector in filter(self._writer.can_name, selectors):
-            with suppress(ValueError):  # an unusual tag name
-                if self._is_chosen(elements.find_elements(self._page, kind, selector, is_selector=True)):
-                    return Reference(selector=selector)
-        return None
+        return next(filter(None, map(self._find_in_own_section, candidates)), None)
 
     def find_reference(self, kind: elements.Kind) -> Reference | None:
         """Return the chosen element's name, or else a selector."""
-        return self.find_name(kind) or self.find_selector(kind)
+        reference = self.find_name(kind) or self.find_selector(kind)
+        if reference and self._own_row and not self._writer.is_unique(repr(reference)):
+            # `next to` needs an element whose whole text it is, but a selector also finds a part of a row's text.
+            candidates = (
+                Reference(selector=f"{self._own_row}{condition} {selector}", kind=kind)
+                for condition in _list_conditions(self._own_texts)
+                for selector in filter(self._writer.can_name, self._proposal["selectors"][:_MAX_SELECTORS])
+            )
+            return next(filter(None, map(self._confirm, candidates)), reference)
+        return reference
+
+    def _find_in_own_section(self, reference: Reference) -> Reference | None:
+        """Confirm a reference next to the scenario's own text or, failing that, on its own."""
+        is_own = self._writer.is_unique(reference.name + reference.selector)
+        candidates = (replace(reference, near=text) for text in (*(() if is_own else self._own_texts), ""))
+        return next(filter(None, map(self._confirm, candidates)), None)
+
+    def _confirm(self, reference: Reference) -> Reference | None:
+        """Return a reference with the details for a replay, if it finds the chosen element and no other."""
+        kind, near = reference.kind, reference.near
+        try:
+            matches = find_matches(
+                self._page,
+                kind,
+                reference.selector or reference.name,
+                near,
+                is_selector=bool(reference.selector),
+            )
+        except ValueError:  # an unusual tag name
+            return None
+        if len(matches) != 1 or not matches[0].locator.evaluate("found => replica.isChosen(found)"):
+            return None
+        if reference.name and self._is_found_in_another_frame(kind, reference.name, near):
+            return None
+        # A selector by position could find another item in a later run.
+        selectors = [selector for selector in self._proposal["selectors"] if ":nth-" not in selector]
+        return replace(
+            reference,
+            tag=matches[0].locator.evaluate("found => found.localName"),
+            neighbours=tuple(filter(self._writer.can_name, self._proposal["neighbours"][:_MAX_NEIGHBOURS])),
+            selectors=tuple(filter(self._writer.can_name, selectors[:_MAX_SELECTORS])),
+        )
 
     def _list_names(self) -> Iterator[str]:
         names = self._rank(self._proposal["names"])
@@ -142,10 +186,6 @@ class Replica:
         usable.sort(key=lambda text: (not self._writer.is_unique(text), bool(_CHANGING_TEXT.search(text))))
         return list(filter(self._writer.can_name, usable))
 
-    @staticmethod
-    def _is_chosen(matches: Sequence[Locator]) -> bool:
-        return len(matches) == 1 and matches[0].evaluate("found => replica.isChosen(found)")
-
     def _is_found_in_another_frame(self, kind: elements.Kind, name: str, near: str = "") -> bool:
         """Return whether a step would stop at a frame that comes before the source."""
         if self._source is None or self._source.parent_frame is None:
@@ -154,3 +194,8 @@ class Replica:
             matches = elements.find_elements(self._source.page, kind, name, near)
             return bool(matches) and matches[0].element_handle(timeout=1000).owner_frame() != self._source
         return False
+
+
+def _list_conditions(texts: Iterable[str]) -> list[str]:
+    """Return at most one CSS condition that requires one of the texts."""
+    return [f":has-text('{text}')" for text in texts if not re.search(r"['\\]", text)][:1]

@@ -2,25 +2,30 @@
 
 The step lists the page's controls, or records: `Recording` receives the browser's events, `Transcript` turns them into
 steps, `Replica` names their elements in an offline copy of the page, and `Writer` formats the steps without secrets.
+`Planner` arranges them as a scenario. In a second run of the temporary scenario, the step replays that plan.
 """
 
 from __future__ import annotations
 
 import os
+import re
 import secrets
 import signal
 import tempfile
 from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 import pytest
 
 from clusterspec._recorder import listing
 from clusterspec._recorder.naming import Replica
+from clusterspec._recorder.plan import Plan, Planner
 from clusterspec._recorder.recording import Recording
-from clusterspec._recorder.sentences import Writer, strip_possible_secrets
+from clusterspec._recorder.replay import Replay, ReplayResult
+from clusterspec._recorder.sentences import Step, Writer, strip_possible_secrets
 from clusterspec._recorder.transcript import Transcript
 from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.browser import _launch
@@ -30,6 +35,7 @@ from clusterspec.runner.redactor import get_redactor
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.people import UserWindows
+from clusterspec.text import pluralize
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
@@ -47,8 +53,11 @@ _JOB = pytest.StashKey["Job"]()
 _KEYS = (
     "F8: expect the selected text, or the text under the pointer",
     "F9: hover",
+    "F7: undo the last step",
     "F4: {} the clean-up steps",
 )
+_READ_NAME_SCRIPT = """() => document.querySelector(
+    "meta[name=application-name], meta[property='og:site_name']")?.content || document.title"""
 
 
 @dataclass(slots=True, eq=False)
@@ -58,6 +67,10 @@ class Job:
     Attributes:
         save: Receives all lines after each change. None lists the page's controls instead of recording.
         announce: Receives the instructions for the user, once the browser is ready.
+        store_file: Copies an uploaded file into the suite, and returns its path there, or "".
+        notice: The last line of the instructions.
+        application: The name that the application gives itself, or "".
+        recorded: The result of the recording. If it is set, the step replays it.
         lines: The steps and comments so far.
         left_out: How many controls the list omits.
 
@@ -65,10 +78,22 @@ class Job:
 
     save: Callable[[Sequence[str]], None] | None
     announce: Callable[[str], None]
+    store_file: Callable[[str, bytes], str] = lambda *_: ""
+    notice: str = ""
+    application: str = ""
+    recorded: tuple[Plan, Writer] | None = None
+    replayed: ReplayResult | None = None
     lines: list[str] = field(default_factory=list[str])
     url: str = ""
     left_out: int = 0
     is_finished: bool = False
+
+    def write(self, plan: Plan, writer: Writer) -> None:
+        """Save a plan's steps, if they have changed."""
+        self.recorded, lines = (plan, writer), writer.format_steps(plan.list_steps())
+        if lines != self.lines and self.save:
+            self.lines = lines
+            self.save(lines)
 
     def pytest_configure(self, config: pytest.Config) -> None:
         """Make this job available to the step."""
@@ -81,15 +106,22 @@ def record_page(
     browser_sessions: BrowserSessions,
     user_windows: UserWindows,
 ) -> None:
-    """Record the user's actions in the current window, or list the controls of its page."""
+    """Record the user's actions in the current window, replay them, or list the controls of its page."""
     job, window = request.config.stash[_JOB], browser_sessions.get_session(None).window
+    redactor = get_redactor(request.config)
+    if job.recorded:
+        result = Replay(*job.recorded, request.getfixturevalue, job.announce).run()
+        user_windows.register_secrets()
+        job.replayed = replace(result, reason=redactor.text(result.reason))
+        job.write(*job.recorded)
+        return
     browser = window.visitor.context.browser
     assert browser is not None, "the window has no browser"  # noqa: S101 - a Then step must assert
-    unique_word = f"unique{secrets.randbelow(9000) + 1000}"
+    unique_words = (f"unique{secrets.randbelow(9000) + 1000}", str(journey.get_value("unique")))
     transcript: Transcript | None = None  # created later: it needs the replica, which needs the writer
     writer = Writer(
-        get_redactor(request.config),
-        (unique_word, str(journey.get_value("unique"))),
+        redactor,
+        unique_words,
         _list_credentials(journey),
         lambda: transcript.list_typed_secrets() if transcript else (),
     )
@@ -100,14 +132,32 @@ def record_page(
             page_listing = listing.list_steps(window, replica, writer)
             user_windows.register_secrets()
             job.lines, job.left_out = writer.format_steps(page_listing.steps), page_listing.left_out
-            job.url = strip_possible_secrets(get_redactor(request.config).text(strip_query(window.page.url)))
+            job.url = strip_possible_secrets(redactor.text(strip_query(window.page.url)))
         else:
-            transcript = Transcript(replica)
-            recording = Recording(
-                window.visitor.context, replica, transcript, writer, journey.current.base_url
+            job.application = _read_application_name(window.page, writer)
+            transcript = Transcript(
+                replica, lambda name, data: "" if redactor.leaks(data) else job.store_file(name, data)
             )
-            _record(job, recording, transcript, writer, unique_word, user_windows.register_secrets)
+            base_url = journey.current.base_url
+            recording = Recording(window.visitor.context, replica, transcript, writer, base_url)
+            recording.start(unique_words)
+            planner = partial(Planner, writer=writer, start_url=window.page.url, base_url=base_url)
+            _record(
+                job, recording, transcript, writer, planner, unique_words[0], user_windows.register_secrets
+            )
     job.is_finished = True
+
+
+def _read_application_name(page: Page, writer: Writer) -> str:
+    """Return the last part of a title such as "Inbox - Mail", unless it is a secret or only a path or an address."""
+    with suppress(BrowserError):
+        name = re.split(
+            r"\s+(?:[-|\u00b7\u2013\u2014]|::)\s+", str(page.evaluate(_READ_NAME_SCRIPT)).strip()
+        )[-1]
+        return (
+            name[:60] if re.match(r"[^\W\d]", name) and name.isprintable() and writer.can_name(name) else ""
+        )
+    return ""
 
 
 def _list_credentials(journey: Journey) -> list[str]:
@@ -119,14 +169,25 @@ def _record(
     recording: Recording,
     transcript: Transcript,
     writer: Writer,
+    planner: Callable[[Sequence[Step]], Planner],
     unique_word: str,
     register_secrets: Callable[[], None],
 ) -> None:
+    printed: list[str] = []
+
     def save(*, is_complete: bool = False) -> None:
-        lines = writer.format_steps(transcript.list_steps(is_complete=is_complete))
-        if lines != job.lines and job.save:
-            job.lines = lines
-            job.save(lines)
+        steps = transcript.list_steps(is_complete=is_complete)
+        lines = [text or " ".join(comments) for comments, text in map(writer.format_step, steps)]
+        pairs = enumerate(zip(printed, lines, strict=False))
+        kept = next((index for index, (old, new) in pairs if old != new), min(len(printed), len(lines)))
+        for line in (*(f"- {line}" for line in printed[kept:]), *(f"+ {line}" for line in lines[kept:])):
+            job.announce(line)
+        printed[:] = lines
+        job.write(planner(steps).build(), writer)
+
+    def stop(*_: object) -> None:
+        recording.is_stopped = True
+        job.announce(f"Finishing the recording; {pluralize(recording.backlog, 'event')} to go.")
 
     def on_change() -> None:
         if not recording.has_dialog:
@@ -135,15 +196,15 @@ def _record(
 
     def get_help() -> str:
         keys = "    ".join(_KEYS).format("end" if transcript.is_cleanup else "begin")
-        return f"{job.lines[-1] if job.lines else 'Recording'}\n{keys}    Unique text: {unique_word}"
+        return f"{printed[-1] if printed else 'Recording'}\n{keys}    Unique text: {unique_word}"
 
-    recording.start()
-    previous_handler = signal.signal(signal.SIGINT, lambda *_: setattr(recording, "is_stopped", True))
+    previous_handler = signal.signal(signal.SIGINT, stop)
     try:
         lines = (
             "Recording. Work in the browser, then close its window or press Ctrl-C.",
             *(key.format("begin or end") for key in _KEYS),
             f"Type {unique_word} in names that must differ in each run; it is written as {{unique}}.",
+            job.notice,
         )
         job.announce("\n  ".join(lines))
         recording.follow(on_change, get_help)

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import json
+import re
+import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -12,14 +16,18 @@ from clusterspec._recorder.naming import Replica, read_script, wrap_script
 from clusterspec._recorder.sentences import Step, Writer
 from clusterspec._recorder.transcript import Event, Transcript
 from clusterspec.jsonobjects import JsonObject, parse_json_object
+from clusterspec.probes.browser._writes import SAFE_METHODS
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Frame, Page
+    from playwright.sync_api import BrowserContext, Frame, Page, Request, ViewportSize
 
 _POLL_MILLISECONDS = 50
 _HELP_EVERY_POLLS = 10
 _DEFAULTS = Event("")
+_VIEWPORT: ViewportSize = {"width": 1200, "height": 620}
+"""With the browser's own bars, the window fits a screen that is 768 pixels high."""
+_MAX_EFFECT_SECONDS = 3.0
 
 
 class Recording:
@@ -36,10 +44,20 @@ class Recording:
         self._queue: deque[Callable[[], None]] = deque()
         self.has_dialog, self._dialog_type = False, ""
         self.is_stopped = False
+        self._acted_at = 0.0
+        self._background_requests: set[int] = set()
 
-    def start(self) -> None:
+    @property
+    def backlog(self) -> int:
+        """The number of events that are not processed yet."""
+        return len(self._queue)
+
+    def start(self, unique_words: Sequence[str]) -> None:
         """Begin to listen in every present and future page."""
-        script = wrap_script(read_script("listen.js"))
+        script = wrap_script(
+            f"const OWN_WORDS = {json.dumps([*unique_words, '{unique}'])};\n{read_script('listen.js')}"
+        )
+        self._context.on("request", self._on_request)
         self._context.expose_binding("clusterspecRecord", self._on_event)
         self._context.add_init_script(script)
         # Without a listener, Playwright would cancel a dialog before the user can answer it.
@@ -56,10 +74,12 @@ class Recording:
         polls = 0
         while True:
             is_finished = self.is_stopped or not self._context.pages
-            while self._queue:
-                self._queue.popleft()()
+            if self._queue:
+                for _ in range(len(self._queue)):
+                    self._queue.popleft()()
                 on_change()
                 polls = 0
+                continue
             if is_finished:
                 return
             if polls % _HELP_EVERY_POLLS == 0 and not self.has_dialog:
@@ -78,7 +98,20 @@ class Recording:
         # The page's own scripts can call the binding too.
         with suppress(TypeError):
             event = _parse_event(parse_json_object(str(details).encode("utf-8", "replace")) or {})
+            self._acted_at = time.monotonic()
+            event = replace(event, url=source["page"].url)
             self._queue.append(partial(self._apply, event, str(document), source["frame"]))
+
+    def _on_request(self, request: Request) -> None:
+        if request.method in SAFE_METHODS or request.resource_type not in {"document", "xhr", "fetch"}:
+            return
+        content = f"{request.url} {(request.post_data_buffer or b'').decode('utf-8', 'replace')}"
+        has_own_data, shape = self._writer.is_unique(content), hash(re.sub(r"\d+", "", content))
+        # A page that polls with POST sends the same request without any action.
+        if time.monotonic() - self._acted_at > _MAX_EFFECT_SECONDS and not has_own_data:
+            self._background_requests.add(shape)
+        elif shape not in self._background_requests:
+            self._queue.append(partial(self._transcript.add_write, has_own_data=has_own_data))
 
     def _apply(self, event: Event, document: str, frame: Frame) -> None:
         try:
@@ -86,6 +119,12 @@ class Recording:
             self._transcript.add(event)
         except BrowserError:
             self._transcript.add_step(Step("", note="an action could not be recorded here"))
+        if event.kind == "clean-up" and self._transcript.is_cleanup:
+            # A clean-up must work on whatever page a failed journey has left, so it begins on a newly loaded one.
+            with suppress(BrowserError):
+                if "#" in event.url:
+                    frame.page.goto("about:blank")
+                frame.page.goto(event.url, wait_until="commit")
 
     def _watch_page(self, page: Page) -> None:
         """Listen for events that page scripts cannot see: address bar navigation, and the responses to dialogs."""
@@ -111,6 +150,7 @@ class Recording:
             session.on("Page.javascriptDialogOpening", self._on_dialog_opened)
             session.on("Page.javascriptDialogClosed", self._on_dialog_closed)
             session.send("Page.enable")
+            page.set_viewport_size(_VIEWPORT)
 
     def _add_navigation(self, url: str) -> None:
         self._transcript.add_step(self._writer.make_open_step(url, self._base_url))
@@ -119,9 +159,11 @@ class Recording:
         self.has_dialog, self._dialog_type = True, event["type"]
 
     def _on_dialog_closed(self, event: dict[str, Any]) -> None:
-        self.has_dialog = False
+        self.has_dialog, self._acted_at = False, time.monotonic()
         if not event["result"] and self._dialog_type != "alert":
             self._queue.append(self._transcript.cancel_click)
+        elif self._dialog_type == "confirm":
+            self._queue.append(self._transcript.add_write)
         elif self._dialog_type == "prompt":
             note = "a JavaScript prompt was answered here; a step only accepts its default"
             self._queue.append(partial(self._transcript.add_step, Step("", note=note)))

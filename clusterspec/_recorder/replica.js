@@ -35,6 +35,8 @@ const rebuild = copy => {
     }
 };
 
+const findFileButton = field => listAncestors(field).slice(1, 3).find(each => listTexts(each).length === 1) ?? field;
+
 const listNames = (target, control) => {
     const node = control ?? target, root = node.getRootNode();
     const readAll = nodes => nodes.filter(Boolean).flatMap(listTexts).join(" ");
@@ -42,6 +44,8 @@ const listNames = (target, control) => {
         readAll([...node.labels ?? []]),
         readAll((node.getAttribute("aria-labelledby") ?? "").split(" ").map(id => root.getElementById(id))),
     ];
+    // A transparent file field has the name of the text that it lies on.
+    if (node.type === "file") labels.push(...listTexts(findFileButton(node)).slice(0, 2));
     const isField = isTextField(node) || node.isContentEditable || node.matches("select, [role=combobox]");
     const texts = isField ? [] : [readAll([node]), node.innerText, ...listTexts(target).slice(0, 3), ...listTexts(node).slice(0, 3)];
     if (!control && !texts.some(Boolean)) {
@@ -51,14 +55,19 @@ const listNames = (target, control) => {
     }
     const value = node.matches("input[type=submit], input[type=button], input[type=reset]") ? node.value : "";
     const attributes = ["placeholder", "alt", "title", "name"].map(name => node.getAttribute(name));
+    if (!control) attributes.push(listAncestors(target).slice(0, 4).find(each => each.title)?.title);
     return {names: [...labels, ...texts, value, node.ariaLabel, node.querySelector("[alt]")?.alt, ...attributes]};
 };
 
 // Returns the texts around an element, the nearest first, which `next to` can use.
 const listNeighbours = node => {
-    const texts = listAncestors(node).slice(1).filter(each => each !== document.documentElement).map(listTexts);
-    const own = listTexts(node);
-    return [...new Set(texts.filter(each => each.length < 80).flat())].filter(text => !own.includes(text));
+    const texts = [], own = listTexts(node);
+    for (const ancestor of listAncestors(node).slice(1, -1)) {
+        const below = listTexts(ancestor);
+        if (below.length >= 80) break;
+        texts.push(...below);
+    }
+    return [...new Set(texts)].filter(text => !own.includes(text));
 };
 
 const listSelectors = node => {
@@ -115,8 +124,9 @@ const isChosen = found => {
     if (/^(\/|http)/.test(found.getAttribute("href") ?? "")) {
         if (found.getAttribute("href") === chosen.getAttribute("href")) return true;
     }
+    if (chosen.type === "file") return found.type !== "file" && contains(findFileButton(chosen), found);
     if (chosen.matches(CONTROL)) return contains(chosen, found) && control === chosen;
-    return contains(chosen, found) || (contains(found, chosen) && listTexts(found).length === 1);
+    return contains(chosen, found) || (contains(found, chosen) && listTexts(found).length <= 1);
 };
 
 // Marks the visible controls and headings, those of a dialog and of the main content first.
@@ -125,6 +135,7 @@ const markControls = () => {
         if (node.matches("input[type=file]")) return "file field";
         if (!isDisplayed(node) || node.style.height === "0px" || node.disabled || findClosest(node, "[aria-hidden=true], [inert]")) return "";
         if (node.matches("h1, h2, [role=heading], [role=alert]")) return "text";
+        if (node.title && !findClosest(node, `${CONTROL}, iframe`) && !listTexts(node).length) return "button or link";
         if (!node.matches(CONTROL) || node.localName === "label") return "";
         if (node.matches("[type=checkbox], [type=radio], [role=checkbox], [role=radio], [role=switch]")) return "checkbox";
         if ((isTextField(node) && !node.readOnly) || node.matches("[contenteditable], [role=textbox]")) return "field";

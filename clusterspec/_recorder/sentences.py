@@ -5,16 +5,18 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Callable, Collection
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Literal
 from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
 
+from clusterspec.probes.browser._matches import Kind
 from clusterspec.probes.browser._page_text import has_words
 from clusterspec.redaction import _excerpts
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.steps.vocabulary.library.placeholders import PLACEHOLDER
 from clusterspec.text import sanitize_text
 
+CLICK, SEES = "clicks {}", "sees {}"
 _UNQUOTABLE = re.compile(r'(?<!\\)((?:\\\\)*\\)(?="|$)')
 """An odd number of backslashes before a quote or the end, which a quoted argument cannot express."""
 _SECRET_PARAMETER = re.compile(
@@ -35,11 +37,38 @@ class Value:
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """The way in which a step names an element: by `name`, by `name` and `near`, or by a CSS `selector`."""
+    """The way in which a step names an element: by `name`, by `name` and `near`, or by a CSS `selector`.
+
+    The other fields describe the recorded element, so that a replay can recognize it or name it differently.
+    """
 
     name: str = ""
     near: str = ""
     selector: str = ""
+    kind: Kind = field(default="element", compare=False)
+    tag: str = field(default="", compare=False)
+    neighbours: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    selectors: tuple[str, ...] = field(default=(), compare=False, repr=False)
+
+
+@dataclass(slots=True)
+class Trace:
+    """The page on which a step was recorded, and the step's effect. "Own data" has the unique word.
+
+    Attributes:
+        url: The page before the step, or the page that it opens.
+        is_about_own_data: Whether the page's title, a heading, a dialog or a field has that word.
+        is_in_overlay: Whether the element is in a dialog, a menu, or another layer above the page.
+
+    """
+
+    url: str = ""
+    is_opening: bool = False
+    shows_own_data: bool = False
+    is_about_own_data: bool = False
+    is_in_overlay: bool = False
+    has_written: bool = False
+    has_sent_own_data: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +83,7 @@ class Step:
     keyword: Literal["When", "Then"] = "When"
     note: str = ""
     is_cleanup: bool = False
+    trace: Trace = field(default_factory=Trace, compare=False)
 
 
 def make_identifier(text: str) -> str:
@@ -104,7 +134,7 @@ class Writer:
 
     def can_name(self, text: str) -> bool:
         """Return whether a page's text can identify an element. A long random word may be a token, and will change."""
-        stable_text = self._replace_unique(text, " ")
+        stable_text = self.replace_unique(text, " ")
         return (
             sanitize_text(text) == text
             and not _UNQUOTABLE.search(text)
@@ -114,17 +144,20 @@ class Writer:
 
     def is_unique(self, text: str) -> bool:
         """Return whether a text belongs to data that this recording has created."""
-        return self._replace_unique(text, "") != text or "{unique}" in text
+        return self.replace_unique(text, "") != text or "{unique}" in text
 
     def make_open_step(self, url: str, base_url: str) -> Step:
         """Return the step that opens a URL, without the parameters that may be secrets."""
+        return replace(self._build_open_step(url, base_url), trace=Trace(url, is_opening=True))
+
+    def _build_open_step(self, url: str, base_url: str) -> Step:
         parts = urlsplit(url)
         url = parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
         safe_url = self.drop_secret_parameters(url)
         if self.has_secret(unquote(safe_url)):
             return Step("", note="a page was opened whose URL contains a secret")
         origin = f"{parts.scheme}://{urlsplit(safe_url).netloc}"
-        stable_url = origin + self._replace_unique(safe_url.removeprefix(origin), " ")
+        stable_url = origin + self.replace_unique(safe_url.removeprefix(origin), " ")
         if _replace_tokens(stable_url) != stable_url:
             return Step("", note="a page was opened whose URL may contain a token, as an invitation does")
         base_url = base_url.rstrip("/")
@@ -153,16 +186,16 @@ class Writer:
         """Return a step's comments, and its text without the keyword."""
         notes = [step.note] if step.note else []
         arguments = [self._format_argument(argument, notes) for argument in step.arguments]
-        text = f"{'afterwards, ' if step.is_cleanup else ''}she {step.template.format(*arguments)}"
+        actor = "" if step.template.startswith("the page ") else "she "
+        text = f"{'afterwards, ' if step.is_cleanup else ''}{actor}{step.template.format(*arguments)}"
         comments = [f"# To do: {' '.join(sanitize_text(note).split())}." for note in notes]
         return comments, text if step.template else ""
 
     def _format_argument(self, argument: str | Value | Reference, notes: list[str]) -> str:
         if isinstance(argument, Reference):
-            if argument.selector:
-                return f"the element {self._format_argument(argument.selector, notes)}"
-            texts = filter(None, (argument.name, argument.near))
-            return " next to ".join(self._format_argument(text, notes) for text in texts)
+            texts = filter(None, (argument.selector or argument.name, argument.near))
+            prefix = "the element " if argument.selector else ""
+            return prefix + " next to ".join(self._format_argument(text, notes) for text in texts)
         value = argument if isinstance(argument, Value) else Value(argument)
         if value.text and (value.is_secret or self.has_secret(value.text)):
             return self._format_credential(value, notes)
@@ -172,7 +205,7 @@ class Writer:
         text = PLACEHOLDER.sub(
             lambda match: match[0] if match[0] == "{unique}" else f"{{{match[0]}}}", sanitize_text(value.text)
         )
-        return '"{}"'.format(self._replace_unique(text, "{unique}").replace('"', r"\"").replace("\n", " "))
+        return '"{}"'.format(self.replace_unique(text, "{unique}").replace('"', r"\"").replace("\n", " "))
 
     def _format_credential(self, value: Value, notes: list[str]) -> str:
         leaked_names = self._redactor.leaks(value.text.encode("utf-8", "backslashreplace"))
@@ -184,7 +217,8 @@ class Writer:
         )
         return f'"{{credentials.{name}}}"'
 
-    def _replace_unique(self, text: str, replacement: str) -> str:
+    def replace_unique(self, text: str, replacement: str) -> str:
+        """Replace each unique word in a text."""
         for word in self._unique_words:
             text = re.sub(re.escape(word), replacement, text, flags=re.IGNORECASE)
         return text

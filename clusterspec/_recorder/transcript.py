@@ -6,16 +6,18 @@ and five keystrokes become one "fills in", and two clicks become a double click.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import base64
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from clusterspec._recorder.sentences import Reference, Step, Value
+from clusterspec._recorder.sentences import CLICK, SEES, Reference, Step, Trace, Value
 
 if TYPE_CHECKING:
     from clusterspec._recorder.naming import Replica
 
-_CLICK, _FILL, _TYPE, _PRESS = "clicks {}", "fills in {} with {}", "types {}", "presses {}"
+_FILL, _TYPE, _PRESS = "fills in {} with {}", "types {}", "presses {}"
 _ENTER_SUFFIX = " and presses Enter"
 _NO_NAME = "an element was used that has neither a name nor a usable selector"
 
@@ -29,6 +31,10 @@ class Event:
         id: Identifies the control. A label has the id of its field.
         checked: "true" or "false": the state of a checkbox after an input event, or before a click.
         is_revealed: Whether the target is only displayed while the pointer is on an ancestor.
+        own_texts: The lines with the unique word that identify the target's row or section.
+        own_row: The tag of that row, if it is a row of a table or a list.
+        is_own_row: Whether they identify one item among others, rather than the subject of the page.
+        url: The page's URL. `Trace` explains it and the remaining fields.
 
     """
 
@@ -40,6 +46,14 @@ class Event:
     has_focus: bool = False
     is_revealed: bool = False
     is_selected_by_clicks: bool = False
+    has_more: bool = False
+    own_texts: str = ""
+    own_row: str = ""
+    is_own_row: bool = False
+    url: str = ""
+    shows_own_data: bool = False
+    is_about_own_data: bool = False
+    is_in_overlay: bool = False
 
 
 @dataclass(slots=True)
@@ -50,13 +64,15 @@ class _Entry:
     event: Event
     reference: Reference | None = None
     as_list: Reference | None = None  # the clicked element's name as a list, if it may have opened one
+    opens_chooser: bool = False
 
 
 class Transcript:
-    """The steps of a recording."""
+    """The steps of a recording. `store_file` copies an uploaded file into the suite, and returns its path or ""."""
 
-    def __init__(self, replica: Replica) -> None:
-        self._replica = replica
+    def __init__(self, replica: Replica, store_file: Callable[[str, bytes], str] = lambda *_: "") -> None:
+        self._replica, self._store_file = replica, store_file
+        self._trace = Trace()
         self._entries: list[_Entry] = []
         self._secrets: dict[str, str] = {}
         self.is_cleanup = False
@@ -66,19 +82,21 @@ class Transcript:
         return list(self._secrets.values())
 
     def list_steps(self, *, is_complete: bool) -> list[Step]:
-        """Return the steps, with the clean-up before the final expectations so that it also runs if they fail.
+        """Return the steps in the order of the actions.
 
         An incomplete recording leaves out text that is being typed, which may be the beginning of a secret.
         """
         entries = self._entries
         if not is_complete and self._last_kind in {"fill", "type"}:
             entries = entries[:-1]
-        steps = [step for entry in entries for step in entry.steps]
-        main = [step for step in steps if not step.is_cleanup]
-        end = len(main)
-        while end and main[end - 1].keyword == "Then":
-            end -= 1
-        return [*main[:end], *(step for step in steps if step.is_cleanup), *main[end:]]
+        return [step for entry in entries for step in entry.steps]
+
+    def add_write(self, *, has_own_data: bool = False) -> None:
+        """Note that the last action has caused a write, or was confirmed in a dialog."""
+        steps = self.list_steps(is_complete=True)
+        if action := next((step for step in reversed(steps) if step.keyword == "When"), None):
+            action.trace.has_written = not action.trace.is_opening
+            action.trace.has_sent_own_data |= has_own_data and not action.trace.is_opening
 
     def add_step(self, step: Step) -> None:
         """Add a step that does not come from an input event."""
@@ -89,8 +107,9 @@ class Transcript:
         if self._last_kind in {"click", "double-click"}:
             self._entries.pop()
 
-    def add(self, event: Event) -> None:
+    def add(self, event: Event) -> None:  # noqa: C901 - one case for each kind
         """Apply an event. The event's document, if any, must already be loaded into the replica."""
+        self._note_scene(event)
         match event.kind:
             case "click" | "right-click" | "hover":
                 self._add_click(event)
@@ -100,8 +119,12 @@ class Transcript:
                 self._replace_last_click(event)
             case "fill":
                 self._add_fill(event)
-            case "select" | "check" | "upload":
+            case "select" | "check":
                 self._add_choice(event)
+            case "chooser" | "upload" | "file" | "dropped-file":
+                self._add_file_event(event)
+            case "undo":
+                self._undo()
             case "type" | "key":
                 self._add_key(event)
             case "expect":
@@ -110,6 +133,25 @@ class Transcript:
                 self.is_cleanup = not self.is_cleanup
             case _:
                 pass
+
+    def _note_scene(self, event: Event) -> None:
+        self._trace.url = event.url
+        if event.kind in {"click", "right-click", "hover", "select", "check", "upload"} or (
+            event.kind == "fill" and self._last_kind != "fill"
+        ):
+            self._trace = Trace(
+                event.url,
+                shows_own_data=event.shows_own_data,
+                is_about_own_data=event.is_about_own_data,
+                is_in_overlay=event.is_in_overlay,
+            )
+        # The only row of a list has unambiguous names now, but in another run that row may be somebody else's.
+        is_bound = event.is_own_row or self.is_cleanup
+        self._replica.set_own_section(event.own_texts.splitlines() if is_bound else (), event.own_row)
+
+    def _undo(self) -> None:
+        while self._entries and not self._entries.pop().steps:
+            pass
 
     @property
     def _last_kind(self) -> str:
@@ -123,7 +165,13 @@ class Transcript:
         # Tab only matters to a step that uses the focus, or in a field, where it may confirm a suggestion.
         while event.kind not in {"type", "key"} and self._ends_with_tab and not self._entries[-1].event.id:
             self._entries.pop()
-        entry = _Entry([replace(step, is_cleanup=self.is_cleanup) for step in steps], event, reference)
+        traced = [
+            replace(
+                step, is_cleanup=self.is_cleanup, trace=step.trace if step.trace.url else replace(self._trace)
+            )
+            for step in steps
+        ]
+        entry = _Entry(traced, event, reference)
         self._entries.append(entry)
         return entry
 
@@ -133,7 +181,7 @@ class Transcript:
         if event.is_revealed and replica.choose("revealer", exact=True) and self._last_kind != "hover":
             hover = [_make_step("hovers over {}", replica.find_reference("element"))]
         if not replica.choose("target"):
-            return
+            return  # the margin of the page, outside its body
         previous = self._entries[-1] if self._entries else None
         if event.kind == "click" and previous and previous.as_list and replica.is_option and not hover:
             option = replica.find_name("option")
@@ -146,7 +194,7 @@ class Transcript:
             self._append(Event("check"), *hover, step)
             return
         reference = replica.find_reference("button or link" if event.kind == "click" else "element")
-        template = {"click": _CLICK, "right-click": "right-clicks {}", "hover": "hovers over {}"}[event.kind]
+        template = {"click": CLICK, "right-click": "right-clicks {}", "hover": "hovers over {}"}[event.kind]
         entry = self._append(event, *hover, _make_step(template, reference), reference=reference)
         entry.as_list = replica.find_name("list") if event.kind == "click" and replica.opens_list else None
 
@@ -180,7 +228,7 @@ class Transcript:
         self._append(event, step, *_list_typing_steps(rest, label), reference=reference)
 
     def _add_choice(self, event: Event) -> None:
-        """Add a "select", "check" or "upload" event, in place of the preceding entry for the same control."""
+        """Add a "select" or "check" event, in place of the preceding entry for the same control."""
         last = self._entries[-1] if self._entries else None
         is_same_control = last is not None and last.event.id == event.id
         has_target = self._replica.choose("target")
@@ -192,20 +240,45 @@ class Transcript:
                 return  # A styled checkbox may be reachable only by a click on its label.
             reference = reference or self._replica.find_selector("checkbox")
             step = _make_check_step(reference, is_checked=event.checked == "true")
-        elif event.kind == "upload" and event.text:
-            button = last.reference if last and last.event.kind == "click" else None
-            reference = button
-            if has_target:
-                by_name = self._replica.find_name("file field")
-                reference = by_name or button or self._replica.find_selector("file field")
-            step = _make_step("uploads {} to {}", f"files/{event.text}", reference)
-            step = replace(step, note=step.note or "copy the uploaded file to the suite's folder files/")
-            is_same_control = is_same_control or button is not None
         else:
             return
         if is_same_control:
             self._entries.pop()
         self._append(event, step)
+
+    def _add_file_event(self, event: Event) -> None:
+        """Add an upload in place of the clicks that opened the file chooser. Its content follows in another event."""
+        if event.kind == "chooser" and self._last_kind == "click":
+            self._entries[-1].opens_chooser = True
+        elif event.kind == "dropped-file":
+            self.add_step(Step("", note="a file was dropped here; write an `uploads` step for it"))
+        elif event.kind == "upload" and event.text:
+            reference = None
+            while self._entries and self._entries[-1].opens_chooser:  # the user may have cancelled it before
+                button = self._entries.pop().reference
+                reference = reference or (button and replace(button, kind="file field", tag=""))
+            if reference is None and self._replica.choose("target"):
+                reference = self._replica.find_reference("file field")
+            step = _make_step("uploads {} to {}", f"files/{event.text}", reference)
+            others = (
+                [Step("", note="only the first of the chosen files is uploaded")] if event.has_more else []
+            )
+            note = step.note or "copy the uploaded file to the suite's folder files/"
+            self._append(event, replace(step, note=note), *others)
+        elif event.kind == "file":
+            uploads = [
+                entry for entry in self._entries if (entry.event.kind, entry.event.id) == ("upload", event.id)
+            ]
+            with suppress(
+                IndexError, ValueError
+            ):  # the upload was undone, or a script of the page sent the event
+                upload = uploads[-1]
+                step, path = (
+                    upload.steps[0],
+                    self._store_file(upload.event.text, base64.b64decode(event.text)),
+                )
+                if path and step.template:
+                    upload.steps[0] = replace(step, arguments=(path, step.arguments[1]), note="")
 
     def _add_key(self, event: Event) -> None:
         """Extend or shorten the text being typed, join Enter to the preceding "fills in", or add a key press."""
@@ -230,7 +303,7 @@ class Transcript:
             for kind in ("click", "double-click"):
                 if self._last_kind == kind:
                     self._entries.pop()
-        self._append(event, Step("sees {}", (event.text,), "Then"))
+        self._append(event, Step(SEES, (event.text,), "Then"))
 
 
 def _list_typing_steps(lines: Sequence[str], label: str = "") -> list[Step]:

@@ -41,6 +41,9 @@ def add(commands: parsing.Commands) -> None:
         help="run this library step first (repeatable); a sign-in step replaces the default one",
     )
     parser.add_argument(
+        "--no-replay", action="store_true", help="do not repeat the recorded actions to check the scenario"
+    )
+    parser.add_argument(
         "--list", action="store_true", help="print the controls as steps, even with a display"
     )
 

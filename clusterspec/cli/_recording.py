@@ -10,14 +10,16 @@ import re
 import sys
 import tempfile
 from collections.abc import Sequence
-from contextlib import redirect_stdout
-from dataclasses import dataclass
+from contextlib import redirect_stdout, suppress
+from dataclasses import asdict, dataclass, replace
+from functools import partial
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from clusterspec import inventory as inventories
 from clusterspec import suites
 from clusterspec._recorder import listing, plugin
+from clusterspec._recorder.replay import ReplayResult
 from clusterspec._recorder.sentences import make_identifier, strip_possible_secrets
 from clusterspec.cli import parsing, run, session
 from clusterspec.cli.output import CommandResult, Failure, Status
@@ -160,14 +162,26 @@ def _list_controls(args: argparse.Namespace, folder: Path, opening: Sequence[str
 def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> CommandResult:
     scenario, file = _plan_scenario(args, opening)
 
-    def save(lines: Sequence[str]) -> None:
-        atomic.write(file, scenario.format_feature(lines).encode())
+    def format_feature(lines: Sequence[str]) -> str:
+        return replace(scenario, subject=job.application or scenario.subject).format_feature(lines)
 
-    job = plugin.Job(save, _announce)
+    def save(lines: Sequence[str]) -> None:
+        atomic.write(file, format_feature(lines).encode())
+
+    notice = (
+        "The recording will not be replayed."
+        if args.no_replay
+        else "Afterwards, a replay repeats your actions once to check them; --no-replay prevents that."
+    )
+    job = plugin.Job(save, _announce, partial(_store_file, (file.parent.parent, folder), scenario.id), notice)
     _run_scenario(args, folder, job, "--browser-headed")
     if not job.lines:
         file.unlink(missing_ok=True)
         return CommandResult("Nothing was recorded, so no file was written.", {"file": None, "steps": []})
+    if not args.no_replay and _list_steps(job.lines) and _confirm_replay():
+        _run_scenario(args, folder, job)
+        if job.replayed is None:
+            raise Failure(f"the replay did not finish, but the recording is in {os.path.relpath(file)}")
     if not any(line.startswith("Then ") for line in job.lines):
         job.lines.append('# To do: check the result, with a step such as: Then she sees "TEXT".')
         save(job.lines)
@@ -178,12 +192,43 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         else "run"
     )
     text = (
-        f"{scenario.format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
-        f"Next: {advice} `clusterspec run --watch {scenario.id}`."
+        f"{format_feature(job.lines)}\nWrote {pluralize(len(steps), 'recorded step')} to {shown_file}.\n"
+        f"{_describe_replay(job.replayed)}\nNext: {advice} `clusterspec run --watch {scenario.id}`."
     )
-    return CommandResult(
-        text, {"file": str(file), "id": scenario.id, "opening": _list_steps(opening), "steps": steps}
-    )
+    data = {"file": str(file), "id": scenario.id, "opening": _list_steps(opening), "steps": steps}
+    status = Status.RED if job.replayed and job.replayed.step else Status.OK
+    return CommandResult(text, {**data, "replay": job.replayed and asdict(job.replayed)}, status)
+
+
+def _confirm_replay() -> bool:
+    """Ask on a terminal. Elsewhere, the instructions have already announced the replay."""
+    if not (sys.stdin and sys.stdin.isatty()):
+        return True
+    _announce("Replay the recording now? This repeats your actions in the application. [Y/n]")
+    with suppress(KeyboardInterrupt):
+        return sys.stdin.readline().lower() in {"\n", "y\n", "yes\n"}
+    return False
+
+
+def _describe_replay(result: ReplayResult | None) -> str:
+    if result is None:
+        return "The recording was not replayed."
+    lines = [f"The replay {repair}." for repair in result.repairs]
+    lines += [result.leftover, f"The replay stops at: {result.step}" if result.step else "The replay passes."]
+    return "\n".join(filter(None, (*lines, *(f"  {line}" for line in result.reason.splitlines()))))
+
+
+def _store_file(roots: Sequence[Path], scenario_id: str, name: str, data: bytes) -> str:
+    """Copy an uploaded file into each suite, without replacing another file. Return its path, or "" on failure."""
+    if not name.isprintable() or re.search(r"^\.|[/\\{}]|unique\d{4}", name):
+        return ""
+    with suppress(OSError):
+        for path in (f"files/{name}", f"files/{scenario_id}/{name}"):
+            if not os.path.lexists(existing := roots[0] / path) or existing.read_bytes() == data:
+                for root in roots:
+                    atomic.write(root / path, data)
+                return path
+    return ""
 
 
 def _plan_scenario(args: argparse.Namespace, opening: Sequence[str]) -> tuple[_Scenario, Path]:

@@ -10,8 +10,7 @@ from urllib.parse import parse_qs
 PASSWORD = "correct-horse-battery"
 LOGIN = """<title>Sign in</title><form method=post action=/login><label>Username <input name=username></label>
 <label>Password <input name=password type=password></label><button>Sign in</button></form>"""
-SECOND = """<title>Second</title><a href=/logout>Sign out</a><h1 id=heading>The second page</h1>
-<button id=remove onclick="log('remove')">Remove all</button>"""
+SECOND = """<title>Second</title><a href=/logout>Sign out</a><h1 id=heading>The second page</h1>"""
 SCRIPT = """<script>
 function log(...words) {
     const request = new XMLHttpRequest();
@@ -47,9 +46,19 @@ class Board(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.effects, self.serial, self.answer = [], 0, {"serial": 0}
         self.changed = threading.Condition()
+        self.notes, self.loads, self.is_new, self.is_full = [], 0, True, False
 
     def handle_error(self, request, client_address):
         """The browser drops its pending question when it navigates."""
+
+    def apply(self, effect):
+        self.effects.append(effect)
+        action, _, note = effect.partition(" ")
+        self.is_new &= action != "welcomed"
+        if action == "add":
+            self.notes.append(note)
+        elif action == "delete" and note in self.notes:
+            self.notes.remove(note)
 
     def ask_page(self, timeout=1.0):
         """Return the page's path and the screen position of each element, measured after this call; or None."""
@@ -82,6 +91,16 @@ class Handler(BaseHTTPRequestHandler):
             self.reply(json.dumps({"serial": board.serial}))
         elif "session=" not in self.headers.get("Cookie", ""):
             self.reply(LOGIN)
+        elif self.path == "/notes":
+            board.loads += 1
+            page = Path(__file__).with_name("notes.html").read_text(encoding="utf-8")
+            rows = (
+                f"<li><span id=note>{note}</span> <button id=delete hidden>Delete</button></li>"
+                for note in board.notes
+            )
+            self.reply(
+                page.replace("ROWS", "".join(rows)).replace("IS_NEW", json.dumps(board.is_new)) + SCRIPT
+            )
         elif self.path.startswith("/second"):
             board.effects.append("second")
             self.reply(SECOND + SCRIPT)
@@ -99,8 +118,10 @@ class Handler(BaseHTTPRequestHandler):
         with board.changed:
             if self.path == "/answer":
                 board.answer = json.loads(body)
+            elif board.is_full and body.startswith("add "):
+                return self.reply("Disk is full", 507)
             else:
-                board.effects.append(body)
+                board.apply(body)
             board.changed.notify_all()
         return self.reply()
 

@@ -17,6 +17,7 @@ from tests.integration.recorder.board_app import PASSWORD, serve_board
 
 TYPED_SECRET = "smtp-Zx81-very-secret"
 EXPECTED = r"""Given "tester" is signed in to "{extra.app.url}"
+# To do: each run leaves its data behind; record a clean-up with F4.
 When she fills in "Title" with "Milk {unique}" and presses Enter
 Then she sees "Added Milk {unique}"
 When she fills in "Body" with "one"
@@ -43,9 +44,29 @@ And she clicks "Sync"
 And she clicks "Preview"
 And she clicks "Second page"
 # To do: parameters that may be secrets were removed from this URL.
-And she opens "/second?page=2"
-And afterwards, she clicks "Remove all"
+And she opens "/second?page=two"
 Then she sees "second"
+"""
+REPAIRED = """Given "tester" is signed in to "{extra.app.url}"
+And she opens "/notes"
+And afterwards, she opens "/notes"
+And afterwards, she hovers over "Test {unique}"
+And afterwards, she clicks "Delete" next to "Test {unique}"
+# To do: this step is left out, because it could change data that is not the scenario's: she clicks "Empty the trash".
+And afterwards, she opens "/notes"
+And afterwards, she does not see "{unique}"
+When she clicks "Thanks" if it appears
+And she fills in "Title" with "Test {unique}"
+And she clicks "Write"
+And she fills in "Body" with "Hello there"
+And she fills in "Summary" with "very "
+And she presses "Control+b"
+And she types "bold"
+And she uploads "files/minutes.txt" to "Attach"
+And she clicks "Add"
+Then she sees "Test {unique}"
+When she reloads the page
+Then she sees "Test {unique}"
 """
 
 
@@ -65,6 +86,7 @@ class Suite:
             [*suites.get_python_command(), "-m", "clusterspec", *arguments],
             cwd=self.folder,
             env=self.environment | environment,
+            stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             text=True,
@@ -107,6 +129,13 @@ class Person:
                 effect
             )
 
+    def choose_file(self, file):
+        """Type a path into the browser's file dialog, which has no window manager to give it the focus."""
+        self.do("search", "--sync", "--onlyvisible", "--name", "Open File", "windowfocus", "--sync")
+        self.do("key", "ctrl+l")
+        self.do("type", str(file))
+        self.press_until(lambda: any(effect.startswith("file ") for effect in self.board.effects), "alt+o")
+
     def press_until(self, is_done, *keys):
         """Repeat keys for the browser's own widgets, which give no sign that they are ready."""
         for _ in range(60):
@@ -126,11 +155,11 @@ def suite(tmp_path):
 
 
 @contextmanager
-def record(suite, *arguments):
+def record(suite, *arguments, path=""):
     with start_display() as display:
-        process = suite.start("record", suite.board.url, *arguments, DISPLAY=display)
+        process = suite.start("record", suite.board.url + path, *arguments, DISPLAY=display)
         try:
-            instructions = "".join(process.stderr.readline() for _ in range(5))
+            instructions = "".join(process.stderr.readline() for _ in range(7))
             word = re.search(r"unique\d+", instructions)
             assert word, instructions + process.stderr.read()
             yield process, Person(suite.board, display), word[0]
@@ -194,17 +223,16 @@ def use_every_control(person, word):
 
 def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite):
     board, file = suite.board, suite.folder / "features/a_member_tidies_up.feature"
-    with record(suite, "--name", "A member tidies up") as (process, person, word):
+    with record(suite, "--name", "A member tidies up", "--no-replay") as (process, person, word):
         use_every_control(person, word)
         person.click("next", effect="second")
         person.point("heading")
         person.do("key", "ctrl+l")
-        person.do("type", f"{board.url}/second?page=2&token=abc\r")
-        wait_for_text(file, "page=2")
+        person.do("type", f"{board.url}/second?page=two&token=abc\r")
+        wait_for_text(file, "page=two")
         person.point("heading")
-        person.do("mousemove_relative", 70, 0, "click", "--repeat", 2, "--delay", 10, 1, "key", "F8", "F4")
-        person.click("remove", effect="remove")
-        wait_for_text(file, "Remove all")
+        person.do("mousemove_relative", 70, 0, "click", "--repeat", 2, "--delay", 10, 1, "key", "F8")
+        wait_for_text(file, 'sees "second"')
         os.killpg(process.pid, signal.SIGINT)
         output, errors = process.communicate(timeout=120)
     assert (process.returncode, read_steps(file)) == (0, EXPECTED), errors
@@ -219,6 +247,77 @@ def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite)
     assert re.sub(r"Milk \w+", "Milk", "|".join(board.effects)) == re.sub(
         r"Milk \w+", "Milk", "|".join(recorded)
     )
+
+
+def write_a_note(person, word, upload, file):
+    person.click("thanks", effect="welcomed")
+    person.click("wipe", effect="wipe")
+    wait_for_text(file, "Empty the trash")
+    person.do("key", "F7")
+    person.click("title")
+    person.do("type", f"Test {word}")
+    person.click("write")
+    person.click("body")
+    person.do("type", "Hello there")
+    person.click("rich")
+    person.do("type", "very ")
+    person.do("key", "ctrl+b")
+    person.do("type", "bold")
+    person.click("attach")
+    person.choose_file(upload)
+    person.wait_for("file Minutes")
+    person.click("add", effect=f"add Test {word}")
+    person.point("note")
+    person.do("key", "F8")
+
+
+def test_recording_is_repaired_by_its_replay_and_its_cleanup_spares_the_owner(suite):
+    board, file = suite.board, suite.folder / "features/adds_a_note.feature"
+    (upload := suite.folder / "minutes.txt").write_text("Minutes")
+    with record(suite, "--name", "Adds a note", path="/notes") as (process, person, word):
+        write_a_note(person, word, upload, file)
+        loads = board.loads
+        person.do("key", "F4")
+        person.press_until(lambda: board.loads > loads, "shift")
+        person.point("note")
+        person.click("delete", effect=f"delete Test {word}")
+        person.click("wipe")
+        wait_for_text(file, "left out")
+        board.effects.clear()
+        os.killpg(process.pid, signal.SIGINT)
+        output, errors = process.communicate(timeout=600)
+    assert (process.returncode, read_steps(file)) == (0, REPAIRED), output + errors
+    assert "The replay passes." in output
+    assert "Feature: Notebook works" in output
+    assert '+ she clicks "Empty the trash"\n- she clicks "Empty the trash"\n' in errors
+    assert {"file Minutes", "text Hello there very <b>bold</b>"} <= {*board.effects}
+    assert board.notes == []
+
+    board.notes, board.is_full = ["Tax records"], True
+    with (suite.folder / "inventory.toml").open("a") as inventory:
+        inventory.write('[timeouts]\nwebsite_answers = "10s"\n')
+    assert "Disk is full" in suite.run("run", "adds-a-note", status=1)
+    assert board.notes == ["Tax records"]
+
+
+def test_replay_names_the_step_at_which_it_stops(suite):
+    board, file = suite.board, suite.folder / "features/recorded_journey.feature"
+    with (suite.folder / "inventory.toml").open("a") as inventory:
+        inventory.write('[timeouts]\nwebsite_answers = "10s"\n')
+    with record(suite) as (process, person, word):
+        person.click("title")
+        person.do("type", f"Milk {word}\r")
+        person.wait_for(f"add Milk {word}")
+        person.point("added")
+        person.do("key", "F8")
+        wait_for_text(file, "sees")
+        board.is_full = True
+        os.killpg(process.pid, signal.SIGINT)
+        output, errors = process.communicate(timeout=600)
+    assert process.returncode == 1, output + errors
+    assert "The replay stops at: she " in output
+    assert "Disk is full" in output
+    assert "# To do: the replay stopped at the next step." in file.read_text()
 
 
 def test_closing_the_window_without_an_action_writes_no_file(suite):
