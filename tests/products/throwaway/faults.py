@@ -167,8 +167,8 @@ FAULTS = (
             ],
             "backend": _build_server("backend"),
         },
-        blamed="Service default/backend",
-        cause="Kustomization flux-system/backend would create it",
+        blamed="Deployment default/gateway",
+        cause="bad address 'backend'",
         is_visible_in_files=False,
     ),
     Fault(
