@@ -1,7 +1,12 @@
 """`clusterspec init --repository` without a cluster."""
 
+import os
+import subprocess
+import sys
+
 import pytest
 
+from clusterspec import paths
 from clusterspec._throwaway.plan import make_plan
 from clusterspec.inventory import load
 from tests import warm
@@ -11,6 +16,7 @@ from tests.integration.throwaway.repositories import (
     index_objects,
     kustomization,
     release,
+    run_git,
     with_flux,
     write_files,
 )
@@ -132,3 +138,54 @@ def test_init_fails_with_advice_if_the_repository_has_no_flux_or_argo_cd_root(ru
     assert result.returncode != 0
     assert "no root Kustomization of Flux and no Application of Argo CD" in result.stderr
     assert "pass the checkout of the manifests with --repository" in result.stderr
+
+
+@pytest.fixture
+def collect(run_init, tmp_path, monkeypatch):
+    """Return a function that collects a run of a committed repository with two websites, each with a feature."""
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path / "state"))
+    monkeypatch.setenv("PYTHONPATH", str(paths.PACKAGE.parent), prepend=os.pathsep)
+    checkout, files = tmp_path / "checkout", {}
+    for name in ("blog", "wiki"):
+        files[f"k8s/{name}/all.yaml"] = _build_website(name)
+        files[f"features/{name}_pages.feature"] = (
+            f"@conformance\nFeature: Pages\n  @id:{name}\n  Scenario: Home\n"
+            f'    Then "https://{name}.home.example/" answers\n'
+        )
+    run_init(with_flux(files))
+    tools = '[throwaway]\ninstall = []\ncreate = ["false", "{name}"]\ndelete = ["true", "{name}"]\n'
+    inventory = checkout / "inventory.toml"
+    inventory.write_text(inventory.read_text().replace("[throwaway]\n", tools))
+    for arguments in (["init"], ["add", "."], ["commit", "--message=first"]):
+        run_git(checkout, *arguments)
+    command = [
+        sys.executable,
+        "-m",
+        "pytest",
+        "-m",
+        "bootstrap",
+        "--target=throwaway",
+        "--collect-only",
+        "-q",
+    ]
+    return lambda option: subprocess.run(
+        [*command, option], cwd=checkout, capture_output=True, text=True, check=False
+    )
+
+
+def test_only_the_features_of_changed_applications_are_collected(collect, tmp_path):
+    unchanged = collect("--changed-since=HEAD")
+    assert unchanged.returncode == 5
+    assert "no application that can run has changed" in unchanged.stdout + unchanged.stderr
+    write_files(tmp_path / "checkout", {"k8s/wiki/all.yaml": _build_website("wiki", image="web:2")})
+    output = collect("--changed-since=HEAD").stdout
+    assert [name in output for name in ("wiki_pages", "blog_pages", "selected_applications")] == [
+        True,
+        False,
+        True,
+    ]
+
+
+def test_unknown_application_is_a_usage_error(collect):
+    result = collect("--application=wikki")
+    assert (result.returncode, 'did you mean "wiki"?' in result.stderr) == (4, True)
