@@ -45,11 +45,7 @@ def _create_suite(engine: Engine, checkout: Path, *features: str) -> Suite:
     shutil.copytree(SAMPLES / "cilium", checkout, dirs_exist_ok=True)
     (checkout / "gateway-api").mkdir()
     (checkout / "gateway-api/crds.yaml").write_text(_read_gateway_api())
-    suite = create_suite(engine, checkout, *features)
-    inventory = checkout / "inventory.toml"
-    image = 'ingress_image = "clusterspec.lab/traefik:3.7.1"'
-    inventory.write_text(inventory.read_text().replace("[throwaway]\n", f"[throwaway]\n{image}\n"))
-    return suite
+    return create_suite(engine, checkout, *features)
 
 
 def test_application_behind_cilium_runs_alone_on_one_node_and_passes_only_its_feature(

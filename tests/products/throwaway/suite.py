@@ -15,6 +15,7 @@ from tests.products.throwaway.engine import HERE, NODE_IMAGE, Engine
 SHORT_WATCH = 'min_uptime = "20s"\n'
 _KIND_SETTINGS = (
     f'[throwaway]\nimage = "{NODE_IMAGE}"\nkind_config = "{HERE / "node/kind.yaml"}"\n{SHORT_WATCH}'
+    'ingress_image = "clusterspec.lab/traefik:3.7.1"\n'
 )
 _SSO_SETTINGS = """
 [throwaway.credentials.alice]
