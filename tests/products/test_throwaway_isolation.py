@@ -80,7 +80,7 @@ def _create_suite(engine: Engine, folder: Path, settings: str, workloads: str = 
         (checkout / "clusters/prod/workloads.yaml").write_text(_KUSTOMIZATION)
     suite = create_suite(engine, checkout)
     inventory = checkout / "inventory.toml"
-    text = re.sub(r"(?m)^(internet|domains) = \[[^]]*\]", "", inventory.read_text())
+    text = re.sub(r"(?m)^(internet|domains|accept) = \[[^]]*\]", "", inventory.read_text())
     inventory.write_text(
         text.replace("[throwaway]\n", f'[throwaway]\ndomains = ["home.example"]\n{settings}\n')
     )
@@ -92,6 +92,8 @@ def _run_workloads(engine: Engine, folder: Path, settings: str) -> Outcome:
     disk.write_bytes(bytes(2**20))
     device = subprocess.check_output(["losetup", "--find", "--show", disk], text=True).strip()
     try:
+        # The copy keeps the volume, as it would that of a remote chart, so that only the webhook protects the disk.
+        settings += '\naccept = ["PersistentVolume raw"]'
         suite = _create_suite(engine, folder, settings, render_workloads(device))
         engine.production.take_requests()
         result = suite.run_bootstrap("--keep")
@@ -160,7 +162,9 @@ def test_restricted_workload_is_not_tested_with_the_line_that_accepts_it(
 
 def test_log_collector_and_the_components_of_kind_are_not_restricted(protected: Outcome) -> None:
     limits = protected.result.run.limits
-    assert not [limit for limit in limits if re.search("default/logs|kube-system/|local-path", limit)]
+    assert not [
+        limit for limit in limits if re.search("default/logs|kube-system/|local-path-storage/", limit)
+    ]
 
 
 def test_every_writer_succeeds_in_the_control_which_accepts_everything(
