@@ -13,6 +13,7 @@ from clusterspec.health.operators.suspensions import is_suspended
 from clusterspec.health.snapshots.files import snapshot_from_objects
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import argocd, flux
+from clusterspec.kube._application_sets import is_generated_by
 from clusterspec.kube._pods import is_pod_ready
 from clusterspec.kube.conditions import get_condition, is_observed, list_conditions
 from clusterspec.kube.objects import qualify_kind
@@ -20,7 +21,6 @@ from clusterspec.kube.routes import iter_parent_refs
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.workloads.availability import count_pods
-from clusterspec.verify import argo_sets
 
 REQUESTED_AT = "reconcile.fluxcd.io/requestedAt"
 GITOPS_KINDS = {
@@ -210,7 +210,7 @@ def _is_standalone_server(pod: JsonObject) -> bool:
 
 def _read_gitops_state(ref: Ref, path: str, item: JsonObject, earlier: Sequence[State]) -> State:
     if ref.kind == "ApplicationSet":
-        has_applications = any(argo_sets.owns(ref, state.item) for state in earlier)
+        has_applications = any(is_generated_by(ref, state.item) for state in earlier)
         message, reason, blame = _explain_application_set(item, has_applications=has_applications)
     else:
         message, reason, blame = (_explain_application if ref.kind == "Application" else _explain_flux)(item)

@@ -11,6 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.kube import argocd
+from clusterspec.kube._application_sets import is_generated_by
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.gitops import AppliedObject, SyncStage, commit_of, normalize_repository_url
 from clusterspec.text import join_with_and
@@ -75,7 +76,7 @@ def _compute_deliveries(
         ]
         if generators:
             generated_applications = [
-                candidate.item for candidate in applications.values() if argo_sets.owns(ref, candidate.item)
+                candidate.item for candidate in applications.values() if is_generated_by(ref, candidate.item)
             ]
             stage, reason, files = argo_sets.determine_stage(item, generators, generated_applications, change)
             yield Delivery(ref, _format_source(generators[0]), stage, reason, files=files)

@@ -13,7 +13,6 @@ from datetime import datetime
 from fnmatch import fnmatchcase
 
 from clusterspec.changes import globs
-from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
 from clusterspec.kube._status import parse_timestamp
@@ -24,14 +23,6 @@ from clusterspec.verify import argo_times
 from clusterspec.verify.change import Change, FileSet
 
 _PARAMETER = re.compile(r"\{\{.*?\}\}")
-
-
-def owns(ref: Ref, application: JsonObject) -> bool:
-    """Whether an ApplicationSet generated an Application."""
-    owners = filter_mappings(application["metadata"].get("ownerReferences"))
-    return application["metadata"].get("namespace") == ref.namespace and any(
-        (owner.get("kind"), owner.get("name")) == (argocd.APPLICATION_SET_KIND, ref.name) for owner in owners
-    )
 
 
 def determine_stage(

@@ -8,6 +8,7 @@ UNIT_NOT_READY = Rule(
     "UnitNotReady",
     summary="A bootstrap unit failed, ran twice, never ran, or is not in the plan.",
     remediation="Read the unit's bootstrap log, and fix the first unit that failed.",
+    own_reasons=("RequestsDropped",),
 )
 UNIT_OUT_OF_ORDER = Rule(
     "UnitOutOfOrder",

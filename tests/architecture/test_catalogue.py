@@ -8,11 +8,14 @@ from clusterspec.health.settings.reasons import is_known
 from tests.architecture.code import Module, modules
 
 COPYING = {
+    "_throwaway/blockers.py": "saves causes for the bootstrap step, which gives them its rule",
+    "_throwaway/omissions.py": "turns the violations of repository checks into such causes",
+    "_throwaway/verdict.py": "returns restarts to the step that gives them its rule",
     "reports/causes.py": "reads the cause in a record",
     "tracing/objects.py": "gives the finding at the end of a walk its path",
     "tracing/walk.py": "names other findings without their evidence",
 }
-"""The modules that make a finding from another one."""
+"""The modules that make a finding from another one, or for a step that declares the rule."""
 SHARED = {
     "OOMKilled": {"OOMKilledWithinADay"},
     "AddressChanged": {"NodeAddressChanged"},

@@ -28,6 +28,10 @@ EXCEPTIONS = {
     ("tests/products/test_cgroup_v2.py", "/out"): "it is in the guest",
     ("tests/products/test_cgroup_v2.py", "/seed"): "written for the guest",
     ("tests/products/test_cilium.py", "/lib/modules"): "shows that the host has not changed",
+    (
+        "tests/products/test_throwaway_isolation.py",
+        "losetup",
+    ): "creates the host's disk; part of Debian's base system",
 }
 _OPENS = {"Path", "PosixPath", "PurePath", "open", "copy", "copy2", "copyfile", "copytree", "listdir", "walk"}
 _STARTS = {"subprocess", "processes", "lab"}

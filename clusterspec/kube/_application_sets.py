@@ -1,0 +1,15 @@
+"""Relates Argo CD's Applications to their ApplicationSets."""
+
+from __future__ import annotations
+
+from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import JsonObject, filter_mappings
+from clusterspec.kube import argocd
+
+
+def is_generated_by(ref: Ref, application: JsonObject) -> bool:
+    """Whether an ApplicationSet generated an Application."""
+    owners = filter_mappings(application["metadata"].get("ownerReferences"))
+    return application["metadata"].get("namespace") == ref.namespace and any(
+        (owner.get("kind"), owner.get("name")) == (argocd.APPLICATION_SET_KIND, ref.name) for owner in owners
+    )
