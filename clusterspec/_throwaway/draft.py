@@ -11,7 +11,14 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from clusterspec._throwaway import first_steps, isolating, outside, serving, working_tree, yaml_files
+from clusterspec._throwaway import (
+    isolating,
+    outside,
+    serving,
+    step_sources,
+    working_tree,
+    yaml_files,
+)
 from clusterspec._throwaway.applications import Application, is_workload
 from clusterspec._throwaway.deployment import Deployment, SeveralRoots
 from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, Placeholders
@@ -69,7 +76,7 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
             and obstacle.target.kind == "Secret"
             and (existing.is_declared(obstacle.target) or existing.find_mention(obstacle.target))
         }
-        steps, to_do = first_steps.draft_lines(original)
+        steps, to_do = step_sources.draft_lines(original)
         lines = [*_format_head(original, other_roots), *steps]
         first = _choose_first(plan, manual)
     lines += _format_list(

@@ -1,4 +1,4 @@
-"""Draft, prepare and run `throwaway.steps`: what a real bootstrap installs before Flux or Argo CD starts.
+"""Prepare and run `throwaway.steps`: what a real bootstrap installs before Flux or Argo CD starts.
 
 Charts are downloaded and rendered before the cluster exists. A step gets the same isolation as the controller's
 objects. No script or hook of the repository runs unless the settings list it as a command.
@@ -6,9 +6,7 @@ objects. No script or hook of the repository runs unless the settings list it as
 
 from __future__ import annotations
 
-import json
-import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
@@ -16,22 +14,24 @@ from typing import Any
 
 from clusterspec._throwaway import installing, outside, secret_stores, yaml_files
 from clusterspec._throwaway.changes import Change
-from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, Deployment, name_release
+from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, name_release
 from clusterspec._throwaway.installing import Installer
 from clusterspec._throwaway.plan import Plan
+from clusterspec._throwaway.step_sources import (
+    CONTROLLER_CHARTS,
+    expand_entry,
+    explain_omission,
+    list_entries,
+    list_groups,
+)
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
 from clusterspec.inventory.problem import UserError
-from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, folder_of, is_within, join_path
-from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules import _charts
-from clusterspec.repository.rules._bootstrap import crds
-from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, is_for_controller, list_first_steps
-from clusterspec.repository.rules._bootstrap.steps import CRD, OPERATOR, Target
-from clusterspec.repository.values import FileLocation, RenderedObject, get
+from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, is_for_controller
+from clusterspec.repository.rules._bootstrap.steps import CRD
+from clusterspec.repository.values import get
 
 _CHART_TIMEOUT = "5m"
-_MANIFEST_URL = re.compile(r"https://[\w./@+-]+\.ya?ml\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,154 +67,6 @@ def prepare_steps(
     return replace(plan, changes=tuple(sorted({*plan.changes, *preparer.changes}))), actions
 
 
-def draft_steps(original: Deployment) -> tuple[ThrowawayStep, ...]:
-    """Return an entry for each file or folder that declares steps for this cluster."""
-    repository, installation = original.repository, installing.find_installation(original)
-    roots = [{*cluster.name.split("/")} for cluster in repository.clusters if not cluster.guessed]
-    other_clusters = {part for root in roots for part in root} - {*original.root.split("/")}
-    entries = (
-        ThrowawayStep(**{step.kind: step.place.file})  # pyright: ignore[reportArgumentType]
-        for step in list_first_steps(repository)
-        if not NOT_APPLIED_PATH.search(step.place.file)
-        and other_clusters.isdisjoint(step.place.file.split("/"))
-        and not any(is_within(step.place.file, entry) for entry in installation)
-        and (step.kind == "manifests" or not _explain_omission(step))
-    )
-    urls = (ThrowawayStep(manifests=url) for _, _, url in _list_scripted_crds(original) if url)
-    return tuple(dict.fromkeys((*urls, *entries)))
-
-
-def _list_scripted_crds(original: Deployment) -> Iterator[tuple[str, FileLocation, str]]:
-    """Yield each API group that only a script or guide installs, with the place, and its URL if that is literal."""
-    repository = original.repository
-    groups = {obj.group for obj in original.objects if crds.needs_crd(obj.group)}
-    groups -= {obj.get("spec", "group") for obj in original.objects if obj.kind == CRD}
-    groups -= {group for step in list_first_steps(repository) for group in _list_groups(step, groups)}
-    for group in sorted(groups):
-        is_in_chart = any(crds.installs_group(release, group) for release in original.releases)
-        if not is_in_chart and (place := crds.find_installation(repository, group)):
-            lines = (repository.files.read_lossy(place.file) or "").split("\n")[place.line - 1 : place.line]
-            yield group, place, next(iter(_MANIFEST_URL.findall("".join(lines))), "")
-
-
-def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
-    """Return the TOML lines for `install` and `steps`, and what the user has to do about them."""
-    lines, notes = list[str](), list[str]()
-    if installation := installing.find_installation(original):
-        lines.append(f"install = [{_quote(installation[0])}]")
-    elif not (original.cluster or installing.find_argo_chart(original)):
-        lines.append('# install = ["https://…/install.yaml"]  # required: the manifests that install Argo CD')
-        notes.append("set throwaway.install to the manifests that install Argo CD")
-    if entries := draft_steps(original):
-        lines += [
-            "# These come before the controller. A script runs only if you add { command = [...] }.",
-            "steps = [",
-        ]
-        lines += (f"    {{ {entry.kind} = {_quote(entry.source)} }}," for entry in entries)
-        lines.append("]")
-    notes += (
-        f"{step.place}: the chart of {step.name or 'a release'} is a template; name it in throwaway.steps"
-        for entry in entries
-        for step in _expand(original, entry)
-        if not (step.source or _explain_omission(step))
-    )
-    notes += (
-        f"{place} installs the CRDs of {group}, but the run executes no script; add them to throwaway.steps"
-        for group, place, url in _list_scripted_crds(original)
-        if not url
-    )
-    return lines, notes
-
-
-def _quote(text: str) -> str:
-    return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
-
-
-def _list_entries(original: Deployment, settings: Throwaway) -> Sequence[ThrowawayStep]:
-    return draft_steps(original) if settings.steps is None else settings.steps
-
-
-def _expand(original: Deployment, entry: ThrowawayStep) -> list[FirstStep]:
-    """Return the releases of a helmfile or Terraform file, or else the entry as one step. Raises UserError."""
-    if entry.kind == "command":
-        return []
-    files, path = original.repository.files, join_path("", entry.source)
-    if entry.kind != "manifests" and path in files and not path.endswith(".tgz"):
-        steps = [
-            replace(step, kind=entry.kind)
-            for step in list_first_steps(original.repository)
-            if step.place.file == path and step.kind != "manifests" and entry.name in (None, step.name)
-        ]
-        if not steps:
-            raise UserError(
-                f"throwaway.steps: {path} declares no release {entry.name or ''}".strip(),
-                "name a helmfile, a Terraform file with a helm_release, or a chart",
-            )
-        return steps
-    step = FirstStep(
-        entry.kind,
-        FileLocation(entry.source),
-        entry.source,
-        namespace=entry.namespace or "",
-        repository=entry.repository or "",
-        version=entry.version or "",
-        values=entry.values,
-    )
-    for file in (file for file in entry.values if join_path("", file) not in files):
-        raise UserError(f"throwaway.steps: the repository has no {file}", "correct the path")
-    return [replace(step, name=entry.name or step.chart)]
-
-
-def _explain_omission(step: FirstStep) -> str:
-    """Return why the run does not install a release of a file, or ""."""
-    if step.chart in installing.CONTROLLER_CHARTS:
-        return "the run installs the controller and its root objects itself"
-    if step.chart == "coredns":
-        return "the cluster has its own DNS server"
-    if need := outside.classify_name("unavailable", step.chart):
-        return f"it needs {need}"
-    return (what := outside.classify_name("outside", step.chart)) and f"it {what}"
-
-
-def _list_groups(step: FirstStep, groups: Iterable[str]) -> set[str]:
-    return _charts.infer_api_groups(step.chart, groups)
-
-
-def restrict_assumptions(repository: Repository, original: Deployment, settings: Throwaway) -> Repository:
-    """Return `repository` for a simulation in which only the objects of the run's steps exist from the start."""
-    entries, source = _list_entries(original, settings), original.repository
-    groups = {obj.group for obj in source.manifests}
-    provided: list[str] = []
-    objects: list[RenderedObject] = []
-    for step in (step for entry in entries for step in _expand(original, entry)):
-        path = join_path("", step.source)
-        if step.kind == "manifests":
-            objects += (
-                obj for obj in source.manifests if path in (obj.renderer, obj.file, folder_of(obj.file))
-            )
-            provided += (
-                f"{CRD} *.{group}"
-                for group in groups
-                if "://" in step.source and crds.is_named_after(path, group)
-            )
-        elif not _explain_omission(step):
-            provided += (f"{CRD} *.{group}" for group in _list_groups(step, groups))
-            if step.kind == "chart":
-                provided += (str(Target(OPERATOR, "", group)) for group in _list_groups(step, groups))
-                provided.append(f"Namespace {step.namespace}")
-            for release in (*source.releases, *source.unused_releases):
-                if release.local and release.local.folder == path:
-                    objects += (
-                        obj for obj in release.rendered or () if step.kind == "chart" or obj.kind == CRD
-                    )
-    provided += (name for obj in objects for name in (str(obj), f"Namespace {obj.namespace}"))
-    return replace(
-        repository,
-        provided=(*repository.provided, *sorted({*provided})),
-        trusts_mentions=any(entry.command for entry in entries),
-    )
-
-
 class _Preparer:
     """Turns the steps into actions. Its methods raise UserError."""
 
@@ -230,8 +82,8 @@ class _Preparer:
         original = self._plan.original
         steps = [
             step
-            for entry in _list_entries(original, self._settings)
-            for step in ([entry] if entry.command else _expand(original, entry))
+            for entry in list_entries(original, self._settings)
+            for step in ([entry] if entry.command else expand_entry(original, entry))
         ]
         actions: dict[int, Action | None] = {}
         for index, step in enumerate(steps):
@@ -300,15 +152,15 @@ class _Preparer:
         """Return why a release is not installed, or "". The copy decides for a release that the controller has too."""
         twin = step.twin and name_release(step.twin)
         if step.place.file == step.source or (
-            twin in self._deployed and step.source and step.chart not in installing.CONTROLLER_CHARTS
+            twin in self._deployed and step.source and step.chart not in CONTROLLER_CHARTS
         ):
             return ""  # the user has named this chart, or the copy deploys it
-        if why := _explain_omission(step):
+        if why := explain_omission(step):
             return why
         if twin and step.kind == "chart":
             if any(fnmatchcase(twin, pattern) for pattern in self._settings.skip):
                 return "throwaway.skip lists it"
-            if self._used_groups.isdisjoint(_list_groups(step, self._used_groups)):
+            if self._used_groups.isdisjoint(list_groups(step, self._used_groups)):
                 return "nothing that is deployed needs it"
         return "" if step.source else "its chart is a template"
 

@@ -1,10 +1,8 @@
-"""Find, render and apply the manifests that install Flux or Argo CD, and the charts that come before them."""
+"""Render and apply the manifests that install Flux or Argo CD, and the charts that come before them."""
 
 from __future__ import annotations
 
 import json
-import posixpath
-import re
 import shutil
 import tempfile
 from collections.abc import Iterable, Sequence
@@ -13,9 +11,13 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
-from clusterspec._throwaway.deployment import Deployment, name_release
+from clusterspec._throwaway.deployment import name_release
 from clusterspec._throwaway.flux_settings import FluxSettings, read_flux_settings
 from clusterspec._throwaway.plan import Plan
+from clusterspec._throwaway.step_sources import (
+    find_argo_chart,
+    find_installation,
+)
 from clusterspec._throwaway.trimming import Trimmer
 from clusterspec._throwaway.workspace import Journal, Workspace
 from clusterspec.inventory.problem import UserError
@@ -24,64 +26,13 @@ from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAM
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.repository.rules._bootstrap import crds
 from clusterspec.repository.rules._bootstrap.argo import find_own_cluster_names
-from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, list_first_steps, read_release
+from clusterspec.repository.rules._bootstrap.first_steps import FirstStep
 from clusterspec.repository.rules._bootstrap.steps import CRD
-from clusterspec.repository.values import Document, get, iter_mappings
+from clusterspec.repository.values import get, iter_mappings
 
-CONTROLLER_CHARTS = ("argo-cd", "argocd-apps", "flux-operator", "flux-instance", "flux2", "flux2-sync")
 _TIMEOUT_SECONDS = 600.0
-_CONTROLLERS = {"Flux": "kustomize-controller", "Argo CD": "argocd-application-controller"}
-_REMOTE_INSTALLATIONS = {
-    "Flux": re.compile(r"fluxcd/flux2/+(?:manifests/install|releases/)"),
-    "Argo CD": re.compile(r"argoproj/argo-cd(?!.*/crds)|^argo-cd$"),
-}
 _FLUX_RELEASES = "https://github.com/fluxcd/flux2/releases"
 _FIRST_KINDS = (CRD, "Namespace")
-
-
-def find_installation(deployment: Deployment) -> list[str]:
-    """Return the file, Kustomize folder or chart that installs the controller; none if the repository lacks it."""
-    repository, name = deployment.repository, _CONTROLLERS[deployment.controller]
-
-    def list_files(objects: Iterable[Any]) -> list[str]:
-        workloads = (obj for obj in objects if obj.kind in {"Deployment", "StatefulSet"} and obj.name == name)
-        return [obj.file for obj in workloads if obj.get("spec", "selector")]
-
-    pattern = _REMOTE_INSTALLATIONS[deployment.controller]
-    files = (
-        list_files(deployment.objects)
-        or list_files(repository.written)
-        or [document.file for document in repository.documents if _references(document, pattern)]
-    )
-    if not files:
-        return []
-    # Each root of a repository may have its own version.
-    file = max(files, key=lambda file: len(posixpath.commonpath([file, deployment.root])))
-    folder = folder_of(file)
-    entry_points = (*KUSTOMIZATION_FILE_NAMES, "Chart.yaml")
-    is_rendered_folder = any(join_path(folder, name) in repository.files for name in entry_points)
-    return [folder or "."] if is_rendered_folder else [file]
-
-
-def _references(document: Document, pattern: re.Pattern[str]) -> bool:
-    """Return whether a kustomization or a chart includes the controller's remote manifests or its chart."""
-    for key in ("resources", "helmCharts", "dependencies"):
-        for entry in get(document.body, key, default=[]):
-            if pattern.search(str(get(entry, "name") or entry)):
-                return not document.file.endswith(".lock")
-    return False
-
-
-def find_argo_chart(deployment: Deployment) -> FirstStep | None:
-    """Return the chart of Argo CD that a helmfile, Terraform or one of its own Applications installs."""
-    repository = deployment.repository
-    own_releases = (
-        read_release(repository, release) for release in deployment.releases if release.chart == "argo-cd"
-    )
-    steps = (*list_first_steps(repository), *own_releases)
-    return next(
-        (step for step in steps if step.kind == "chart" and step.chart == "argo-cd" and step.source), None
-    )
 
 
 def find_flux_settings(plan: Plan, entries: Sequence[str] | None) -> FluxSettings | None:

@@ -28,6 +28,7 @@ from clusterspec._throwaway.editing import Editor
 from clusterspec._throwaway.placeholders import USERNAME, Placeholders
 from clusterspec._throwaway.selection import Request, Selection, Slice
 from clusterspec._throwaway.sources import Redirection
+from clusterspec._throwaway.step_sources import restrict_assumptions
 from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Viability
 from clusterspec._throwaway.working_tree import Copy
@@ -130,8 +131,6 @@ class Rewriter:
 
     def restrict(self, deployment: Deployment) -> Deployment:
         """Return a deployment for a simulation in which only the objects of the run's steps exist from the start."""
-        from clusterspec._throwaway.first_steps import restrict_assumptions  # noqa: PLC0415 - it imports the plan
-
         repository = restrict_assumptions(deployment.repository, self.original, self.settings)
         by_hand = (f"Secret {entry}" for entry, values in self.settings.secrets.items() if not values)
         return replace(deployment, repository=replace(repository, provided=(*repository.provided, *by_hand)))

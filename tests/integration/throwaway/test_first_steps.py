@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from clusterspec._throwaway import first_steps, installing, serving
+from clusterspec._throwaway import first_steps, installing, serving, step_sources
 from clusterspec._throwaway.flux_settings import read_flux_settings
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
@@ -72,7 +72,7 @@ def test_helmfiles_and_bootstrap_folders_are_drafted_in_the_order_of_a_bootstrap
         "bootstrap/run.sh": "talosctl bootstrap\n",
         "examples/helmfile.yaml": {"releases": [{"name": "demo", "chart": "oci://r.example/demo"}]},
     }
-    lines, notes = first_steps.draft_lines(plan_files(with_flux(CHART | files)).original)
+    lines, notes = step_sources.draft_lines(plan_files(with_flux(CHART | files)).original)
     assert lines[2:-1] == [
         '    { manifests = "bootstrap/secrets" },',
         '    { crds = "bootstrap/helmfile/first.yaml" },',
@@ -212,7 +212,7 @@ def test_a_simulation_of_the_run_assumes_only_the_objects_of_its_steps(plan_file
         "k8s/apps.yaml": (release("meters"), GAUGE),
     }
     original = plan_files(with_flux(files)).original
-    repository = first_steps.restrict_assumptions(original.repository, original, Throwaway(steps=steps))
+    repository = step_sources.restrict_assumptions(original.repository, original, Throwaway(steps=steps))
     assert len(simulate_cluster(repository, original.cluster).deadlocks) == count
 
 
@@ -272,7 +272,7 @@ def test_the_installation_nearest_to_the_root_is_chosen(plan_files):
     plan = plan_files(
         with_flux(files | {"k8s/kustomization.yaml": {"resources": ["flux-system/gotk-sync.yaml"]}})
     )
-    assert installing.find_installation(plan.deployment) == ["k8s/flux-system/gotk-components.yaml"]
+    assert step_sources.find_installation(plan.deployment) == ["k8s/flux-system/gotk-components.yaml"]
 
 
 def test_a_route_beside_argo_cd_is_not_part_of_the_installation(plan_files):
@@ -412,7 +412,7 @@ def test_crds_from_a_script_become_a_step_if_their_url_is_literal_and_else_a_not
     plan = plan_files(
         with_flux({"k8s/gauge.yaml": GAUGE, "up.sh": f"talosctl bootstrap\nkubectl apply -f {url}\n"})
     )
-    lines, notes = first_steps.draft_lines(plan.original)
+    lines, notes = step_sources.draft_lines(plan.original)
     assert (f'    {{ manifests = "{url}" }},' in lines) == (version == "v1")
     assert [note.startswith("up.sh:2 installs the CRDs of meters.example") for note in notes] == [True] * (
         version != "v1"
