@@ -14,12 +14,13 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 
 from clusterspec import paths
 from tests.products.throwaway.engine import NODE_IMAGE, Engine
-from tests.products.throwaway.public import choice, internet, mirror, witness
+from tests.products.throwaway.public import argocd_server, choice, internet, mirror, witness
 from tests.products.throwaway.repositories import run_git
 
 _SEED = 108
@@ -75,11 +76,11 @@ def deploy(engine: Engine, results: Path, case: str) -> None:
     with (engine.folder / "wanted.txt").open("a") as wanted:
         wanted.writelines(f"{line}\n" for line in chosen["versions"])
     options = ("-v", "--target=throwaway", f"--application={chosen['application']}", "--keep")
-    command = internet.build_trusting_command(
-        engine, sys.executable, "-m", "pytest", "-m", "bootstrap", *options
-    )
+    pytest, state = (sys.executable, "-m", "pytest", "-m", "bootstrap"), Path(f"{checkout}.state")
+    command = internet.build_trusting_command(engine, *pytest, *options, XDG_STATE_HOME=state)
+    server = argocd_server.simulate(engine, state) if chosen["controller"] == "Argo CD" else nullcontext()
     started = time.monotonic()
-    with base.with_suffix(".log").open("wb") as log:
+    with server, base.with_suffix(".log").open("wb") as log:
         status = subprocess.run(command, cwd=checkout, stdout=log, stderr=log, check=False).returncode
     result = {"exit_status": status, "seconds": round(time.monotonic() - started), "answers": {}}
     if kept := _KEPT.search(base.with_suffix(".log").read_text()):

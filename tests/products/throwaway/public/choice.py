@@ -54,6 +54,7 @@ def choose_application(checkout: Path, seed: str, folder: Path) -> dict:
         pass  # The run reports it.
     return {
         "application": chosen.name,
+        "controller": original.controller,
         "namespace": chosen.namespace,
         "workloads": sorted(chosen.workloads),
         "candidates": len(candidates),

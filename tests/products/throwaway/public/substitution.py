@@ -164,9 +164,7 @@ class Substitution:
             container.pop("readinessProbe", None)
         else:
             return ""
-        if image.startswith("argocd"):
-            _drop_redis_password(container)
-        else:
+        if not image.startswith("argocd"):
             container.pop("command", None)
         container["image"] = f"clusterspec.lab/{image}:{version}"
         return f"{image}:{version}"
@@ -178,11 +176,6 @@ class Substitution:
         container.setdefault("volumeMounts", []).append({"name": "mirror-ca", "mountPath": _CA_FOLDER})
         for name in ("SSL_CERT_FILE", "GIT_SSL_CAINFO"):
             container.setdefault("env", []).append({"name": name, "value": f"{_CA_FOLDER}/ca.crt"})
-
-
-def _drop_redis_password(container: dict) -> None:
-    """The program that generates the password is not in this build of Argo CD."""
-    container["env"] = [entry for entry in container.get("env", ()) if entry["name"] != "REDIS_PASSWORD"]
 
 
 def _run_traefik(container: dict, pod: dict, providers: list[str]) -> None:
