@@ -17,7 +17,7 @@ from tests.products.throwaway import images, plain
 from tests.products.throwaway.engine import Engine, start_engine
 from tests.products.throwaway.faults import FAULTS, add_faults
 from tests.products.throwaway.repositories import create_flux_checkout
-from tests.products.throwaway.suite import create_suite
+from tests.products.throwaway.suite import SHORT_WATCH, create_suite
 
 _KUSTOMIZATIONS = ("settings", "controllers", "issuers", "homepage")
 _SELF_SIGNED_ISSUER = """apiVersion: cert-manager.io/v1
@@ -48,10 +48,13 @@ def time_plain_script(engine: Engine, folder: Path) -> float:
 
 
 def time_throwaway_run(engine: Engine, folder: Path) -> tuple[float, float]:
-    """Return the seconds of a whole run, and those from the cluster's creation until everything is Ready."""
+    """Return the seconds of a run for one application, and those from the creation until everything is Ready."""
     suite = create_suite(engine, _create_checkout(folder))
+    # The plain script does not watch the cluster either.
+    inventory = suite.checkout / "inventory.toml"
+    inventory.write_text(inventory.read_text().replace(SHORT_WATCH, 'min_uptime = "1s"\n'))
     started = time.monotonic()
-    result = suite.run_bootstrap()
+    result = suite.run_bootstrap("--application=homepage")
     seconds = time.monotonic() - started
     if result.exit_status:
         sys.exit(result.log)
