@@ -104,7 +104,8 @@ class Verdict:
             and application.unit not in untested
             # The files do not always tell the name of an Application that an ApplicationSet generates.
             and (application.unit in ready or not application.unit.startswith("Kustomization "))
-            and replaced.isdisjoint(application.workloads)
+            # One Kustomization may hold everything, and a replaced agent must not hide the rest.
+            and not (application.workloads and replaced.issuperset(application.workloads))
             for application in selection.applications
         )
         return deployed, len(selection.applications)

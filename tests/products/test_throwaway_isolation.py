@@ -114,6 +114,8 @@ def _run_workloads(engine: Engine, folder: Path, settings: str) -> Outcome:
             return any("/charts" in text for text in requests.get("DNS provider", ()))
 
         eventually(has_source_request, bool, expected="Flux fetches a public source", timeouts=_SOON)
+        # The kubelet keeps a raw volume open with a loop device of its own, which would outlive the node.
+        engine.run("kubectl", "delete", "deployment/raw", "--cascade=foreground", KUBECONFIG=kubeconfig)
     finally:
         engine.run("kind", "delete", "clusters", "--all")
         for marker in engine.folder.glob("home/.local/state/clusterspec/throwaway/*/kept"):

@@ -2,6 +2,7 @@
 
 import pytest
 
+from clusterspec._throwaway.admission import Policy
 from clusterspec._throwaway.verdict import Verdict
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway
@@ -69,3 +70,17 @@ def test_application_counts_as_deployed_only_if_it_is_in_the_copy_and_became_rea
         {f"Kustomization flux-system/{name}" for name in ready},
     )
     assert Verdict(Workspace(tmp_path), Throwaway()).count_applications(plan, units) == (deployed, 3)
+
+
+@pytest.mark.parametrize(("replaced", "deployed"), [(("agent",), 1), (("agent", "wiki"), 0)])
+def test_application_counts_as_deployed_unless_all_its_workloads_are_placeholders(
+    plan_files, tmp_path, replaced, deployed
+):
+    files = {
+        "k8s/apps.yaml": kustomization("all", "./all"),
+        "all/objects.yaml": (workload("agent"), workload("wiki")),
+    }
+    Policy(replaced={f"Deployment apps/{name}": ["app"] for name in replaced}).save(tmp_path)
+    verdict = Verdict(Workspace(tmp_path), Throwaway())
+    counts = verdict.count_applications(plan_files(with_flux(files)), {"Kustomization flux-system/all"})
+    assert counts == (deployed, 1)
