@@ -1,10 +1,14 @@
 """The checks of the `[throwaway]` table."""
 
+import inspect
+import re
 from ipaddress import IPv4Network
+from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.inventory import InventoryErrors, load
+from clusterspec.fixtures import scratch
+from clusterspec.inventory import InventoryErrors, LeftOut, Strict, load
 
 COMMANDS = 'create = ["up", "{name}"]\ndelete = ["down", "--name={name}"]\n'
 PATCH = '[[throwaway.patches]]\nobject = "Deployment a/b"\n'
@@ -62,3 +66,14 @@ def test_internet_lists_hostnames_and_networks_and_is_open_if_missing(load_table
     internet = load_table('internet = ["API.example.", "203.0.113.0/24"]').internet
     assert internet == ("api.example", IPv4Network("203.0.113.0/24"))
     assert (load_table("internet = []").internet, load_table("").internet) == ((), None)
+
+
+@pytest.mark.parametrize(
+    ("provider", "table"), [("throwaway", "throwaway.credentials.robin"), ("attach", "credentials.robin")]
+)
+def test_missing_credential_names_the_table_that_the_run_reads(tmp_path, provider, table):
+    (tmp_path / "inventory.toml").write_text("schema = 1\n")
+    target = SimpleNamespace(provider=provider, inventory=Strict.of(load(tmp_path / "inventory.toml")))
+    fixture = inspect.unwrap(scratch.credential)(target, None)
+    with pytest.raises(LeftOut, match=re.escape(f"the inventory has no [{table}]")):
+        next(fixture)("robin")
