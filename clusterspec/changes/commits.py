@@ -15,6 +15,8 @@ from clusterspec.changes.manifests import Affected, KustomizeInputs
 from clusterspec.changes.model import SHORT_COMMIT_LENGTH, Difference
 from clusterspec.kube.gitops import commit_of
 
+__all__ = ["Blame", "blame_change", "blame_folder", "format_revert_command"]
+
 _CANDIDATES_SHOWN = 5
 _MAX_COMMITS = 300
 """Longer commit ranges are not searched."""
@@ -88,7 +90,7 @@ def _blame_commits(
     return _build_blame(checkout, changed.range, candidates, is_known=is_known)
 
 
-def _is_restored(changed: Difference, checkout: Checkout) -> bool:
+def is_restored(changed: Difference, checkout: Checkout) -> bool:
     """Whether commits have edited an object's manifests, and they are now the same as before. Never raises."""
     if changed.range is None or changed.revisions is None:
         return False

@@ -62,4 +62,4 @@ def is_suspended_by_hand(item: JsonObject) -> bool:
 
     `item` is a Kubernetes object, either from a snapshot or directly from the API server.
     """
-    return any(suspensions._find_manual_write(item, switch) for switch in suspensions._RULE_BY_SUSPEND_FIELD)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    return any(suspensions.find_manual_write(item, switch) for switch in suspensions.RULE_BY_SUSPEND_FIELD)

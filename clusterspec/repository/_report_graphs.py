@@ -116,6 +116,6 @@ def _compute_depths(outline: model.Graph) -> dict[str, int]:
     for first, second in outline.edges:
         dependencies["", second].append(("", first))
     depths: dict[str, int] = {}
-    for key in graph._sort_topologically(dependencies)[0]:  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
+    for key in graph.sort_topologically(dependencies)[0]:
         depths[key[1]] = 1 + max((depths.get(name, -1) for _, name in dependencies[key]), default=-1)
     return depths

@@ -10,14 +10,13 @@ from pathlib import Path
 from clusterspec.reports import model
 from clusterspec.repository import baseline, catalogue, settings, stored, waivers
 from clusterspec.repository.audit import Audit, audit_repository
-from clusterspec.repository.catalogue import _STAGING_LABEL
 from clusterspec.repository.decision import Decision, discover
 from clusterspec.repository.read import read
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.settings import Settings
 from clusterspec.repository.waivers import Waivers
 
-STAGING_LABEL = _STAGING_LABEL
+STAGING_LABEL = catalogue.STAGING_LABEL
 """The label of the temporary directories to which a repository is copied for rendering."""
 _FORMER_DEFAULT_RULES = {"jobs-run-once", "timeouts-nest", "tls-is-verified", "wait-or-health-checks"}
 """Rules that used to be enabled by default. They stay enabled for a baseline that has entries for them."""

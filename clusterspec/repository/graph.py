@@ -8,6 +8,8 @@ from dataclasses import dataclass
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 
+__all__ = ["Graph", "Key", "Node", "build_graph"]
+
 Key = tuple[str, str]
 
 
@@ -61,7 +63,7 @@ def build_graph(cluster: Cluster) -> Graph:
         target for targets in dependencies.values() for target in targets if target not in kustomizations
     }
     nodes: dict[Key, list[Key]] = {**dependencies, **{key: [] for key in missing}}
-    order, cyclic = _sort_topologically(nodes)
+    order, cyclic = sort_topologically(nodes)
     timeouts = {key: _effective_timeout(kustomizations.get(key)) for key in nodes}
     depth: dict[Key, int] = {}
     total_seconds: dict[Key, float] = {}
@@ -86,7 +88,7 @@ def build_graph(cluster: Cluster) -> Graph:
     )
 
 
-def _sort_topologically(dependencies: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
+def sort_topologically(dependencies: Mapping[Key, Iterable[Key]]) -> tuple[list[Key], frozenset[Key]]:
     """Return the nodes in dependency order, breaking cycles, and the set of nodes that are on a cycle."""
     dependencies = {key: list(targets) for key, targets in dependencies.items()}
     cyclic: set[Key] = set()

@@ -133,7 +133,7 @@ class Series:
             return False
         if difference.fields or difference.action != "changed" or self._checkout is None:
             return True
-        return not commits._is_restored(difference, self._checkout)  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+        return not commits.is_restored(difference, self._checkout)
 
     def rewind(self, is_open: Callable[[ObjectRecord, Edit], bool] = lambda *_: True) -> Fingerprint | None:
         """Return the baseline as it would be without the recorded edits.

@@ -13,28 +13,30 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import PAUSED
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
+__all__ = ["analyze", "is_suspended"]
+
 # Field managers that indicate a manual change, such as kubectl-patch or the flux CLI. A web dashboard passes on the
 # browser's user agent ("Mozilla").
 _INTERACTIVE_MANAGER = re.compile(r"kubectl.*|flux|k9s|Mozilla")
-_RULE_BY_SUSPEND_FIELD = {"suspend": SUSPENDED, "paused": PAUSED}
+RULE_BY_SUSPEND_FIELD = {"suspend": SUSPENDED, "paused": PAUSED}
 
 
 def analyze(snapshot: Snapshot) -> Iterator[Finding]:
     """Report manual suspensions. A suspension that is declared in the manifest is intended."""
     for ref, item in snapshot.objects.items():
-        for suspend_field, rule in _RULE_BY_SUSPEND_FIELD.items():
-            if managed_entry := _find_manual_write(item, suspend_field):
+        for suspend_field, rule in RULE_BY_SUSPEND_FIELD.items():
+            if managed_entry := find_manual_write(item, suspend_field):
                 yield _report_suspension(rule, ref, suspend_field, managed_entry)
 
 
 def is_suspended(item: JsonObject) -> bool:
     """Whether an object is suspended or paused, which makes its status stale."""
     return any(
-        mapping_or_empty(item, "spec").get(suspend_field) is True for suspend_field in _RULE_BY_SUSPEND_FIELD
+        mapping_or_empty(item, "spec").get(suspend_field) is True for suspend_field in RULE_BY_SUSPEND_FIELD
     )
 
 
-def _find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | None:
+def find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | None:
     if (
         mapping_or_empty(item, "spec").get(suspend_field) is not True
         or "deletionTimestamp" in item["metadata"]
