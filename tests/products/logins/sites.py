@@ -94,6 +94,7 @@ def list_totp_cases():
 
 def start_keycloak(sandbox, **settings):
     realm = providers._build_keycloak_realm() | settings
+    realm["users"][0]["email"] = "alice@example.com"  # pgAdmin rejects the domain .test
     realm["users"].append(
         realm["users"][0] | {"username": "dave", "email": "dave@example.test", "enabled": False}
     )

@@ -168,6 +168,8 @@ def explain_denial(*lines, controls=(), url=URL, signed_in=True, **window):
         (["Administration", "otto", "No access"], {}, BESIDE),
         (["Administration", "No access"], {"has_data": True}, BESIDE),
         (["Administration", "No access"], {}, ""),
+        (["Your notes", "Milk", "Otto has no access"], {}, BESIDE),
+        (["Otto has no access", "Milk", "Your notes"], {}, BESIDE),
         (["Access denied", "otto", "mira"], {"heading": "Access denied", "has_data": True}, BESIDE),
         (["Access denied", "Ask Otto"], {"heading": "Access denied", "buttons": ["Send"]}, ""),
         (["Users", "You have no access to billing."], {"buttons": ["Add user"]}, BESIDE),
