@@ -33,7 +33,7 @@ def _run_offline(folder: Path, *arguments: object) -> subprocess.CompletedProces
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
-def prepare(inputs: Path, results: Path, name: str) -> None:
+def prepare(inputs: Path, results: Path, index: int, name: str) -> None:
     """Check out a repository, run `init`, and choose its application."""
     folder = results / name
     if (folder / "choice.json").exists():
@@ -48,7 +48,7 @@ def prepare(inputs: Path, results: Path, name: str) -> None:
     step = _run_offline(checkout, "clusterspec", "init", "--repository=.")
     (folder / "init.log").write_text(step.stdout + step.stderr)
     if step.returncode == 0:
-        step = _run_offline(checkout, choice.__name__, checkout, f"{_SEED} {name}")
+        step = _run_offline(checkout, choice.__name__, checkout, f"{_SEED} {name}", str(index))
     chosen = {"error": step.stderr[-2000:]} if step.returncode else json.loads(step.stdout)
     chosen["commit"] = run_git(checkout, "rev-parse", "HEAD").strip()
     (folder / "choice.json").write_text(json.dumps(chosen, indent=1))
@@ -124,13 +124,14 @@ def main() -> None:
     parser.add_argument("results", type=Path, help="the folder for the checkouts, logs and results")
     parser.add_argument("cases", nargs="+", metavar="NAME", help="OWNER+REPOSITORY, optionally with :FAULT")
     parser.add_argument("--jobs", type=int, default=1, help="the number of concurrent cases (default: 1)")
+    parser.add_argument("--pick", type=int, default=1, help="the position in the shuffle (default: 1)")
     parser.add_argument("--no-cluster", action="store_true", help="only run init, and list the charts")
     args = parser.parse_args()
     inputs, results = args.inputs.resolve(), args.results.resolve()
     with ThreadPoolExecutor(args.jobs) as pool:
         list(
             pool.map(
-                partial(prepare, inputs, results),
+                partial(prepare, inputs, results, args.pick - 1),
                 dict.fromkeys(case.partition(":")[0] for case in args.cases),
             )
         )

@@ -31,7 +31,7 @@ _CONTROLLER_ARGUMENTS = {
 }
 
 
-def run_git(checkout: Path, *arguments: str) -> str:
+def run_git(checkout: Path, *arguments: str | Path) -> str:
     """Run Git in a checkout, and return its output."""
     identity = ("-c", "user.name=Alice", "-c", "user.email=alice@home.example")
     return subprocess.check_output(["git", "-C", checkout, *identity, *arguments], text=True)

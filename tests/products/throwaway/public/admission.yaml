@@ -7,10 +7,10 @@ webhooks:
     clientConfig: {url: "https://203.0.113.80/admission", caBundle: CA_BUNDLE}
     rules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
-      - apiGroups: ["", gateway.networking.k8s.io, source.toolkit.fluxcd.io]
+      - apiGroups: ["", gateway.networking.k8s.io, source.toolkit.fluxcd.io, storage.k8s.io]
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
-        resources: [services, gatewayclasses, gateways, ocirepositories]
+        resources: [services, gatewayclasses, gateways, ocirepositories, storageclasses]
       - apiGroups: [apiextensions.k8s.io]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]

@@ -1,6 +1,6 @@
 """Chooses the application of a repository, and lists the charts that it needs. It reads only files.
 
-Usage: python -m tests.products.throwaway.public.choice CHECKOUT NAME
+Usage: python -m tests.products.throwaway.public.choice CHECKOUT SEED INDEX
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _SECRET_OR_VOLUME = re.compile(
 )
 
 
-def choose_application(checkout: Path, seed: str, folder: Path) -> dict:
+def choose_application(checkout: Path, seed: str, index: int, folder: Path) -> dict:
     """Shuffle the applications with a hostname and a Secret or a volume, whether or not they can run."""
     settings = load(checkout / "inventory.toml").throwaway
     copy = working_tree.copy_working_tree(checkout, folder / "copy")
@@ -44,9 +44,9 @@ def choose_application(checkout: Path, seed: str, folder: Path) -> dict:
         )
     ]
     random.Random(seed).shuffle(candidates)
-    if not candidates:
+    if len(candidates) <= index:
         return {"error": "no application has a hostname and a Secret or a volume"}
-    chosen, charts = candidates[0], []
+    chosen, charts = candidates[index], []
     try:
         releases = build_plan(rewriter, Request((chosen.name,))).deployment.releases
         charts = sorted({f"{release.chart} {release.version}" for release in releases if not release.local})
@@ -71,4 +71,6 @@ def choose_application(checkout: Path, seed: str, folder: Path) -> dict:
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as temporary:
-        json.dump(choose_application(Path(sys.argv[1]), sys.argv[2], Path(temporary)), sys.stdout)
+        json.dump(
+            choose_application(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]), Path(temporary)), sys.stdout
+        )

@@ -57,10 +57,11 @@ class Substitution:
             "Gateway": self._change_gateway,
             "CustomResourceDefinition": _serve_former_version,
             "OCIRepository": _drop_verification,
+            "StorageClass": _use_local_path,
         }[original["kind"]](changed, request.get("namespace", ""))
         patch = [
             {"op": "replace", "path": f"/{key}", "value": changed[key]}
-            for key in ("metadata", "spec")
+            for key in original
             if changed[key] != original[key]
         ]
         encoded = {"patchType": "JSONPatch", "patch": base64.b64encode(json.dumps(patch).encode()).decode()}
@@ -123,6 +124,9 @@ class Substitution:
         for volume in spec.get("volumes", ()):
             if volume.pop("image", None):
                 volume["emptyDir"] = {}
+            # A Job of the chart, which is a stand-in here, would generate the certificate of a webhook.
+            if volume.get("secret", {}).get("secretName", "").endswith("-admission"):
+                volume["secret"]["optional"] = True
 
     def _use_product(self, container: dict, pod: dict, namespace: str) -> str:
         """Run the real program of a container, and return its name; "" if it is not available."""
@@ -224,6 +228,11 @@ def _serve_former_version(definition: dict, _namespace: str) -> None:
     if spec["group"] == "external-secrets.io" and current:
         spec["versions"] = [current, {**current, "name": "v1beta1", "storage": False}]
         spec["conversion"] = {"strategy": "None"}
+
+
+def _use_local_path(storage_class: dict, _namespace: str) -> None:
+    if storage_class["provisioner"] == "openebs.io/local":
+        storage_class["provisioner"] = "rancher.io/local-path"
 
 
 def _drop_verification(source: dict, _namespace: str) -> None:
