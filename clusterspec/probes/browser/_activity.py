@@ -128,10 +128,18 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             setTimer(() => getFocused() === target && report("error", `${label}: ${target.validationMessage}`));
     }, true);
     // Chromium keeps the body of an uncached response only if the page reads it, and many pages ignore an error's.
+    // It also discards the body if the page reloads at once, so the page reports it too.
+    const reportBody = (url, type, text) => /json|text|xml/.test(type ?? "text") && report("body", `${url} ${text}`);
     window.fetch = new Proxy(fetch, {apply: (...call) => Reflect.apply(...call).then(response => {
-        if (response.status >= 400) response.clone().arrayBuffer().catch(() => {});
+        if (response.status >= 400) response.clone().text()
+            .then(text => reportBody(response.url, response.headers.get("content-type"), text), () => {});
         return response;
     })});
+    XMLHttpRequest.prototype.send = new Proxy(XMLHttpRequest.prototype.send, {apply: (send, request, args) => {
+        request.addEventListener("load", () => request.status >= 400 && typeof request.response === "string"
+            && reportBody(request.responseURL, request.getResponseHeader("content-type"), request.response));
+        return Reflect.apply(send, request, args);
+    }});
     // A listener for Playwright's "dialog" event would have to answer the dialog.
     for (const name of ["alert", "confirm", "prompt"]) {
         const open = window[name].bind(window);
@@ -144,6 +152,7 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
 }""")
 _HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[key] ?? since) >= since"""
 _REPORT = re.compile(r"clusterspec:(error|notice|success|alert|confirm|prompt):(.+)", re.DOTALL)
+_BODY_REPORT = re.compile(r"clusterspec:body:(\S+) (.+)", re.DOTALL)
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
 _MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
 _MAX_ANSWER_SECONDS = 3.0
@@ -172,7 +181,7 @@ class PageEvent:
     is_body: bool = False  # whether `text` is a response body or a WebSocket message
     time: float = field(default_factory=time.time)
     write: Write | None = field(default=None, repr=False)  # the write that has failed
-    url: str = field(default="", repr=False)  # the URL of a GET request that has failed
+    url: str = field(default="", repr=False)  # the URL of a request that has failed
 
     def quote_text(self, limit: int = _MAX_QUOTE_LENGTH) -> str:
         """Return the message on one line, without secrets."""
@@ -209,6 +218,7 @@ class PageActivity:
         # Finished API writes and their end times. `collect_events` looks for a JSON error behind a success status.
         self._api_writes: deque[tuple[Request, float]] = deque(maxlen=_MAX_REMEMBERED_WRITES)
         self._traffic_at = self._relevant_since = self._first_acted_at = 0.0
+        self._reported_bodies: deque[tuple[str, str]] = deque(maxlen=_MAX_REMEMBERED_WRITES)  # URL and text
         self._pending_writes: dict[Request, Write] = {}
         context.add_init_script(f"({_OBSERVER_SCRIPT})()")
         context.on("console", self._on_console_message)
@@ -369,6 +379,9 @@ class PageActivity:
         websocket.on("framereceived", on_message)
 
     def _on_console_message(self, message: ConsoleMessage) -> None:
+        if message.type == "debug" and (body := _BODY_REPORT.fullmatch(message.text)):
+            self._reported_bodies.append((body[1], body[2]))
+            self._add_reported_bodies()
         if message.type == "debug" and (match := _REPORT.fullmatch(message.text)):
             rank, subject = {
                 "error": (_ERROR, "the alert"),
@@ -420,13 +433,21 @@ class PageActivity:
         is_broken = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
         rank = _ERROR if is_refused_write or is_broken else _MINOR
         self._add_event(event := PageEvent(rank, self._describe_response(response), is_body=True))
-        event.url = request.url if request.method == "GET" else ""
+        event.url = request.url
         self._end_write(request, status, event)
         event.text = _read_body(response)  # the browser discards it at the next navigation
+        self._add_reported_bodies()
+
+    def _add_reported_bodies(self) -> None:
+        """Give the latest failure of each URL the body that the page has reported, if the browser had none."""
+        latest = {event.url: event for event in self._events}
+        for url, text in reversed(self._reported_bodies):
+            if url in latest and not latest[url].text:
+                latest[url].text = text
 
     def _mark_recovered(self, request: Request) -> None:
         for event in self._events:
-            if event.url == request.url:
+            if event.url == request.url and not event.write:
                 event.rank = _SUCCESS
 
     def _on_request_finished(self, request: Request) -> None:

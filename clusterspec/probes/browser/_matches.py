@@ -30,6 +30,17 @@ _OTHER_CLICKABLE_ROLES = ("tab", "menuitem", "option", "checkbox", "radio", "swi
 _EDITABLE = "input, textarea, [contenteditable]"
 _ROWS = "tr, li, article, section, form, fieldset, dialog, div"
 _INVALID_SELECTOR = re.compile(r"while parsing (?:css )?selector|not a valid selector|Unknown engine")
+_ROW_CONTROLS = frozenset({"button or link", "element", "checkbox"})
+# A sibling with the text is another item if both are rows of the same shape, or if it has a hidden twin of the control.
+_IS_IN_ANOTHER_ROW_SCRIPT = build_script("""([control], text) => listAncestors(control).some(row => {
+    const hasText = each => tidy(each.textContent).includes(tidy(text));
+    const isTwin = each => describeTag(each) === describeTag(control) && each.textContent === control.textContent;
+    const readShape = each => [each, ...each.children].slice(0, 2).map(part => part.localName).join();
+    return !hasText(row) && [...row.parentNode.children].some(other => readShape(other) === readShape(row)
+        && hasText(other)
+        && (row.matches("tr, li, [role=row], [role=listitem]") && row !== control && readText(row).trim()
+            !== readText(control).trim() || listDescendants(other).some(isTwin)));
+})""")
 _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
     const facts = {href: element.getAttribute("href"), tag: describeTag(element)};
     if (index > 0) return facts;
@@ -89,7 +100,8 @@ def find_matches(
     try:
         for frame in list_loaded_frames(page):
             for locator in [_select(frame, kind, name)] if is_selector else _list_locators(frame, kind, name):
-                if matches := _inspect(_restrict_to_row(frame, locator, near) if near else locator, name):
+                matches = _inspect(_restrict_to_row(frame, locator, near) if near else locator, name)
+                if matches and not (near and kind in _ROW_CONTROLS and _is_in_another_row(matches, near)):
                     return matches
     except BrowserError as error:  # usually, the page is navigating
         if is_selector and _INVALID_SELECTOR.search(str(error)):
@@ -111,6 +123,11 @@ def _select(frame: Frame, kind: Kind, selector: str) -> Locator:
 def _restrict_to_row(frame: Frame, locator: Locator, text: str) -> Locator:
     rows = frame.locator(_ROWS).filter(has=frame.get_by_text(text, exact=True)).filter(has=locator)
     return rows.filter(has_not=rows).locator(locator)
+
+
+def _is_in_another_row(matches: list[Match], text: str) -> bool:
+    """Return whether the only match belongs to another item, as when a list shows controls only under the pointer."""
+    return len(matches) == 1 and matches[0].locator.evaluate_all(_IS_IN_ANOTHER_ROW_SCRIPT, text)
 
 
 def _inspect(locator: Locator, name: str) -> list[Match]:

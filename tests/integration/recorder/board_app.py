@@ -46,6 +46,7 @@ class Board(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.effects, self.serial, self.answer = [], 0, {"serial": 0}
         self.changed = threading.Condition()
+        self.has_news = False
         self.notes, self.loads, self.is_new, self.is_full = [], 0, True, False
 
     def handle_error(self, request, client_address):
@@ -54,6 +55,7 @@ class Board(ThreadingHTTPServer):
     def apply(self, effect):
         self.effects.append(effect)
         action, _, note = effect.partition(" ")
+        self.has_news &= action != "read"
         self.is_new &= action != "welcomed"
         if action == "add":
             self.notes.append(note)
@@ -94,6 +96,7 @@ class Handler(BaseHTTPRequestHandler):
         elif self.path == "/notes":
             board.loads += 1
             page = Path(__file__).with_name("notes.html").read_text(encoding="utf-8")
+            page = page.replace("HAS_NEWS", json.dumps(board.has_news))
             rows = (
                 f"<li><span id=note>{note}</span> <button id=delete hidden>Delete</button></li>"
                 for note in board.notes

@@ -56,8 +56,9 @@ And afterwards, she clicks "Delete" next to "Test {unique}"
 And afterwards, she opens "/notes"
 And afterwards, she does not see "{unique}"
 When she clicks "Thanks" if it appears
+And she dismisses the dialog "News" if it appears
 And she fills in "Title" with "Test {unique}"
-And she clicks "Write"
+And she clicks the element "#write"
 And she fills in "Body" with "Hello there"
 And she fills in "Summary" with "very "
 And she presses "Control+b"
@@ -283,7 +284,7 @@ def test_recording_is_repaired_by_its_replay_and_its_cleanup_spares_the_owner(su
         person.click("delete", effect=f"delete Test {word}")
         person.click("wipe")
         wait_for_text(file, "left out")
-        board.effects.clear()
+        board.effects, board.has_news = [], True
         os.killpg(process.pid, signal.SIGINT)
         output, errors = process.communicate(timeout=600)
     assert (process.returncode, read_steps(file)) == (0, REPAIRED), output + errors
