@@ -1,0 +1,1 @@
+"""Measures the recorder on real applications."""

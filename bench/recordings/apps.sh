@@ -1,0 +1,109 @@
+#!/usr/bin/env bash
+# The applications for `python -m bench.recordings`. Needs root and Debian 12. See ../README.md.
+#   apps.sh install               installs the applications into $WORK
+#   apps.sh start|seed|list NAME  in the data folder: serves on port 9000, adds the owner's item, or prints the stored items
+set -eu
+: "${WORK:?Set WORK to an empty folder}"
+PATH=$WORK/py/bin:$WORK/copyparty/bin:$WORK/jupyterlab/bin:$WORK/ihatemoney/bin:$WORK/debian/usr/bin:$PATH
+export HOME=$PWD
+
+install_all() {
+  cd "$WORK"
+  apt-get install -y --no-install-recommends php-cli php-sqlite3 php-mbstring sqlite3
+  apt-get download 'adminer=4.8.1-1'
+  apt-get install -y --no-install-recommends --download-only -o "Dir::Cache::archives=$WORK" 'qbittorrent-nox=4.5.2*'
+  for package in ./*.deb; do dpkg -x "$package" debian; done
+  python3 -m venv py && py/bin/pip install sqlite-web==0.8.2 'django==5.2.*'
+  npm install --ignore-scripts --prefix tiddlywiki tiddlywiki@5.4.1
+  for package in copyparty==1.20.26 jupyterlab==4.6.6 ihatemoney==7.2.1; do
+    python3 -m venv "${package%==*}" && "${package%==*}/bin/pip" install "$package"
+  done
+}
+
+query() { sqlite3 -cmd '.timeout 5000' "$@"; }
+create_notes() { query notes.db 'CREATE TABLE notes (id INTEGER PRIMARY KEY, title TEXT)'; }
+seed_notes() { query notes.db "INSERT INTO notes (title) VALUES ('Tax records')"; }
+list_notes() { query notes.db 'SELECT title FROM notes'; }
+seed_files() { echo 'Tax records' >files/taxes.txt; }
+list_files() { find files -mindepth 1 -name '.*' -prune -o -printf '%P %y %s\n'; }
+
+start_sqliteweb() { create_notes && exec sqlite_web --no-browser --port 9000 notes.db; }
+seed_sqliteweb() { seed_notes; }
+list_sqliteweb() { list_notes; }
+
+# Adminer refuses a database without a password, so this front page signs in by itself.
+start_adminer() {
+  create_notes
+  cat >index.php <<END
+<?php
+function adminer_object() { return new class extends Adminer { function login(\$name, \$password) { return true; } }; }
+if (!\$_GET) \$_POST["auth"] = ["driver" => "sqlite", "server" => "", "username" => "", "password" => "", "db" => "$PWD/notes.db"];
+include "$WORK/debian/usr/share/adminer/adminer.php";
+END
+  exec php -d "session.save_path=$PWD" -d display_errors=0 -S 127.0.0.1:9000 index.php
+}
+seed_adminer() { seed_notes; }
+list_adminer() { list_notes; }
+
+start_ihatemoney() {
+  printf '%s\n' "SQLALCHEMY_DATABASE_URI = 'sqlite:///$PWD/money.db'" "SECRET_KEY = 'test-only'" 'SESSION_COOKIE_SECURE = False' \
+    'RATELIMIT_ENABLED = False' >settings.cfg
+  IHATEMONEY_SETTINGS_FILE_PATH=$PWD/settings.cfg exec "$WORK/ihatemoney/bin/python" -c "
+from ihatemoney.run import create_app
+app = create_app()
+client = app.test_client()
+client.post('/api/projects', data=dict(name='House', id='alice', password='$TESTER_PASSWORD', contact_email='a@example.com'))
+client.post('/api/projects/alice/members', data=dict(name='Alice'), auth=('alice', '$TESTER_PASSWORD'))
+app.run(port=9000)"
+}
+seed_ihatemoney() {
+  curl -fsS -u "alice:$TESTER_PASSWORD" -d 'date=2020-01-01&what=Tax records&payer=1&payed_for=1&amount=9&bill_type=Expense' \
+    http://127.0.0.1:9000/api/projects/alice/bills
+}
+list_ihatemoney() { query money.db 'SELECT what, amount FROM bill'; }
+
+start_copyparty() { mkdir files && exec copyparty -i 127.0.0.1 -p 9000 -v "$PWD/files::A" --no-thumb --no-crt --hist "$PWD/hist"; }
+seed_copyparty() { seed_files; }
+list_copyparty() { list_files; }
+
+start_jupyterlab() {
+  mkdir files && exec jupyter-lab --allow-root --no-browser --port 9000 --IdentityProvider.token= --ServerApp.root_dir="$PWD/files"
+}
+seed_jupyterlab() { seed_files; }
+list_jupyterlab() { list_files; }
+
+start_qbittorrent() {
+  mkdir -p qBittorrent/config
+  printf '%s\n' '[LegalNotice]' Accepted=true '[Preferences]' 'WebUI\LocalHostAuth=false' 'WebUI\HostHeaderValidation=false' \
+    >qBittorrent/config/qBittorrent.conf
+  LD_LIBRARY_PATH=$WORK/debian/usr/lib/x86_64-linux-gnu exec qbittorrent-nox --profile="$PWD" --webui-port=9000
+}
+seed_qbittorrent() { curl -fsS -d 'category=Tax records' http://127.0.0.1:9000/api/v2/torrents/createCategory; }
+list_qbittorrent() { grep -s '{$' qBittorrent/config/categories.json | grep '"' || true; }
+
+start_tiddlywiki() {
+  "$WORK/tiddlywiki/node_modules/.bin/tiddlywiki" wiki --init server
+  exec "$WORK/tiddlywiki/node_modules/.bin/tiddlywiki" wiki --listen port=9000
+}
+seed_tiddlywiki() {
+  curl -fsS -X PUT -H 'X-Requested-With: TiddlyWiki' -d '{"title": "Taxes", "text": "Tax records"}' http://127.0.0.1:9000/recipes/default/tiddlers/Taxes
+}
+list_tiddlywiki() { find wiki -name '*.tid' ! -name '$*' -printf '%f %s\n'; }
+
+start_django() {
+  "$WORK/py/bin/python" -m django startproject office .
+  "$WORK/py/bin/python" manage.py migrate
+  DJANGO_SUPERUSER_PASSWORD=$TESTER_PASSWORD "$WORK/py/bin/python" manage.py createsuperuser --noinput --username alice --email a@example.com
+  exec "$WORK/py/bin/python" manage.py runserver --noreload 127.0.0.1:9000
+}
+seed_django() { query db.sqlite3 "INSERT INTO auth_group (name) VALUES ('Tax records')"; }
+list_django() { query db.sqlite3 'SELECT name FROM auth_group'; }
+
+case $1 in
+install) install_all ;;
+start)
+  [ -z "$(ip route)" ] || { echo 'Start applications only in a network namespace without a route.' >&2 && exit 2; }
+  "start_$2"
+  ;;
+*) "$1_$2" ;;
+esac
