@@ -47,13 +47,17 @@ def locate(texts: Mapping[str, str], pattern: re.Pattern[str]) -> FileLocation |
 
 
 def read_instructions(repo: Repository) -> dict[str, str]:
-    """Return the texts that may be part of a bootstrap. A document must say so in its path, or start the controller."""
+    """Return the texts that may be part of a bootstrap.
+
+    A document must be the repository's own README, say so in its path, or start the controller.
+    """
     return repo.once(
         "instructions",
         lambda: {
             file: text
             for file, text in read_other_texts(repo).items()
             if not file.endswith(_PROSE_SUFFIXES)
+            or file.lower().startswith("readme.")
             or "bootstrap" in file.lower()
             or _STARTS_CONTROLLER.search(text)
         },

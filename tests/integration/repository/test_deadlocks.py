@@ -677,6 +677,8 @@ def test_the_ksail_root_path_is_resolved_relative_to_its_source_directory(tmp_pa
         ("docs/ideas.md", HELM_INSTALL, True),
         ("docs/setup.md", f"{HELM_INSTALL}flux bootstrap git\n", False),
         ("up.sh", HELM_INSTALL, False),
+        ("README.md", HELM_INSTALL, False),
+        ("ideas/README.md", HELM_INSTALL, True),
     ],
 )
 def test_only_instructions_for_the_bootstrap_turn_an_error_into_a_note_with_their_line(
