@@ -15,7 +15,7 @@ pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="only Linux enfo
 
 MIB = 2**20
 CLIENT = """
-import json, os, resource, sys
+import functools, inspect, json, os, resource, sys
 from pathlib import Path
 from clusterspec.nightly import delivery
 from clusterspec.probes.cluster.kubeapi import Api
@@ -25,16 +25,18 @@ from clusterspec.probes.web import _bodies, http, pages
 
 url, here = sys.argv[1], LocalVantage("here")
 api = Api(Path(sys.argv[2]), here)
+assert inspect.signature(http.get).parameters["max_bytes"].default == _bodies.MAX_BULK_BYTES
 _bodies.MAX_BULK_BYTES = 32 * 2**20
+get = functools.partial(http.get, here, timeout=300, max_bytes=_bodies.MAX_BULK_BYTES)
 used = int(Path("/proc/self/statm").read_text().split()[0]) * os.sysconf("SC_PAGE_SIZE")
 resource.setrlimit(resource.RLIMIT_AS, (used + 256 * 2**20,) * 2)
 checks = {
-    "status of an endless body": lambda: http.get(here, f"{url}/endless", timeout=300).status,
-    "header of a gzip bomb": lambda: http.get(here, f"{url}/bomb", timeout=300).headers["content-encoding"],
-    "text of a gzip bomb": lambda: http.get(here, f"{url}/bomb", timeout=300).text,
-    "text of a doubly compressed body": lambda: http.get(here, f"{url}/double", timeout=300).text,
+    "status of an endless body": lambda: get(f"{url}/endless").status,
+    "header of a gzip bomb": lambda: get(f"{url}/bomb").headers["content-encoding"],
+    "text of a gzip bomb": lambda: get(f"{url}/bomb").text,
+    "text of a doubly compressed body": lambda: get(f"{url}/double").text,
     "redirect with an endless body": lambda: pages.follow(here, f"{url}/redirect", timeout=300).response.text,
-    "deep JSON": lambda: http.get(here, f"{url}/deep", timeout=300).json(),
+    "deep JSON": lambda: get(f"{url}/deep").json(),
     "session": lambda: http.session(here, timeout=300).get(f"{url}/bomb").text,
     "streaming session": lambda: http.session(here, timeout=300).get(f"{url}/redirect", stream=True).text,
     "Kubernetes API": lambda: api.get("pods", "/bomb"),
@@ -57,8 +59,8 @@ TOO_LARGE, TOO_DEEP = (
 EXPECTED = {
     "status of an endless body": "200",
     "header of a gzip bomb": "gzip",
-    "text of a gzip bomb": TOO_LARGE.format(16),
-    "text of a doubly compressed body": TOO_LARGE.format(16),
+    "text of a gzip bomb": TOO_LARGE.format(32),
+    "text of a doubly compressed body": TOO_LARGE.format(32),
     "redirect with an endless body": "arrived",
     "deep JSON": TOO_DEEP,
     "session": TOO_LARGE.format(32),
