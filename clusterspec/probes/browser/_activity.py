@@ -135,10 +135,13 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             .then(text => reportBody(response.url, response.headers.get("content-type"), text), () => {});
         return response;
     })});
-    XMLHttpRequest.prototype.send = new Proxy(XMLHttpRequest.prototype.send, {apply: (send, request, args) => {
-        request.addEventListener("load", () => request.status >= 400 && typeof request.response === "string"
+    // This listener precedes those of the page, which may remove the frame.
+    window.XMLHttpRequest = new Proxy(XMLHttpRequest, {construct: (...call) => {
+        const request = Reflect.construct(...call);
+        request.addEventListener("readystatechange", () => request.readyState === 4 && request.status >= 400
+            && typeof request.response === "string"
             && reportBody(request.responseURL, request.getResponseHeader("content-type"), request.response));
-        return Reflect.apply(send, request, args);
+        return request;
     }});
     // A listener for Playwright's "dialog" event would have to answer the dialog.
     for (const name of ["alert", "confirm", "prompt"]) {

@@ -75,6 +75,9 @@ PAGES = {
         <span id=veil style="position: absolute; inset: 0"></span></p>""",
     "/noisy": """<p class="alert alert-success">Welcome back</p><button onclick="fetch('/handshake', {method: 'POST'})
         .then(() => fetch('/handshake', {method: 'POST', body: 'again'})).then(() => show('Idle'))">Go</button>""",
+    "/closing": """<iframe srcdoc="<button onclick=&quot;const request = new XMLHttpRequest();
+        request.onloadend = request.onreadystatechange = () => request.readyState == 4 && frameElement.remove();
+        request.open('POST', '/api'); request.send()&quot;>Save</button>"></iframe>""",
     "/key": f"""<button onclick="show('Key: {KEY}')">Generate</button><input aria-label=Note>""",
 }
 JSON = {"Content-Type": "application/json", "Cache-Control": "no-store"}
@@ -106,6 +109,7 @@ SCENARIOS = {
         she clicks "Rename"; she sees "Renamed" """,
     "title-and-file": """/reach; she clicks "New folder"; she sees "Created";
         she uploads "a.txt" containing "Hello" to "Attach"; she sees "a.txt" """,
+    "closed-frame": '/closing; she clicks "Save"; she sees "Saved"',
     "off-screen": '/reach; she clicks "Away"',
     "covered-below": '/reach; she clicks "Below"',
     "recovered": '/noisy; she clicks "Go"; she sees "Idle"; she sees "Done"',
@@ -140,6 +144,7 @@ SCENARIOS = {
         she opens "/key"; she clicks the element "input"; she types "{key}"; she sees "Generate" """,
 }
 FAILURES = {
+    "closed-frame": "HTTP 507 for POST /api “Disk is full”",
     "off-screen": "it is outside the window",
     "covered-below": "it is covered by span#veil",
     "recovered": "the page reads",
