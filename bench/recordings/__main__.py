@@ -250,7 +250,7 @@ def main() -> None:
             trial.rehearse()
             return
         display = subprocess.Popen(
-            ["Xvfb", "-displayfd", "1", "-screen", "0", "1366x768x24"],
+            ["Xvfb", "-displayfd", "1", "-nolisten", "unix", "-screen", "0", "1366x768x24"],
             stdout=subprocess.PIPE,
             stderr=log,
             text=True,
