@@ -20,6 +20,7 @@ from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.repository.rules._bootstrap.steps import CRD, Target
+from clusterspec.repository.values import get
 
 _SELECTED_NODE = "volume.kubernetes.io/selected-node"
 _GATEWAY_CRD = f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/gateways.{GATEWAY_GROUP}"
@@ -94,10 +95,7 @@ def list_volume_folders(plan: Plan) -> list[str]:
     """Return the folders on the node that replace network volumes."""
     bodies: list[Any] = [obj.body for obj in plan.deployment.objects]
     bodies += (release.values for release in plan.deployment.releases)
-    paths = (
-        str(get_mapping(mapping, "hostPath").get("path"))
-        for mapping in yaml_files.iter_nested_mappings(bodies)
-    )
+    paths = (str(get(mapping, "hostPath", "path")) for mapping in yaml_files.iter_nested_mappings(bodies))
     return sorted({path for path in paths if path.rpartition("/")[0] == VOLUME_FOLDER and "/.." not in path})
 
 

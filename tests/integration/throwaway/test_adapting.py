@@ -116,6 +116,14 @@ def test_requests_become_zero_and_limits_stay_in_values_and_values_files(plan_fi
     assert describe_changes(plan, "Resource requests").startswith("set to zero")
 
 
+def test_host_path_that_is_a_string_in_helm_values_is_no_volume_folder(plan_files):
+    media = release("media")
+    media["spec"]["values"] = {"persistence": {"cache": {"type": "hostPath", "hostPath": "/srv/cache"}}}
+    plan = plan_files(with_flux({"k8s/a.yaml": media}))
+    assert "/srv/cache" in str(plan.deployment.releases[0].values)
+    assert list_volume_folders(plan) == []
+
+
 def test_folder_that_replaces_a_network_volume_is_known_before_its_pod_starts(plan_files):
     volume = manifest("PersistentVolume", "photos", namespace="", spec={"capacity": {}, "nfs": NFS["nfs"]})
     plan = plan_files(with_flux({"k8s/a.yaml": volume}))
