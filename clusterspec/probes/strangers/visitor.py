@@ -23,7 +23,7 @@ from clusterspec.probes import refusals
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, redirects
-from clusterspec.probes.web._bodies import read_excerpt
+from clusterspec.probes.web._bodies import MAX_BODY_BYTES, read_excerpt
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
 
 SIGN_UP_OPEN = Rule(
@@ -127,6 +127,7 @@ class Visitor:
                 body=data,
                 timeout=20.0,
                 jar=jar,
+                max_bytes=MAX_BODY_BYTES,
             )
             if isinstance(reply, NetworkFailure) or reply.status > HTTPStatus.NOT_IMPLEMENTED:
                 raise CannotObserve(url, self.vantage.name, str(reply))
