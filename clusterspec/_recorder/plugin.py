@@ -8,7 +8,6 @@ steps, `Replica` names their elements in an offline copy of the page, and `Write
 from __future__ import annotations
 
 import os
-import re
 import secrets
 import signal
 import tempfile
@@ -31,6 +30,7 @@ from clusterspec.inventory.planned import to_plain_inventory
 from clusterspec.probes.browser import _launch
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import CHROMIUM_FLAGS, strip_query
+from clusterspec.probes.web._titles import extract_application_name
 from clusterspec.runner.redactor import get_redactor
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
 from clusterspec.steps.vocabulary.library.journey import Journey
@@ -149,14 +149,10 @@ def record_page(
 
 
 def _read_application_name(page: Page, writer: Writer) -> str:
-    """Return the last part of a title such as "Inbox - Mail", unless it is a secret or only a path or an address."""
+    """Return the name in the page's title, unless it is a secret."""
     with suppress(BrowserError):
-        name = re.split(
-            r"\s+(?:[-|\u00b7\u2013\u2014]|::)\s+", str(page.evaluate(_READ_NAME_SCRIPT)).strip()
-        )[-1]
-        return (
-            name[:60] if re.match(r"[^\W\d]", name) and name.isprintable() and writer.can_name(name) else ""
-        )
+        name = extract_application_name(str(page.evaluate(_READ_NAME_SCRIPT)))
+        return name if name and writer.can_name(name) else ""
     return ""
 
 

@@ -15,7 +15,7 @@ from clusterspec.cli.output import Failure, Status
 from clusterspec.inventory.users import is_allowed
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.web import pages
+from clusterspec.probes.web import _titles, pages
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.vantages import DISPLAY_NAMES
 
@@ -45,7 +45,7 @@ environment = "{variable}"
 _FEATURE = """\
 # `clusterspec explain --steps` lists the steps that you can add.
 @conformance
-Feature: {host} serves its users
+Feature: {name} serves its users
 
   @id:app-responds @readonly @smoke
   Scenario: A visitor gets a response
@@ -103,8 +103,18 @@ def draft_application(
         hosts=json.dumps(hosts),
         variable=PASSWORD_VARIABLE,
     )
-    feature = _FEATURE.format(host=host, first_step=first_step, variable=PASSWORD_VARIABLE)
+    feature = _FEATURE.format(
+        name=_read_name(page, host) or host, first_step=first_step, variable=PASSWORD_VARIABLE
+    )
     return ApplicationDraft(inventory, feature, notes)
+
+
+def _read_name(page: pages.Page, host: str) -> str:
+    """Return the application's name, or "" if the title may be that of an error, a login form or another host."""
+    title = _titles.find_title(page.response.body.decode(errors="replace"))
+    name = _titles.extract_application_name(title)
+    is_own_page = page.served and urlsplit(page.url).netloc == host
+    return name if is_own_page and (page.barrier.kind == "none" or name != title) else ""
 
 
 def _normalize_url(url: str) -> str:
