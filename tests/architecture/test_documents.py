@@ -104,18 +104,21 @@ def linked_files(page: Path) -> set[Path]:
 def test_the_readme_links_to_an_index_that_lists_every_page() -> None:
     index = ROOT / "docs/README.md"
     assert index in linked_files(ROOT / "README.md")
-    moved = {index.with_name("layers.md"), index.with_name("programs.md")}
+    moved = {index.with_name(name) for name in ("drill-tools.md", "layers.md", "programs.md")}
     assert set(index.parent.glob("*.md")) - linked_files(index) == {index, *moved}
 
 
 def test_anchors_that_released_versions_print_still_exist() -> None:
     released = {
         "../README.md": {"which-command"},
+        "drills.md": {"compare-with-the-original", "supported-backups"},
         "formats.md": {"finding-the-cluster"},
-        "lab.md": {"the-host", "variants"},
+        "lab.md": {"in-a-container", "the-host", "variants"},
         "layers.md": {"missing-components", "out-of-reach"},
         "programs.md": {"former-names", "internal-names"},
+        "requirements.md": {"out-of-reach"},
         "risks.md": {"what-if-a-zone-is-lost"},
+        "your-scenarios.md": {"test-without-a-cluster"},
     }
     for page, expected in released.items():
         assert expected <= anchors((ROOT / "docs" / page).read_text(encoding="utf-8"))

@@ -32,9 +32,9 @@ COMMANDS, OWN = TEXTS["docs/commands.md"], TEXTS["docs/your-scenarios.md"]
 
 def test_every_command_status_and_shared_option_is_in_the_reference():
     rows = [
-        set(re.findall(r"\w[\w-]*", row.split(" | ")[0]))
-        for row in COMMANDS.splitlines()
-        if row.startswith("| `")
+        {"clusterspec", *" ".join(re.findall(r"`([^`]+)`", row)).split()}
+        for row in COMMANDS.partition("\n## Shared options")[0].splitlines()
+        if row.startswith("| ")
     ]
     implied = {"judge", "run"}
     words = [set(leaf.prog.split()[:2]) | (set(leaf.prog.split()) - implied) for leaf in leaves()]
