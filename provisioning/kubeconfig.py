@@ -10,7 +10,7 @@ from collections.abc import Generator, Iterable, Iterator, Sequence
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from clusterspec.inventory.problem import UserError
+from clusterspec._errors import UserError
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig

@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Generator
 from pathlib import Path
 
-from clusterspec.inventory.problem import UserError
+from clusterspec._errors import UserError
 
 
 @contextlib.contextmanager

@@ -18,7 +18,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import get_owner, is_scratch
 from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshots import files, live
+from clusterspec.health.snapshots import live
 from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux, routes
@@ -61,6 +61,8 @@ def build_from_objects(
 
     `complete` lists, for each kind, the namespaces for which `items` contains all objects.
     """
+    from clusterspec.health.snapshots import files  # noqa: PLC0415 - a live check does not need the readers of dumps
+
     builder = _FingerprintBuilder(secret)
     builder.read(items)
     return builder.fingerprint(files.snapshot_from_objects(items, (), taken, complete))

@@ -6,13 +6,16 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-from clusterspec.changes import files, suspects
-from clusterspec.changes.history import PastRuns
+from clusterspec.changes import files
 from clusterspec.changes.model import Fingerprint
 from clusterspec.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports import store
 from clusterspec.reports.model import Run
+
+if TYPE_CHECKING:
+    from clusterspec.changes.suspects import PathStartFinder
 
 
 def save_fingerprint(fingerprint: Fingerprint, folder: Path, redactor: Redactor) -> None:
@@ -26,7 +29,7 @@ def annotate_with_changes(
     fingerprint: Fingerprint,
     out: Path,
     checkouts: Sequence[Path] = (Path(),),
-    starts_of: suspects.PathStartFinder = lambda _: (),
+    starts_of: PathStartFinder = lambda _: (),
 ) -> Run:
     """Annotate each failed scenario with the changes to its dependencies since the earlier runs saved in `out`.
 
@@ -35,6 +38,9 @@ def annotate_with_changes(
     """
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run
+    from clusterspec.changes import suspects  # noqa: PLC0415 - a green run needs neither
+    from clusterspec.changes.history import PastRuns  # noqa: PLC0415
+
     return replace(
         run,
         scenarios=suspects.annotate_failures(

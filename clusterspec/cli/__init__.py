@@ -46,6 +46,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     if arguments is None:
         # At exit, Python would search everything that is loaded for garbage, which takes a tenth of a short command.
         atexit.register(gc.freeze)
+        # Imports create many objects and no garbage. By default, Python would search them after every 700 allocations.
+        gc.set_threshold(200_000)
     argv = sys.argv[1:] if arguments is None else list(arguments)
     # Register only the requested subcommand, because registering all of them would dominate short commands.
     requested_modules = [name for name in COMMANDS if argv[:1] == [name.lstrip("_").replace("_", "-")]]

@@ -12,7 +12,6 @@ subpackages:
 from __future__ import annotations
 
 import importlib
-import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
@@ -39,10 +38,16 @@ def discover_analyzers(name: str) -> tuple[Callable[..., Iterable[Finding]], ...
 
     The sources are searched first, so that only analyzers are imported.
     """
-    definition = re.compile(rf"^def {name}\(".encode(), re.MULTILINE)
-    files = (file for file in Path(__file__).parent.glob("*/*.py") if definition.search(file.read_bytes()))
-    modules = sorted(f"{__package__}.{file.parent.name}.{file.stem}" for file in files)
+    definition = f"\ndef {name}(".encode()
+    modules = sorted(module for module, source in _read_sources().items() if definition in source)
     return tuple(getattr(importlib.import_module(module), name) for module in modules)
+
+
+@cache
+def _read_sources() -> dict[str, bytes]:
+    """Return the source of each module that may define an analyzer. A leading newline marks its first line."""
+    files = Path(__file__).parent.glob("*/*.py")
+    return {f"{__package__}.{file.parent.name}.{file.stem}": b"\n" + file.read_bytes() for file in files}
 
 
 def collect_findings(snapshot: Snapshot) -> Mapping[Ref, list[Finding]]:

@@ -23,3 +23,16 @@ print(*sys.modules)
     )
     assert "clusterspec.findings.rules" in loaded.split()
     assert [name for name in loaded.split() if name.startswith(unneeded)] == []
+
+
+def test_the_modules_of_a_live_check_import_no_inventory_certificate_parser_or_dump_reader():
+    program = "import sys, clusterspec.cli.live, clusterspec.changes.fingerprints; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", program], text=True).split()
+    unneeded = (
+        "clusterspec.inventory",
+        "cryptography",
+        "clusterspec.health.snapshots.dumps",
+        "clusterspec.changes.suspects",
+    )
+    assert "clusterspec.health.snapshots.scrubbing" in loaded
+    assert [name for name in loaded if name.startswith(unneeded)] == []
