@@ -1,4 +1,4 @@
-# Runs the README's two commands, each in a fresh clone. `.ci/run` is the complete check.
+# Runs the README's two commands and the static checks, each in a fresh clone. `.ci/run` is the complete check.
 name: test
 on:
   push:
@@ -24,6 +24,20 @@ jobs:
         with:
           python-version: ${{ matrix.python }}
       - run: make test PYTHON=python
+  lint:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with: {persist-credentials: false}
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.11"
+      - name: Check style, types and the layers of packages
+        run: make lint PYTHON=python
+      - name: Check that released names and steps still work # `make test` covers the stored files
+        if: ${{ !cancelled() }}
+        run: .venv/bin/python -m pytest -q tests/architecture/test_former_*.py tests/architecture/test_public_names.py
   quickstart:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
