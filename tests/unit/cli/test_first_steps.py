@@ -53,7 +53,9 @@ def test_the_commands_and_the_scenario_of_the_readme_exist():
     commands += re.findall(r"\? \| \[`([^`]+)`", (paths.ROOT / "docs/commands.md").read_text("utf-8"))
     assert len(commands) > 10
     assert {command.split()[0] for command in commands} <= parser().subcommands.keys()
-    scenarios = re.findall(r"```gherkin\n(.*?)```", README, re.DOTALL)
+    # The README has the names that `init URL` gives to the user and the application.
+    readme = README.replace('"tester"', '"alice"').replace("{extra.app.", "{extra.git.")
+    scenarios = re.findall(r"```gherkin\n(.*?)```", readme, re.DOTALL)
     sources = (*paths.FEATURES.glob("*/*.feature"), paths.ROOT / "bench/journey.py")
     features = " ".join(file.read_text(encoding="utf-8") for file in sources)
     assert scenarios
