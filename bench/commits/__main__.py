@@ -123,7 +123,7 @@ def _build_parser() -> argparse.ArgumentParser:
         type=lambda name: Path(name).absolute(),
         metavar="FILE",
         help="file to append results to; an existing file is renamed "
-        "(default: commits.jsonl, series[-2].jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
+        "(default: commits.jsonl, series[-N].jsonl, unseen.jsonl or unseen-witnesses.jsonl in reports/out)",
     )
     add("--resume", action="store_true", help="run only the commits that have no result yet")
     add(
@@ -145,7 +145,7 @@ def _build_parser() -> argparse.ArgumentParser:
         nargs="?",
         const="1",
         choices=series.FILES,
-        help="run the 20 consecutive pushes of cases/series.yaml (1, the default) or series-2.yaml (2)",
+        help="run the 20 consecutive pushes of cases/series.yaml (1, the default) or series-N.yaml (2 or 3)",
     )
     add("--unseen", action="store_true", help="run the blind set, cases/unseen.yaml, in both modes")
     add(

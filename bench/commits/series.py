@@ -24,7 +24,7 @@ from bench.commits.trials import Options, Trials
 from bench.commits.workstation import poll_until_clear, run
 from clusterspec.probes.waiting import Timeouts
 
-FILES = {"1": "series", "2": "series-2"}
+FILES = {"1": "series", "2": "series-2", "3": "series-3"}
 """The name of each series in cases/, and of its results, by the value of --series."""
 WITNESSES = ("shop", "outlet", "items", "help_page")
 _WITNESS_TIMEOUT = Timeouts(60, every=2)

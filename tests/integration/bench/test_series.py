@@ -9,7 +9,9 @@ from bench.commits import cases, repositories, series, workstation
 from tests.integration.bench.test_commits import rendered
 
 
-@pytest.mark.parametrize(("number", "unsafe"), [("1", "required secret"), ("2", "target port")])
+@pytest.mark.parametrize(
+    ("number", "unsafe"), [("1", "required secret"), ("2", "target port"), ("3", "cpu request")]
+)
 def test_each_push_has_its_expected_faults_and_each_revert_is_evaluated(number, unsafe, tmp_path):
     pushes = series.load(number)
     shop = repositories.Branch(
