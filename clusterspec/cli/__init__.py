@@ -18,23 +18,30 @@ from clusterspec import paths
 from clusterspec.cli import output, parsing
 
 COMMAND_GROUPS = {
-    "that need only a kubeconfig": (
-        "check",
-        "verify",
-        "backups",
-        "next_node",
-        "without",
-        "snapshot",
-        "init",
-        "mcp",
-    ),
-    "that need an inventory, which init writes": ("run", "nightly", "drift", "rebuild", "faults", "proxmox"),
-    "that need no cluster": ("_record", "explain", "report", "decisions"),
+    "for everyday use": ("init", "_record", "run", "check", "verify"),
+    "that need only a kubeconfig": ("backups", "next_node", "without", "snapshot", "mcp"),
+    "that need an inventory, which init writes": ("nightly", "drift", "rebuild", "faults", "proxmox"),
+    "that need no cluster": ("decisions", "explain", "report"),
     "that need root, on Linux": ("lab",),
 }
-"""The subcommand modules, grouped by prerequisite, in the order in which ``--help`` lists them."""
+"""The subcommand modules as ``--help`` lists them: the everyday ones first, and the others by prerequisite."""
 COMMANDS = tuple(name for names in COMMAND_GROUPS.values() for name in names)
 _SHELLS = ("bash", "fish", "zsh")
+_DESCRIPTION = """\
+The executable specification of a self-hosted Kubernetes platform.
+It answers four questions:
+
+  Does it come up from nothing?
+      clusterspec init --repository=.
+      pytest -m bootstrap --target=throwaway
+  Do my applications work?
+      clusterspec init URL, then record and run
+  What is broken?
+      clusterspec check; without a cluster, add --snapshot example
+  Did my commit break anything?
+      before the merge, an upgrade test:
+          pytest -m bootstrap --target=throwaway --upgrade-from=origin/main
+      after the merge: clusterspec verify"""
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -72,9 +79,7 @@ def parser() -> parsing.Parser:
 def _build_parser(modules: Sequence[str]) -> parsing.Parser:
     root_parser = parsing.Parser(
         prog="clusterspec",
-        description="Reports what is broken in a Kubernetes cluster, why, and what to do next.\n"
-        "Begin with `clusterspec check`: it needs only your kubeconfig, and changes nothing.\n"
-        "Without a cluster, try `clusterspec check --snapshot example`.",
+        description=_DESCRIPTION,
         epilog=output.format_exit_statuses(),
     )
     root_parser.add_argument("--version", action=_VersionAction, nargs=0, help="print the version")

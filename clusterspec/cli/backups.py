@@ -30,7 +30,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "backups",
-        "list each PVC and database with its backups; needs no inventory",
+        "list each PVC and database with its backups",
         _run_backups,
         *("--kubeconfig", "--context", "--run-dir"),
         more=_HELP_DETAILS,

@@ -26,7 +26,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "check",
-        "check the health of the cluster in your kubeconfig and report root causes; needs no inventory",
+        "report what is broken in a cluster, and why; needs only a kubeconfig",
         _run_check,
         *("--kubeconfig", "--context", "--run-dir"),
         more=_HELP_DETAILS,

@@ -29,7 +29,7 @@ In a pull request, --against origin/main needs no baseline."""
 
 def add(commands: parsing.Commands) -> None:
     """Declare the command."""
-    help_text = "check a GitOps repository against architecture rules; needs no cluster"
+    help_text = "check a GitOps repository for faults that break a deployment or a bootstrap"
     parser = parsing.add_command(commands, "decisions", help_text, _run_decisions, more=_HELP_DETAILS)
     parser.add_argument(
         "repository",

@@ -14,9 +14,9 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "explain",
-        "print a scenario, why it matters and what it needs",
+        "explain a finding's rule, or a scenario and what it needs",
         _run_explain,
-        more="Also explains a finding's rule, a repository check, a fault or a known cause,\n"
+        more="Also explains a repository check, a fault or a known cause,\n"
         "and lists the scenarios of a category or feature. "
         "Without an ID it lists all scenarios.",
     )

@@ -56,7 +56,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "next-node",
-        "check whether it is safe to drain and restart the next node; needs no inventory",
+        "check whether it is safe to drain and restart the next node",
         _run_next_node,
         *("--kubeconfig", "--context"),
         more=_HELP_DETAILS,

@@ -1,4 +1,4 @@
-"""``clusterspec run``: the specification and your own scenarios, against the cluster of an inventory.
+"""``clusterspec run``: the specification and your own scenarios, against the target of an inventory.
 
 This module translates the command's options into pytest options and starts pytest.
 """
@@ -27,7 +27,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "run",
-        "run the specification and your own scenarios against the cluster of an inventory",
+        "run your own scenarios, and the built-in ones if the inventory has a cluster",
         _run_scenarios,
         *("--inventory", "--kubeconfig", "--context", "--run-dir", "--confirm-target"),
         more=_HELP_DETAILS,

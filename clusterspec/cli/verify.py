@@ -26,7 +26,7 @@ def add(commands: parsing.Commands) -> None:
     parser = parsing.add_command(
         commands,
         "verify",
-        "check whether a commit or a command has broken anything; needs no inventory",
+        "check whether a commit or a command has broken anything; needs only a kubeconfig",
         _run_verify,
         *("--inventory", "--kubeconfig", "--context", "--run-dir"),
         more=_HELP_DETAILS,

@@ -40,12 +40,23 @@ def test_user_file_named_example_takes_precedence_and_gets_a_report_only_on_requ
     assert json.loads(Path("mine/results.json").read_bytes())["versions"]["specification"] == paths.version()
 
 
-def test_help_lists_each_command_once_grouped_by_prerequisites():
+def test_help_lists_each_command_once_and_the_everyday_ones_first():
     sections = re.findall(r"(?m)^commands (.*):\n((?: .*\n)+)", parser().format_help())
     listed = {title: re.findall(r"(?m)^  (\S+)", rows) for title, rows in sections}
     assert list(listed) == list(COMMAND_GROUPS)
-    assert "check" in listed["that need only a kubeconfig"]
+    assert next(iter(listed.values())) == ["init", "record", "run", "check", "verify"]
     assert [name for names in listed.values() for name in names] == list(parser().subcommands)
+
+
+def test_readme_help_goals_and_package_ask_the_same_four_questions():
+    questions = re.findall(r"(?m)^\| (.*\?) \|", README)
+    texts = {
+        "help": parser().format_help(),
+        "goals": (paths.ROOT / "docs/goals.md").read_text(encoding="utf-8"),
+        "package": (paths.ROOT / "pyproject.toml").read_text(encoding="utf-8"),
+    }
+    assert len(questions) == 4
+    assert [(name, each) for name, text in texts.items() for each in questions if each not in text] == []
 
 
 def test_the_commands_and_the_scenario_of_the_readme_exist():
