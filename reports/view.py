@@ -147,7 +147,7 @@ class AttachmentReader:
     def __init__(
         self, folder: Path, redactor: Redactor, reds: int, pictures: Mapping[str, str] | None = None
     ) -> None:
-        self._pictures = pictures or {}
+        self.pictures = pictures or {}
         self._folder = folder
         self._redactor = redactor
         self._remaining_bytes = max(_PAGE_BUDGET - reds * _BYTES_PER_FAILURE, _PAGE_BUDGET // 8)
@@ -330,7 +330,7 @@ def _build_scenario_view(
 
 
 def _build_step_view(step: Step, result: ScenarioResult, reader: AttachmentReader) -> StepView:
-    pictures = reader._pictures  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    pictures = reader.pictures
     screenshots = [pictures[file.path] for file in step.attachments if file.path in pictures]
     repeats_observed = result.observed and step.error.startswith(result.observed)
     return StepView(

@@ -39,7 +39,7 @@ class _Hunk:
 
 
 def _run_git(checkout: Checkout, *arguments: str) -> str:
-    return checkout._git(*arguments).decode(errors="replace")  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    return checkout.git.run(*arguments).decode(errors="replace")
 
 
 def _list_pathspecs(commit: Commit) -> list[str]:

@@ -17,6 +17,8 @@ from clusterspec.changes.model import SHORT_COMMIT_LENGTH
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
 
+__all__ = ["Checkout", "Commit", "GitFailed"]
+
 _GIT_TIMEOUT_SECONDS = 20
 _COMMIT_HASH = re.compile(r"[0-9a-f]{40}")
 _LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
@@ -45,12 +47,35 @@ class Commit:
         )
 
 
+class CachedGit:
+    """Runs each read-only Git command in a folder at most once."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._output_cache: dict[tuple[str, ...], bytes | None] = {}
+
+    def run(self, *arguments: str) -> bytes:
+        """Return the output of a Git command. Raises ``GitFailed``."""
+        if arguments not in self._output_cache:
+            # Forbid all protocols, because a partial clone would otherwise fetch missing objects.
+            command = ("-c", "protocol.allow=never", *arguments)
+            environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
+            try:
+                process = _git.run(self._folder, *command, env=environment, timeout=_GIT_TIMEOUT_SECONDS)
+            except (OSError, subprocess.SubprocessError) as error:
+                raise GitFailed(f"git {arguments[0]} failed in {self._folder}") from error
+            self._output_cache[arguments] = None if process.returncode else process.stdout
+        if (output := self._output_cache[arguments]) is None:
+            raise GitFailed(f"git {arguments[0]} failed in {self._folder}")
+        return output
+
+
 class Checkout:
     """A directory that may be in a Git checkout. Methods cache Git's output and raise ``GitFailed``."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self._output_cache: dict[tuple[str, ...], bytes | None] = {}
+        self.git = CachedGit(folder)
         self._manifests: dict[str, list[JsonObject] | None] = {}
         self._trees: dict[str, dict[str, str]] = {}
 
@@ -59,7 +84,7 @@ class Checkout:
         if not revisions or not all(map(_COMMIT_HASH.fullmatch, revisions)):
             return False
         try:
-            self._git("rev-list", "--no-walk", *revisions, "--")
+            self.git.run("rev-list", "--no-walk", *revisions, "--")
         except GitFailed:
             return False
         return True
@@ -76,7 +101,7 @@ class Checkout:
             "--no-relative",
             "--no-show-signature",
         )
-        log = self._git("log", *options, "-z", "--format=%x01%H %P%x02%s", f"{after}..{until}", "--")
+        log = self.git.run("log", *options, "-z", "--format=%x01%H %P%x02%s", f"{after}..{until}", "--")
         commits: list[Commit] = []
         for record in log.decode(errors="replace").split("\x01")[1:]:
             head, *files = record.split("\0")
@@ -90,7 +115,9 @@ class Checkout:
         """Map each file of a commit, relative to the repository root, to its blob id."""
         if commit not in self._trees:
             entries = (
-                self._git("ls-tree", "-r", "-z", "--full-tree", commit).decode(errors="replace").split("\0")
+                self.git.run("ls-tree", "-r", "-z", "--full-tree", commit)
+                .decode(errors="replace")
+                .split("\0")
             )
             split_entries = (entry.split("\t", 1) for entry in entries if entry)
             self._trees[commit] = {
@@ -105,22 +132,10 @@ class Checkout:
             return []
         if blob not in self._manifests:
             is_yaml = file.endswith((".yaml", ".yml", ".json", "Kustomization"))
-            self._manifests[blob] = _parse_manifests(self._git("cat-file", "blob", blob)) if is_yaml else None
+            self._manifests[blob] = (
+                _parse_manifests(self.git.run("cat-file", "blob", blob)) if is_yaml else None
+            )
         return self._manifests[blob]
-
-    def _git(self, *arguments: str) -> bytes:
-        if arguments not in self._output_cache:
-            # Forbid all protocols, because a partial clone would otherwise fetch missing objects.
-            command = ("-c", "protocol.allow=never", *arguments)
-            environment = {name: value for name, value in os.environ.items() if name != "GIT_DIR"}
-            try:
-                process = _git.run(self.folder, *command, env=environment, timeout=_GIT_TIMEOUT_SECONDS)
-            except (OSError, subprocess.SubprocessError) as error:
-                raise GitFailed(f"git {arguments[0]} failed in {self.folder}") from error
-            self._output_cache[arguments] = None if process.returncode else process.stdout
-        if (output := self._output_cache[arguments]) is None:
-            raise GitFailed(f"git {arguments[0]} failed in {self.folder}")
-        return output
 
 
 def _parse_manifests(content: bytes) -> list[JsonObject] | None:

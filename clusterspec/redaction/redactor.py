@@ -17,7 +17,7 @@ from __future__ import annotations
 import json
 import re
 import threading
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 from typing import Any, NamedTuple
 from urllib.parse import unquote
@@ -25,6 +25,8 @@ from urllib.parse import unquote
 from clusterspec import text as words
 from clusterspec.redaction import _fields, _forms, _index, _readings, _remainders, encodings, packed, shapes
 from clusterspec.redaction.needles import MultiStringMatcher
+
+__all__ = ["MIN_DISTINCTIVE_LENGTH", "WITHHELD", "Redactor", "SecretFound"]
 
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 MIN_DISTINCTIVE_LENGTH = _forms.MIN_STRONG_LENGTH
@@ -333,6 +335,11 @@ class Redactor:
     def _redact_leaking_match(self, match: re.Match[str]) -> str:
         names = self._find_encoded_leaks(match[0].encode("utf-8", "backslashreplace"))
         return f"[redacted: {min(names)}]" if names else match[0]
+
+
+def get_known_replacer(redactor: Redactor) -> Callable[[str], str]:
+    """Return a function that replaces only the redactor's known secrets in a text."""
+    return redactor._replace_known  # noqa: SLF001 # pyright: ignore[reportPrivateUsage]
 
 
 def _select_whole_words(
