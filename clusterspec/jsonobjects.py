@@ -26,12 +26,17 @@ A shape is a type; `[item]` for a list; `{"key": shape, …}` for an object, whe
 ANY_SHAPE: JsonShape = object
 
 
-def parse_json_object(data: bytes) -> JsonObject | None:
-    """Return the JSON object in these bytes; None if they are anything else, or too deeply nested to parse."""
+def parse_json(data: str | bytes) -> object:
+    """Return the JSON value; None if the data is not JSON, or too deeply nested to parse."""
     try:
-        value = json.loads(data)
+        return json.loads(data)
     except (ValueError, RecursionError):
         return None
+
+
+def parse_json_object(data: bytes) -> JsonObject | None:
+    """Return the JSON object in these bytes; None if they are anything else, or too deeply nested to parse."""
+    value = parse_json(data)
     return cast("JsonObject", value) if isinstance(value, dict) else None
 
 
@@ -102,18 +107,27 @@ def mapping_or_empty(value: object, *keys: str) -> JsonObject:
     return cast("JsonObject", value) if isinstance(value, dict) else {}
 
 
+def walk_values(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
+    """Yield every nested value with its path, depth-first and in file order."""
+    # A stack is faster than nested generators, and rules walk through everything.
+    stack: list[tuple[tuple[str | int, ...], Any]] = [(path, value)]
+    while stack:
+        current_path, inner = entry = stack.pop()
+        yield entry
+        if isinstance(inner, dict):
+            stack += [
+                ((*current_path, key), child) for key, child in reversed(cast("JsonObject", inner).items())
+            ]
+        elif isinstance(inner, list):
+            items = cast("list[Any]", inner)
+            stack += [((*current_path, index), items[index]) for index in range(len(items) - 1, -1, -1)]
+
+
 def walk_strings(
     value: object, path: tuple[str | int, ...] = ()
 ) -> Iterator[tuple[tuple[str | int, ...], str]]:
     """Yield every nested string with its path of keys and list indexes, in document order."""
-    if isinstance(value, str):
-        yield path, value
-    elif isinstance(value, dict):
-        for key, child in cast("JsonObject", value).items():
-            yield from walk_strings(child, (*path, key))
-    elif isinstance(value, list):
-        for index, child in enumerate(cast("list[object]", value)):
-            yield from walk_strings(child, (*path, index))
+    return ((at, inner) for at, inner in walk_values(value, path) if isinstance(inner, str))
 
 
 def format_json_excerpt(document: object) -> str:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import re
 from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
+from ipaddress import IPv4Address, IPv6Address, ip_address
 from os.path import commonprefix
 
 __all__ = [
@@ -257,3 +259,32 @@ def format_display_time(stamp: str) -> str:
 def _escape_character(match: re.Match[str]) -> str:
     code = ord(match[0])
     return f"\\x{code:02x}" if code <= 0xFF else f"\\u{code:04x}"  # noqa: PLR2004 - one byte
+
+
+def encode_base64(content: str | bytes) -> str:
+    """Return bytes, or a text's UTF-8, in Base64."""
+    return base64.b64encode(content.encode() if isinstance(content, str) else content).decode()
+
+
+def decode_base64(encoded: str) -> str:
+    """Return as much of the text in Base64 as is readable; "" if it cannot be decoded at all."""
+    try:
+        return base64.b64decode(encoded).decode(errors="replace")
+    except ValueError:
+        return ""
+
+
+def decode_base64_strictly(encoded: str) -> str | None:
+    """Return the text in Base64; None if it is binary, or if a character is not Base64."""
+    try:
+        return base64.b64decode(encoded, validate=True).decode()
+    except ValueError:
+        return None
+
+
+def parse_ip_address(text: str) -> IPv4Address | IPv6Address | None:
+    """Return the IP address; None for anything else, such as a hostname."""
+    try:
+        return ip_address(text)
+    except ValueError:
+        return None

@@ -18,6 +18,7 @@ from urllib.parse import quote, urlsplit
 
 from bench.corpus.recording import CORPUS, Recording
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.text import encode_base64
 
 MARK = "fade"
 """A word that is also hexadecimal and base64."""
@@ -76,9 +77,9 @@ def redact_recording(
         for key, value in get_mapping(original, "data").items():
             text = _decode_base64(value)
             if text is not None and original.get("type") != _HELM_RELEASE:
-                secret["data"][key] = _encode_base64(hide(text))
+                secret["data"][key] = encode_base64(hide(text))
             elif not is_subject:
-                secret["data"][key] = _encode_base64(_make_fake("x" * min(len(value) * 3 // 4, 64), salt))
+                secret["data"][key] = encode_base64(_make_fake("x" * min(len(value) * 3 // 4, 64), salt))
         if secret.get("data") != original.get("data"):
             get_mapping(secret, "metadata", "annotations").pop(_APPLIED, None)
     return replace(
@@ -93,7 +94,7 @@ def redact_recording(
 def _build_redactor(values: Collection[str], salt: bytes) -> Callable[[str], str]:
     replacements = _local_names()
     for value in values:
-        for form in (str, _encode_base64, lambda text: quote(text, safe="")):
+        for form in (str, encode_base64, lambda text: quote(text, safe="")):
             replacements[form(value)] = form(_make_fake(value, salt))
     longest_first = sorted(replacements.items(), key=lambda pair: -len(pair[0]))
     cache: dict[str, str] = {}
@@ -235,7 +236,3 @@ def _decode_base64(value: str | None) -> str | None:
         return base64.b64decode(value or "").decode()
     except ValueError:
         return None
-
-
-def _encode_base64(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()

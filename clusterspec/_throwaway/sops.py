@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import posixpath
 import re
 from collections.abc import Mapping
@@ -14,6 +13,7 @@ from clusterspec._throwaway.working_tree import AGE_KEY, PRIVATE_KEY, TLS_KEY, C
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of, join_path
 from clusterspec.repository.values import get, iter_mappings
+from clusterspec.text import decode_base64, encode_base64
 
 _ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")  # captures the type of the value
 _ASSIGNMENT = re.compile(rf"^([^=\n#]+?)( *= *){_ENCRYPTED.pattern}", re.MULTILINE)
@@ -46,7 +46,7 @@ def _replace_keys_in_secrets(name: str, text: str, placeholders: Placeholders) -
         if secret.get("kind") != "Secret":
             continue
         is_sealing_key = _SEALING_KEY_LABEL in get(secret, "metadata", "labels", default={})
-        values = {key: _decode_base64(value) for key, value in get(secret, "data", default={}).items()}
+        values = {key: decode_base64(str(value)) for key, value in get(secret, "data", default={}).items()}
         values |= get(secret, "stringData", default={})
         is_pair = TLS_KEY in values or any("BEGIN CERTIFICATE" in str(value) for value in values.values())
         for key, value in values.items():
@@ -58,13 +58,6 @@ def _replace_keys_in_secrets(name: str, text: str, placeholders: Placeholders) -
                 set_secret_values(secret, {key: placeholders.get_private_key()})
                 is_changed = True
     return yaml_files.format_file(name, documents) if is_changed else text
-
-
-def _decode_base64(value: object) -> str:
-    try:
-        return base64.b64decode(str(value)).decode(errors="replace")
-    except ValueError:
-        return ""
 
 
 def _replace_in_file(name: str, text: str, placeholders: Placeholders) -> str:
@@ -124,7 +117,7 @@ def set_secret_values(secret: dict[str, Any], values: Mapping[str, str]) -> None
         if key in get(secret, "stringData", default={}):
             secret["stringData"][key] = value
         else:
-            yaml_files.ensure_mapping(secret, "data")[key] = base64.b64encode(value.encode()).decode()
+            yaml_files.ensure_mapping(secret, "data")[key] = encode_base64(value)
 
 
 def _inline_ksops_generators(copy: Copy) -> None:

@@ -16,11 +16,10 @@ import yaml
 
 from clusterspec.discovery.cluster import Cluster
 from clusterspec.discovery.workloads import Workload
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import get_list, get_mapping, walk_values
 from clusterspec.kube import flux
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.scripts import parse_script_options
-from clusterspec.repository.values import walk_values
 
 _INI_SECTION = re.compile(r"^\s*\[([^\]]+)\]\s*$")
 _INI_ASSIGNMENT = re.compile(r"^\s*([\w.-]+)\s*=\s*(.*?)\s*$")

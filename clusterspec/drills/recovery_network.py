@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 from clusterspec.drills import pods
 from clusterspec.drills.site import RestoreNamespace
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.text import parse_ip_address
 
 CLUSTER_LABEL = "cnpg.io/cluster"
 _ROLE_LABEL = "cnpg.io/instanceRole"
@@ -95,7 +96,7 @@ def build_storage_policy(
         url = urlsplit(text if "://" in text else f"http://{text}")
         host, port = url.hostname or "", url.port or (_HTTP_PORT if url.scheme == "http" else _HTTPS_PORT)
         # NetworkPolicies cannot match hostnames, and in Cilium ipBlock never matches nodes or pods.
-        if _is_address(host) and host not in node_addresses:
+        if parse_ip_address(host) and host not in node_addresses:
             rules.append({"to": [_build_ip_block(host)], "ports": [{"port": port}]})
         else:
             rules.append({"ports": [{"port": port}]})
@@ -108,14 +109,6 @@ def build_storage_policy(
     return _build_manifest(
         f"{name}-store", {"podSelector": selector, "policyTypes": ["Egress"], "egress": rules}
     )
-
-
-def _is_address(host: str) -> bool:
-    try:
-        ipaddress.ip_address(host)
-    except ValueError:
-        return False
-    return True
 
 
 def _build_backend_rules(service: JsonObject, host: str, port: int) -> Iterator[JsonObject]:

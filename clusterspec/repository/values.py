@@ -10,6 +10,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from clusterspec.jsonobjects import filter_mappings, walk_values
+
+__all__ = [
+    "KINDS", "Document", "Expression", "FileLocation", "Map", "RenderedObject", "Seq", "UnreadFile", "find_line",
+    "get", "iter_mappings", "walk_values",
+]  # fmt: skip
+
 
 @dataclass(frozen=True, slots=True, order=True)
 class FileLocation:
@@ -126,22 +133,7 @@ def find_line(value: Any, *path: str | int) -> int:
 
 def iter_mappings(value: Any) -> Iterator[dict[str, Any]]:
     """Yield the items of a list that are mappings. Yield nothing for any other type."""
-    return (
-        (element for element in value if isinstance(element, dict)) if isinstance(value, list) else iter(())
-    )
-
-
-def walk_values(value: Any, path: tuple[str | int, ...] = ()) -> Iterator[tuple[tuple[str | int, ...], Any]]:
-    """Yield every nested value with its path, depth-first and in file order."""
-    # A stack is faster than nested generators, and rules walk through everything.
-    stack: list[tuple[tuple[str | int, ...], Any]] = [(path, value)]
-    while stack:
-        current_path, inner = entry = stack.pop()
-        yield entry
-        if isinstance(inner, dict):
-            stack += [((*current_path, key), child) for key, child in reversed(inner.items())]
-        elif isinstance(inner, list):
-            stack += [((*current_path, index), inner[index]) for index in range(len(inner) - 1, -1, -1)]
+    return iter(filter_mappings(value))
 
 
 @dataclass(frozen=True, slots=True)

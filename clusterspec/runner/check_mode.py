@@ -6,7 +6,6 @@ extra evidence is collected, because that would read Secret values and run comma
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -15,6 +14,7 @@ import pytest
 from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
+from clusterspec.probes.cluster.list_cache import LIST_PATH_PATTERN
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported
@@ -22,9 +22,6 @@ from clusterspec.runner.verdicts import Unsupported
 if TYPE_CHECKING:
     from clusterspec.health.snapshots.live import SecretDetail
 
-_COLLECTION = re.compile(
-    r"(?P<group>/api/v1|/apis/[^/]+/[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>[^/]+)"
-)
 _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
 """Resources without which a passing check is meaningless. Their probes handle 403 Forbidden themselves."""
 
@@ -81,7 +78,7 @@ class NamespaceLimitedApi(Api):
 
         Raises ``Unsupported`` if the objects are outside the namespace or the user may not list them.
         """
-        match = _COLLECTION.fullmatch(path)
+        match = LIST_PATH_PATTERN.fullmatch(path)
         if match is None:
             return super().list(what, path, **how)
         group, plural = match["group"], match["plural"]

@@ -9,7 +9,7 @@ import socket
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import cache, cached_property
-from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
+from ipaddress import IPv4Address, IPv6Address, ip_network
 from typing import Literal
 from urllib.parse import urlsplit
 
@@ -20,6 +20,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Inventory
 from clusterspec.kube import routes
 from clusterspec.probes.network import namespaces
+from clusterspec.text import parse_ip_address
 
 _DNS_TIMEOUT_SECONDS = 10.0
 
@@ -96,7 +97,7 @@ class AddressMap:
     def this_machine(self) -> HostLocation:
         """Locate this machine, which holds the journal, the checkout and local states."""
         for address, owner in self._owners.items():
-            if (ip := _parse_address(address)) and not ip.is_loopback and _is_local(ip):
+            if (ip := parse_ip_address(address)) and not ip.is_loopback and _is_local(ip):
                 return HostLocation("doubt", f"has the address of {owner}")
         return HostLocation("outside", "has none of the cluster's IP addresses")
 
@@ -115,7 +116,7 @@ class AddressMap:
 
     def _list_doubts(self, host: str, addresses: list[str]) -> Iterator[str]:
         """Yield the reasons why a host with these IP addresses might be part of the cluster."""
-        inventory, ips = self.inventory, [*filter(None, map(_parse_address, addresses))]
+        inventory, ips = self.inventory, [*filter(None, map(parse_ip_address, addresses))]
         if not addresses:
             yield "which this machine cannot resolve"
         if any(address.is_loopback or address.is_unspecified for address in ips):
@@ -143,13 +144,6 @@ def _resolve_host(host: str) -> list[str]:
         return namespaces.resolve_host(None, host, _DNS_TIMEOUT_SECONDS, ())
     except (OSError, UnicodeError):
         return []
-
-
-def _parse_address(text: str) -> IPv4Address | IPv6Address | None:
-    try:
-        return ip_address(text)
-    except ValueError:
-        return None
 
 
 def _is_local(address: IPv4Address | IPv6Address) -> bool:

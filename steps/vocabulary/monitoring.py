@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -22,6 +21,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.accepted import DropAccepted
 from clusterspec.steps.vocabulary.record import nothing_found
 from clusterspec.steps.wiring import CredentialFile, StopAsUnsupported, Wait
+from clusterspec.text import encode_base64
 
 CONFIG_CHECK_TIMEOUTS = Timeouts(within=10.0, every=2.0)
 """Short timeouts for configuration checks. Waiting for a scrape would not help, so they only allow for a reload."""
@@ -75,7 +75,7 @@ class Monitoring:
         settings = self.inventory.dashboards
         user, _ = settings.administrator, self.inventory.credentials["grafana-admin"]
         login = f"{user}:{self.credential('grafana-admin').read_text(encoding='utf-8').strip()}"
-        headers = {"Authorization": f"Basic {base64.b64encode(login.encode()).decode()}"}
+        headers = {"Authorization": f"Basic {encode_base64(login)}"}
         party = self.inventory.relying_parties.get("grafana")
         public_host = host_of(party.login_start) if party else ""
         return Backend(self.api, settings.service, settings.port, headers=headers, public_host=public_host)

@@ -9,7 +9,6 @@ The docstrings of the steps are the usage examples that `clusterspec explain` pr
 
 from __future__ import annotations
 
-from base64 import b64encode
 from collections.abc import Callable, Sequence
 from datetime import timedelta
 from pathlib import Path
@@ -25,6 +24,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.steps.vocabulary.record import Recorder, no_findings
 from clusterspec.steps.vocabulary.sentences import Sentence, capture_argument
+from clusterspec.text import encode_base64
 
 RESTORE_STEP_PATTERN = (
     rf"the newest backup of {capture_argument('data')}(?: by {capture_argument('plan')})?"
@@ -200,7 +200,7 @@ def _build_auth_header(
         and sentence.inventory.relying_parties[application].administrator
     )
     user_and_password = f"{sentence.text(user or '') or administrator or secret}:{value}"
-    return {"Authorization": f"Basic {b64encode(user_and_password.encode()).decode()}"}
+    return {"Authorization": f"Basic {encode_base64(user_and_password)}"}
 
 
 @then(parsers.re(rf"the copy has the files of the original{_SCOPE}"))

@@ -32,6 +32,7 @@ from clusterspec.probes.pki import cert_manager, tls
 from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.provisioning.target import Target
+from clusterspec.text import encode_base64
 
 _NO_ACME_MESSAGE = "the inventory has no [acme]"
 _HTTPS = 443
@@ -122,7 +123,7 @@ class UntrustedCertificate(FaultKind):
             target,
             "PATCH",
             place,
-            {"data": {"tls.crt": _encode_base64(certificate_pem), "tls.key": _encode_base64(key)}},
+            {"data": {"tls.crt": encode_base64(certificate_pem), "tls.key": encode_base64(key)}},
         )
         if self.expired:
             group = f"/apis/cert-manager.io/v1/namespaces/{resource.namespace}/certificates"
@@ -186,7 +187,7 @@ def shorten_kubeconfig_certificate(target: Target, file: Path) -> None:
     old_data = yaml.safe_load(text)["users"][0]["user"]["client-certificate-data"]
     file.write_text(
         text.replace(
-            old_data, _encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old_data)))
+            old_data, encode_base64(_reissue_expiring(target, "shared/ca", base64.b64decode(old_data)))
         )
     )
 
@@ -277,7 +278,3 @@ def _require_acme(target: Target) -> Acme:
 
 def _get_issuer_path(target: Target) -> str:
     return f"/apis/cert-manager.io/v1/clusterissuers/{_require_acme(target).issuer}"
-
-
-def _encode_base64(content: bytes) -> str:
-    return base64.b64encode(content).decode()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from base64 import b64encode
 from collections.abc import Callable
 from contextlib import suppress
 from http import HTTPStatus
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
     from playwright.sync_api import BrowserContext, Page, Request, Response, WebSocket
@@ -103,7 +103,7 @@ class PageTokens:
         if response.status != HTTPStatus.UNAUTHORIZED or not response.request.is_navigation_request():
             return
         if response.headers.get("www-authenticate", "").lower().startswith("basic") and login.is_allowed(url):
-            encoded = b64encode(f"{login.username}:{login.password}".encode()).decode()
+            encoded = encode_base64(f"{login.username}:{login.password}")
             self._remember(url, "authorization", f"Basic {encoded}")
 
     def _on_page(self, page: Page) -> None:

@@ -6,7 +6,6 @@ there. Playwright's routes do not see redirects, so this module uses the Fetch d
 
 from __future__ import annotations
 
-import base64
 import json
 from collections.abc import Callable, Mapping
 from contextlib import suppress
@@ -15,6 +14,7 @@ from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
 
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import strip_query
+from clusterspec.text import decode_base64
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -40,7 +40,7 @@ class RequestGuard:
     def _inspect_request(self, event: Mapping[str, Any]) -> None:
         request, request_id = event["request"], {"requestId": event["requestId"]}
         url, entries = request["url"], request.get("postDataEntries", ())
-        body = "".join(_decode_base64(entry.get("bytes", "")) for entry in entries)
+        body = "".join(decode_base64(entry.get("bytes", "")) for entry in entries)
         with suppress(BrowserError):  # the page has cancelled the request
             if self._is_allowed(url) or not carries_secret(url, request["headers"], body, self._secret):
                 self._devtools.send("Fetch.continueRequest", request_id)
@@ -57,7 +57,7 @@ def carries_secret(url: str, headers: Mapping[str, str], body: str, secret: str)
     texts = [body]
     for name, value in headers.items():
         if name.lower().startswith(("authorization", "x-")):
-            texts += [value, _decode_base64(value.rpartition(" ")[2])]
+            texts += [value, decode_base64(value.rpartition(" ")[2])]
     spellings = (secret, json.dumps(secret, ensure_ascii=False)[1:-1])
     return any(
         spelling in decoded
@@ -65,10 +65,3 @@ def carries_secret(url: str, headers: Mapping[str, str], body: str, secret: str)
         for decoded in (text, unquote(text), unquote_plus(text))
         for spelling in spellings
     )
-
-
-def _decode_base64(text: str) -> str:
-    try:
-        return base64.b64decode(text).decode("utf-8", "replace")
-    except ValueError:
-        return ""

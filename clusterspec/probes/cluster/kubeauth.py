@@ -16,7 +16,7 @@ import subprocess
 import sys
 import threading
 import time
-from base64 import b64decode, b64encode
+from base64 import b64decode
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
@@ -30,7 +30,7 @@ from clusterspec import userfiles
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes import memory, sent
 from clusterspec.probes.cluster import _oidc_provider
-from clusterspec.text import take_end
+from clusterspec.text import encode_base64, take_end
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -142,7 +142,7 @@ def _build_authorization(config: Kubeconfig) -> str:
     if user.get("token"):
         return _format_bearer(user["token"], "token")
     if user.get("username"):
-        return "Basic " + b64encode(f"{user['username']}:{user.get('password', '')}".encode()).decode()
+        return "Basic " + encode_base64(f"{user['username']}:{user.get('password', '')}")
     return ""
 
 

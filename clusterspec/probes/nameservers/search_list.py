@@ -6,7 +6,6 @@ import re
 import secrets
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from ipaddress import ip_address
 from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
@@ -15,6 +14,7 @@ from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.text import parse_ip_address
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
@@ -101,7 +101,7 @@ def look_up(vantage: Vantage, name: str, *, timeout: float = 5.0) -> Lookup | Ne
         CannotObserve: there is no resolv.conf that names a server.
 
     """
-    if _is_address(name):
+    if parse_ip_address(name):
         return Lookup(name, (name,), as_written=(name,))
     process = vantage.run(["cat", "/etc/resolv.conf"])
     settings = ResolvConf.parse(process.stdout)
@@ -206,11 +206,3 @@ def _collect_records(answers: Iterable[Answer | NetworkFailure]) -> list[str]:
 def _collect_addresses(answers: Iterable[Answer | NetworkFailure]) -> tuple[str, ...]:
     fields = (record.split(" ", 2) for record in _collect_records(answers))
     return tuple(sorted({data for _, rdtype, data in fields if rdtype in _TYPES}))
-
-
-def _is_address(name: str) -> bool:
-    try:
-        ip_address(name)
-    except ValueError:
-        return False
-    return True

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import os
 import re
-from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
+from ipaddress import IPv4Address, IPv6Address, ip_network
 from urllib.parse import urlsplit
+
+from clusterspec.text import parse_ip_address
 
 NAMES = ("HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy")
 """The variables that make programs use a proxy. kubectl ignores ALL_PROXY, but curl and git do not."""
@@ -47,10 +49,7 @@ def _find_variable(name: str) -> str | None:
 
 
 def _parse_address(host: str) -> IPv4Address | IPv6Address | None:
-    try:
-        address = ip_address(host)
-    except ValueError:
-        return None
+    address = parse_ip_address(host)
     return (address.ipv4_mapped or address) if isinstance(address, IPv6Address) else address
 
 

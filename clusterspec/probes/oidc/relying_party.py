@@ -5,7 +5,6 @@ A relying party is an application, such as Gitea or Vault, that signs users in t
 
 from __future__ import annotations
 
-from base64 import b64encode
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
@@ -15,6 +14,7 @@ from clusterspec.jsonobjects import get_mapping, require_object_list
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web._bodies import parse_json
+from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -190,7 +190,7 @@ def build_admin_error(what: str, vantage: Vantage, response: object) -> CannotOb
 def basic_auth_header(access: Access) -> dict[str, str]:
     """Return the header for HTTP Basic authentication (RFC 7617)."""
     credentials = f"{access.name}:{access.secret.reveal()}"
-    return {"Authorization": f"Basic {b64encode(credentials.encode()).decode()}"}
+    return {"Authorization": f"Basic {encode_base64(credentials)}"}
 
 
 def match_reason(message: str, reasons_by_text: Mapping[str, str]) -> str:

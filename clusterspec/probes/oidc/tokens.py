@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import secrets
-from base64 import b64encode, urlsafe_b64encode
+from base64 import urlsafe_b64encode
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import quote_plus, urlencode
@@ -15,6 +15,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web._bodies import read_json_object
 from clusterspec.probes.web.http import Response
+from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -106,7 +107,7 @@ def redeem_code(
         form["client_id"] = client.client_id
     else:
         pair = f"{quote_plus(client.client_id)}:{quote_plus(client.secret.reveal())}"
-        headers["Authorization"] = f"Basic {b64encode(pair.encode()).decode()}"
+        headers["Authorization"] = f"Basic {encode_base64(pair)}"
     response = http.request(
         vantage,
         "POST",

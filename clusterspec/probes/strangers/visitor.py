@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from base64 import b64encode
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import partial
@@ -25,6 +24,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, redirects
 from clusterspec.probes.web._bodies import MAX_BODY_BYTES, read_excerpt
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
+from clusterspec.text import encode_base64
 
 SIGN_UP_OPEN = Rule(
     "SignUpOpen",
@@ -113,7 +113,7 @@ class Visitor:
         is_form = isinstance(body, bytes)
         headers = {"Content-Type": "application/x-www-form-urlencoded" if is_form else "application/json"}
         if login:
-            headers["Authorization"] = f"Basic {b64encode(':'.join(login).encode()).decode()}"
+            headers["Authorization"] = f"Basic {encode_base64(':'.join(login))}"
         data = body if is_form or body is None else json.dumps(body).encode()
         method, jar = "GET" if data is None else "POST", RequestsCookieJar()
 

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator
 from typing import Any, cast
 
+from clusterspec.jsonobjects import parse_json
 from clusterspec.probes.web._readings import extract_text
 
 _HTML = re.compile(
@@ -35,7 +35,7 @@ def extract_page_text(body: str) -> str:
 
 def extract_error_text(body: str) -> str:
     """Return the messages of a JSON document, or the text of any other body."""
-    document = _parse_json(body)
+    document = parse_json(body)
     if document is None:
         return extract_page_text(body)
     texts = list(_list_texts(document, ()))
@@ -45,7 +45,7 @@ def extract_error_text(body: str) -> str:
 
 def is_error_document(body: str) -> bool:
     """Return whether JSON reports a failure by itself, as GraphQL and JSON-RPC do with the status 200."""
-    if not isinstance(document := _parse_json(body), dict):
+    if not isinstance(document := parse_json(body), dict):
         return False
     members = cast("dict[str, Any]", document)
     return (
@@ -53,13 +53,6 @@ def is_error_document(body: str) -> bool:
         or any(members.get(key) is False for key in ("success", "ok"))
         or members.get("status") in ("error", "fail", "failed")
     )
-
-
-def _parse_json(body: str) -> object:
-    try:
-        return json.loads(body)
-    except (ValueError, RecursionError):
-        return None
 
 
 def _list_texts(

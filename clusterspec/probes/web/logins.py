@@ -8,7 +8,6 @@ from __future__ import annotations
 import io
 import json
 import re
-from base64 import b64decode
 from collections.abc import Callable
 from http import HTTPStatus
 from urllib.parse import parse_qsl
@@ -18,6 +17,7 @@ import requests
 from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
+from clusterspec.text import decode_base64
 
 _CREDENTIAL_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
 """Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
@@ -82,17 +82,10 @@ def _extract_credential(
             scheme, _, encoded = str(value).partition(" ")
             # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:
-                account, _, password = _decode_base64(encoded).partition(":")
+                account, _, password = decode_base64(encoded).partition(":")
                 return Credential(server, password, account) if password else Credential(server, encoded)
             return Credential(server, str(value))
     return None
-
-
-def _decode_base64(encoded: str) -> str:
-    try:
-        return b64decode(encoded).decode(errors="replace")
-    except ValueError:
-        return ""
 
 
 def _detect_refusal(reply: requests.Response, form: dict[str, str]) -> Refusal | None:

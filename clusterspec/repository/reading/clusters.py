@@ -7,8 +7,6 @@ binary.
 
 from __future__ import annotations
 
-import base64
-import binascii
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
@@ -26,6 +24,7 @@ from clusterspec.repository.reading.roots import RootKustomization
 from clusterspec.repository.reading.sources import FluxSources
 from clusterspec.repository.reading.substitution import BadSubstitution, Variables
 from clusterspec.repository.values import RenderedObject, UnreadFile, iter_mappings
+from clusterspec.text import decode_base64_strictly
 
 SOPS_PREFIX = "ENC["
 _SUBSTITUTION_DISABLED = re.compile(
@@ -216,16 +215,11 @@ def decode_data(obj: RenderedObject) -> dict[str, str | None]:
             text = _to_text(value)
             if text.startswith(SOPS_PREFIX):
                 values[key] = None
+            elif (obj.kind, part) == ("Secret", "data"):
+                values[key] = decode_base64_strictly("".join(text.split()))
             else:
-                values[key] = _decode_base64(text) if (obj.kind, part) == ("Secret", "data") else text
+                values[key] = text
     return values
-
-
-def _decode_base64(text: str) -> str | None:
-    try:
-        return base64.b64decode("".join(text.split()), validate=True).decode()
-    except (binascii.Error, ValueError):
-        return None
 
 
 def _to_text(value: Any) -> str:

@@ -40,6 +40,7 @@ from clusterspec.repository.values import (
     iter_mappings,
     walk_values,
 )
+from clusterspec.text import decode_base64_strictly
 
 _HMAC_KEY = os.urandom(32)
 SECRET = re.compile(
@@ -294,7 +295,8 @@ def _find_literals(obj: RenderedObject) -> Iterator[tuple[str, str, str]]:
     """Yield the field, key and value of each confidential plaintext entry in a Secret."""
     for field in ("data", "stringData"):
         for key, value in mapping_or_empty(obj.get(field)).items():
-            text = _decode_base64(value) if field == "data" else value
+            decoded = decode_base64_strictly(str(value)) if field == "data" else None
+            text = value if decoded is None else decoded
             if not isinstance(text, str) or "ENC[" in text:
                 continue
             if (_is_literal(text) and holds_secret(text)) or (
@@ -316,14 +318,6 @@ def _is_secret(key: str, value: str) -> bool:
     ):
         return any(_is_literal(assigned) for assigned in LINE.findall(value))
     return _is_literal(value) and not SWITCH.fullmatch(value)
-
-
-def _decode_base64(value: Any) -> Any:
-    """Decode a base64 value, or return it unchanged if it is not base64."""
-    try:
-        return base64.b64decode(str(value), validate=True).decode()
-    except ValueError:
-        return value
 
 
 def _is_literal(value: Any) -> TypeGuard[str]:

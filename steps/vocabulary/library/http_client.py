@@ -12,7 +12,6 @@
 from __future__ import annotations
 
 import re
-from base64 import b64encode
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -40,6 +39,7 @@ from clusterspec.steps.vocabulary.library.journey import (
     SecretWithheld,
     require_allowed,
 )
+from clusterspec.text import encode_base64
 
 READING_METHODS = ("GET", "HEAD", "OPTIONS", "PROPFIND")
 METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
@@ -268,7 +268,7 @@ class HttpClient:
 
 def _build_basic_header(account: Account, url: str) -> str:
     require_allowed(f"the password of {account.name}", url, account.hosts, f"users.{account.name}.hosts")
-    encoded = b64encode(f"{account.username}:{account.password.reveal()}".encode()).decode()
+    encoded = encode_base64(f"{account.username}:{account.password.reveal()}")
     sent.announce_secret(account.password.name, encoded)
     return f"Basic {encoded}"
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -14,6 +13,7 @@ from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import certificates
 from clusterspec.provisioning.lab.units import rollout
 from clusterspec.provisioning.lab.variants.postgres import database, store
+from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
     from clusterspec.provisioning.lab.lab import Lab
@@ -24,7 +24,7 @@ NAMESPACE, SERVICE = "cnpg-system", "barman-cloud"
 def install(lab: Lab) -> None:
     """Apply the plugin's operator, with the certificates for mutual TLS with CloudNativePG."""
     pairs = {side: _ensure_key_pair(lab, side) for side in ("server", "client")}
-    sidecar = _encode_base64(lab.artifacts.images["barman-cloud-sidecar"].encode())
+    sidecar = encode_base64(lab.artifacts.images["barman-cloud-sidecar"].encode())
     lab.apply(lab.kustomize(SERVICE, SERVICE, namespace=NAMESPACE, certificates=pairs, sidecar=sidecar))
 
 
@@ -37,13 +37,9 @@ def _ensure_key_pair(lab: Lab, side: str) -> dict[str, str]:
         builder = certificates.start_certificate(name, name, key).add_extension(names, critical=False)
         certificates.write(target, builder.sign(key, hashes.SHA256()), key)
     return {
-        f"tls{extension}": _encode_base64(target.with_suffix(extension).read_bytes())
+        f"tls{extension}": encode_base64(target.with_suffix(extension).read_bytes())
         for extension in (".crt", ".key")
     }
-
-
-def _encode_base64(content: bytes) -> str:
-    return base64.b64encode(content).decode()
 
 
 def create(lab: Lab) -> None:
