@@ -31,23 +31,12 @@ SETS = {
     "thirteenth": range(388, 420),
 }
 """The incident numbers of each batch. The lab has capacity for one batch at a time."""
-# These paths do not exist; `load` treats them as names of sets.
-DEVELOPMENT = Path(__file__).with_name("development")
-HELD_OUT = Path(__file__).with_name("held-out")
-RESERVE = Path(__file__).with_name("reserve")
-FOURTH = Path(__file__).with_name("fourth")
-FIFTH = Path(__file__).with_name("fifth")
-SIXTH = Path(__file__).with_name("sixth")
-SEVENTH = Path(__file__).with_name("seventh")
-EIGHTH = Path(__file__).with_name("eighth")
-NINTH = Path(__file__).with_name("ninth")
-HALVES = {name: Path(__file__).with_name(name) for name in SETS}
 _WORKLOAD = ("Deployment/$APP", "ReplicaSet/$APP-*", "Pod/$APP-*")
 
 
 @dataclass(frozen=True, slots=True)
 class Incident:
-    """An incident from one file, ``NAME.yaml`` or ``NNN-NAME.yaml``. Its scripts call the functions of ``steps.sh``.
+    """An incident from one file, ``NNN-NAME.yaml``. Its scripts call the functions of ``steps.sh``.
 
     harm: ``now`` or ``later``.
     healthy: the script that deploys the application and waits until it works. inject: the script that breaks it.
@@ -106,12 +95,10 @@ BYSTANDER = Incident(
 )
 
 
-def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
-    """Read the incidents of a folder or set. `only` selects incidents by name or number."""
-    files = _find_files(folder)
-    if not files:
-        raise UserError(f"{folder} has no incident", "name a folder with files NAME.yaml")
-    names = {alias: name for name, file in files.items() for alias in _aliases(file)}
+def load(only: Sequence[str] = ()) -> list[Incident]:
+    """Read the incidents. `only` selects some by name, by number, or by both as in the file's name."""
+    files = {file.stem: file for file in sorted(COLLECTION.glob("*.yaml"))}
+    names = {alias: name for name in files for alias in (name, *name.split("-", 1))}
     if unknown := [name for name in only if name not in names]:
         raise UserError(f"no incident is named {', '.join(unknown)}", f"choose from {', '.join(files)}")
     return [
@@ -122,27 +109,12 @@ def load(folder: Path, only: Sequence[str] = ()) -> list[Incident]:
 @cache
 def by_name() -> Mapping[str, Incident]:
     """Return all incidents, keyed by ``NNN-NAME``."""
-    return {incident.name: incident for incident in load(COLLECTION)}
+    return {incident.name: incident for incident in load()}
 
 
 def of_set(name: str) -> list[Incident]:
     """Read the incidents of a set, named with their numbers."""
-    return load(COLLECTION, [f"{number:03}" for number in SETS[name]])
-
-
-def _find_files(folder: Path) -> dict[str, Path]:
-    """Return the files by incident name. Within a set, names have no number."""
-    if folder.name in SETS and folder.resolve() == HALVES[folder.name].resolve():
-        numbered = (
-            file for file in _find_files(COLLECTION).values() if int(file.stem[:3]) in SETS[folder.name]
-        )
-        return {file.stem[4:]: file for file in numbered}
-    return {file.stem: file for file in sorted(folder.glob("*.yaml"))}
-
-
-def _aliases(file: Path) -> tuple[str, ...]:
-    number, _, name = file.stem.partition("-")
-    return (file.stem, number, name) if file.parent == COLLECTION else (file.stem,)
+    return load([f"{number:03}" for number in SETS[name]])
 
 
 def _read_incident(name: str, file: Path) -> Incident:

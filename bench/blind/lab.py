@@ -6,22 +6,19 @@ import fcntl
 import json
 import os
 import subprocess
-import sys
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
 from bench.blind.incidents import Incident
 from clusterspec import inventory
-from clusterspec.faults.kinds import files
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.provisioning.lab import network
 from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
-from clusterspec.resources import baseline
 
 _STEPS = Path(__file__).with_name("steps.sh")
 
@@ -88,29 +85,6 @@ class RunningLab:
                 ) from None
             yield
 
-    def inject(self, incidents: Sequence[Incident]) -> dict[str, str]:
-        """Build all applications, accept them as the drift baseline, and break them.
-
-        Return, by name, why an incident has not taken effect.
-        """
-        with ThreadPoolExecutor(len(incidents)) as pool:
-            errors = dict(
-                zip((incident.name for incident in incidents), pool.map(self.build, incidents), strict=True)
-            )
-            self._accept_baseline()
-            built = [incident for incident in incidents if not errors[incident.name]]
-            errors.update(
-                zip((incident.name for incident in built), pool.map(self.inject_fault, built), strict=True)
-            )
-        return {name: error for name, error in errors.items() if error}
-
-    def _accept_baseline(self) -> None:
-        files.back_up_file(baseline.locate_baseline(self.inventory))
-        command = (sys.executable, "-m", "clusterspec", "drift", "--accept", f"--inventory={self.inventory}")
-        process = subprocess.run(command, capture_output=True, text=True, check=False)
-        if process.returncode:
-            raise Failed((process.stdout + process.stderr).strip()[-400:])
-
     def build(self, incident: Incident) -> str:
         """Deploy the healthy application. Return the error, or ""."""
         app = incident.app
@@ -155,8 +129,6 @@ class RunningLab:
 
     def remove(self) -> None:
         """Remove every incident in the journal, including those of a killed run."""
-        files.restore(accepted := baseline.locate_baseline(self.inventory))
-        files.delete_backup(accepted)
         entries = sorted(self._journal.glob("*.json"))
         with ThreadPoolExecutor(max(len(entries), 1)) as pool:
             errors = [error for error in pool.map(self._revert, entries) if error]

@@ -64,20 +64,6 @@ def _combine_grades(grades: set[str]) -> Literal["right", "wrong", "none"]:
     return "right" if "right" in grades else "none"
 
 
-def find_unrelated_causes(injected: Sequence[Incident], results: Sequence[Document]) -> list[str]:
-    """Return the confirmed causes that concern no injected incident: false alarms, unless the lab is broken."""
-    causes = [
-        cause for run in results for scenario in run["scenarios"] for cause in scenario.get("diagnosis", ())
-    ]
-    return sorted(
-        {
-            _format_cause(cause)
-            for cause in causes
-            if _is_confirmed(cause) and not any(_is_related(cause, incident, ()) for incident in injected)
-        }
-    )
-
-
 def _is_confirmed(cause: Document) -> bool:
     """Exclude suspects and blamed objects, which show where a step failed but not why."""
     return not (cause.get("suspect") or cause.get("blamed"))

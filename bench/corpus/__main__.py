@@ -48,7 +48,7 @@ def _load_groups(names: Sequence[str]) -> list[list[incidents.Incident]]:
     sets = [incidents.of_set(name) for name in names if name in incidents.SETS]
     groups = [[incident for incident in members if not incident.shared] for members in sets]
     single = [name for name in names if name not in incidents.SETS]
-    return [*groups, incidents.load(incidents.COLLECTION, single)] if single else groups
+    return [*groups, incidents.load(single)] if single else groups
 
 
 def _record(file: Path, names: Sequence[str]) -> None:

@@ -11,7 +11,7 @@ from clusterspec.inventory.problem import UserError
 
 
 def planted(name, app):
-    return incidents.load(incidents.DEVELOPMENT, [name])[0].bind(app, "example.org")
+    return incidents.load([name])[0].bind(app, "example.org")
 
 
 SEALED = planted("sealed-for-another-namespace", "kavu")
@@ -77,20 +77,14 @@ def test_cause_in_a_shared_component_is_scored_without_an_application_name():
     assert not scoring.score(CORDONED, PLANTED, [run(CRASH)]).red
 
 
-def test_cause_unrelated_to_the_injected_faults_is_listed_separately():
-    blamed = cause("Host vps", "no answer", blamed=True)
-    results = [run(RIGHT, CRASH, cause("Service gitea/gitea", "no endpoint")), run(blamed)]
-    assert scoring.find_unrelated_causes(PLANTED, results) == ["Service gitea/gitea: Broken: no endpoint"]
-
-
-def test_incident_halves_share_no_source():
-    sources = [each.source for half in incidents.HALVES.values() for each in incidents.load(half)]
+def test_incidents_share_no_source():
+    sources = [each.source for each in incidents.load()]
     assert len(set(sources)) == len(sources)
 
 
-@pytest.mark.parametrize("name", incidents.HALVES)
-def test_each_incident_half_has_at_least_30_valid_incidents_with_distinct_sources(name):
-    half = [each.bind("kavu", "example.org") for each in incidents.load(incidents.HALVES[name])]
+@pytest.mark.parametrize("name", incidents.SETS)
+def test_each_incident_set_has_at_least_30_valid_incidents_with_distinct_sources(name):
+    half = [each.bind("kavu", "example.org") for each in incidents.of_set(name)]
     assert len({each.source for each in half if each.source.startswith("https://")}) == len(half) >= 30
     assert [each.name for each in half if each.shared and not each.revert] == []
     # The application's name alone must not pass for a reason.
@@ -99,16 +93,16 @@ def test_each_incident_half_has_at_least_30_valid_incidents_with_distinct_source
 
 def test_an_unknown_incident_is_refused():
     with pytest.raises(UserError, match="no incident is named other"):
-        incidents.load(incidents.DEVELOPMENT, ["other"])
+        incidents.load(["other"])
 
 
 def test_incident_sets_cover_the_collection_in_order():
-    whole = [incident.name for incident in incidents.load(incidents.COLLECTION)]
+    whole = [incident.name for incident in incidents.load()]
     assert [int(name[:3]) for name in whole] == list(range(1, len(whole) + 1))
     assert [incident.name for name in incidents.SETS for incident in incidents.of_set(name)] == whole
 
 
 def test_an_incident_is_found_by_its_number_and_by_its_name():
-    first = incidents.load(incidents.DEVELOPMENT)[0]
-    for alias in ("001", first.name, f"001-{first.name}"):
-        assert [found.source for found in incidents.load(incidents.COLLECTION, [alias])] == [first.source]
+    first = incidents.load()[0]
+    for alias in ("001", first.name.removeprefix("001-"), first.name):
+        assert [found.source for found in incidents.load([alias])] == [first.source]
