@@ -14,13 +14,12 @@ import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import nullcontext
 from functools import partial
 from pathlib import Path
 
 from clusterspec import paths
 from tests.products.throwaway.engine import NODE_IMAGE, Engine
-from tests.products.throwaway.public import argocd_server, choice, internet, mirror, witness
+from tests.products.throwaway.public import choice, internet, mirror, operators, witness
 from tests.products.throwaway.repositories import run_git
 
 _SEED = 108
@@ -78,9 +77,8 @@ def deploy(engine: Engine, results: Path, case: str) -> None:
     options = ("-v", "--target=throwaway", f"--application={chosen['application']}", "--keep")
     pytest, state = (sys.executable, "-m", "pytest", "-m", "bootstrap"), Path(f"{checkout}.state")
     command = internet.build_trusting_command(engine, *pytest, *options, XDG_STATE_HOME=state)
-    server = argocd_server.simulate(engine, state) if chosen["controller"] == "Argo CD" else nullcontext()
     started = time.monotonic()
-    with server, base.with_suffix(".log").open("wb") as log:
+    with operators.simulate(engine, state, chosen), base.with_suffix(".log").open("wb") as log:
         status = subprocess.run(command, cwd=checkout, stdout=log, stderr=log, check=False).returncode
     result = {"exit_status": status, "seconds": round(time.monotonic() - started), "answers": {}}
     if kept := _KEPT.search(base.with_suffix(".log").read_text()):

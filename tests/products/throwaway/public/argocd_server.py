@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import json
 import subprocess
-import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 from tests.products.throwaway.engine import Engine
@@ -32,7 +29,9 @@ spec:
 """
 
 
-def _try_to_create(engine: Engine, kubeconfig: Path) -> bool:
+def create_objects(engine: Engine, kubeconfig: Path) -> bool:
+    """Return whether the objects were created, which waits for the server's Deployment."""
+
     def run_kubectl(*arguments: str) -> subprocess.CompletedProcess[str]:
         command = engine.build_command("kubectl", f"--kubeconfig={kubeconfig}", *arguments)
         return subprocess.run(command, input=_OBJECTS, capture_output=True, text=True, check=False)
@@ -46,20 +45,3 @@ def _try_to_create(engine: Engine, kubeconfig: Path) -> bool:
             run_kubectl("apply", f"--namespace={server['metadata']['namespace']}", *options).returncode == 0
         )
     return False
-
-
-@contextmanager
-def simulate(engine: Engine, state_folder: Path) -> Iterator[None]:
-    """Wait in the background until the cluster of this XDG_STATE_HOME has the server's Deployment."""
-    stopped = threading.Event()
-
-    def wait() -> None:
-        while not stopped.wait(4):
-            if any(_try_to_create(engine, file) for file in state_folder.glob("*/throwaway/*/kubeconfig")):
-                return
-
-    threading.Thread(target=wait, daemon=True).start()
-    try:
-        yield
-    finally:
-        stopped.set()

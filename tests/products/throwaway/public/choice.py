@@ -12,7 +12,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from clusterspec._throwaway import serving, working_tree
+from clusterspec._throwaway import serving, step_sources, working_tree
 from clusterspec._throwaway.placeholders import Placeholders
 from clusterspec._throwaway.plan import build_plan
 from clusterspec._throwaway.rewriting import Rewriter
@@ -46,10 +46,19 @@ def choose_application(checkout: Path, seed: str, index: int, folder: Path) -> d
     random.Random(seed).shuffle(candidates)
     if len(candidates) <= index:
         return {"error": "no application has a hostname and a Secret or a volume"}
-    chosen, charts = candidates[index], []
+    chosen, charts, deployed = candidates[index], [], ()
     try:
-        releases = build_plan(rewriter, Request((chosen.name,))).deployment.releases
+        plan = build_plan(rewriter, Request((chosen.name,)))
+        releases, deployed = plan.deployment.releases, plan.deployed_applications
         charts = sorted({f"{release.chart} {release.version}" for release in releases if not release.local})
+        entries = step_sources.list_entries(original, settings)
+        charts += sorted(
+            {
+                f"{step.source} {step.version}".strip()
+                for step in (step for entry in entries for step in step_sources.expand_entry(original, entry))
+                if (step.repository or "://" in step.source) and not step_sources.explain_omission(step)
+            }
+        )
     except UserError:
         pass  # The run reports it.
     return {
@@ -58,6 +67,7 @@ def choose_application(checkout: Path, seed: str, index: int, folder: Path) -> d
         "namespace": chosen.namespace,
         "workloads": sorted(chosen.workloads),
         "candidates": len(candidates),
+        "prerequisites": [name for name in deployed if name != chosen.name],
         "charts": charts,
         "versions": sorted(
             {

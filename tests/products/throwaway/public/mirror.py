@@ -33,6 +33,7 @@ from tests.products.throwaway.public.substitution import Substitution
 ADDRESS = "203.0.113.80"
 LOG_FILE = "mirror.jsonl"
 _ARCHIVE = re.compile(r"(.+?)-(v?\d+\.\d+\.\d+.*)\.tgz")
+_VERSION = re.compile(r"v?\d+\.\d+\.\d+")
 _MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json"
 
 
@@ -100,31 +101,43 @@ class Mirror:
             entries.setdefault(name, []).append(entry)
         return json.dumps({"apiVersion": "v1", "entries": entries}).encode()
 
+    def _read_file(self, host: str, path: str) -> bytes | None:
+        file = self._inputs / "files" / host / path.lstrip("/")
+        # Another release of the same download stands in for a missing one.
+        others = sorted((self._inputs / "files").glob(_VERSION.sub("*", f"{host}{path}")))
+        for candidate in (file, *reversed(others)) if ".." not in file.parts else ():
+            if candidate.is_file():
+                self.log("file", f"{host}{path}", str(candidate.relative_to(self._inputs)))
+                return candidate.read_bytes()
+        match = re.fullmatch(r"/([^/]+)/([^/]+)/(?:refs/\w+/)?(\w[^/]*)/(.+)", path)
+        if match and host == "raw.githubusercontent.com":
+            for revision in (match[3], "HEAD"):
+                show = [
+                    "git",
+                    "-C",
+                    self._inputs / f"git/{match[1]}+{match[2]}",
+                    "show",
+                    f"{revision}:{match[4]}",
+                ]
+                if content := subprocess.run(show, capture_output=True, check=False).stdout:
+                    self.log("file", f"{host}{path}", revision)
+                    return content
+        return None
+
     def read(self, host: str, path: str) -> bytes | None:  # noqa: PLR0911
         """Return the content of a URL, or None."""
-        file = self._inputs / "files" / host / path.lstrip("/")
-        if ".." not in file.parts and file.is_file():
-            return file.read_bytes()
+        if content := self._read_file(host, path):
+            return content
         if path == "/v2/":
             return b"{}"
         if match := re.fullmatch(r"/v2/(?:.*/)?([^/]+)/(manifests|blobs|tags)/([^/]+)", path):
             return self._read_registry(*match.groups())
         if path.endswith("/index.yaml"):
             return self._build_index()
-        if match := _ARCHIVE.fullmatch(file.name):
+        if match := _ARCHIVE.fullmatch(path.rpartition("/")[2]):
             return self._read_chart(*match.groups())
         if re.fullmatch(r"/fluxcd/flux2/releases/.*/install\.yaml", path):
             return (self._work / "install.yaml").read_bytes()
-        match = re.fullmatch(r"/([^/]+)/([^/]+)/(?:refs/\w+/)?(\w[^/]*)/(.+)", path)
-        if match and host == "raw.githubusercontent.com":
-            show = [
-                "git",
-                "-C",
-                self._inputs / f"git/{match[1]}+{match[2]}",
-                "show",
-                f"{match[3]}:{match[4]}",
-            ]
-            return subprocess.run(show, capture_output=True, check=False).stdout or None
         return None
 
     def run_git(self, path: str, variables: dict[str, str], body: bytes) -> tuple[str, bytes] | None:

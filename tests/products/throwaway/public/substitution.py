@@ -20,11 +20,18 @@ _WEB_PORTS = (80, 443)
 _PROBES = ("startupProbe", "readinessProbe", "livenessProbe")
 _CA_FOLDER = "/mirror-ca"
 _FLUX = ("source-controller", "kustomize-controller")
+_SHORT_LEASE = tuple(
+    f"--leader-election-{option}"
+    for option in ("lease-duration=20s", "renew-deadline=15s", "retry-period=2s")
+)
 # The flags that the older releases of these programs share with the current ones, and those that they get here.
 _FLAGS = {
     "notification-controller": ((), ()),
     "helm-controller": ((), ()),
-    "cert-manager-controller": (("--cluster-resource-namespace",), ("--leader-elect=false",)),
+    "cert-manager-controller": (
+        ("--cluster-resource-namespace", "--leader-election-namespace"),
+        _SHORT_LEASE,
+    ),
     "cert-manager-cainjector": ((), ("--leader-elect=false",)),
     "cert-manager-webhook": (("--secure-port", "--dynamic-serving", "--healthz-port"), ()),
     "external-secrets": (("--concurrent",), ("--enable-push-secret-reconciler=false",)),
