@@ -17,6 +17,7 @@ from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.workloads._control_plane import is_control_plane
 
 _LOG_LIMITS = "tailLines=20&limitBytes=65536"
 _RECOVERY_FACTOR, _RECOVERY_SECONDS = 1.25, 10.0
@@ -59,6 +60,12 @@ class Container:
             "restartPolicy", "Never" if is_init else "Always"
         )
         return policy != "Always"
+
+    @property
+    def is_part_of_cluster(self) -> bool:
+        """Whether the container comes with the cluster, not from the repository. A run never replaces CoreDNS."""
+        namespace = self.workload.namespace
+        return is_control_plane(namespace, self.name) or (namespace, self.name) == ("kube-system", "coredns")
 
     @property
     def restarts(self) -> int:

@@ -122,6 +122,7 @@ class ProgressTracker:
         if (
             not self._uptime
             or container.is_task
+            or container.is_part_of_cluster
             or container.pod["status"].get("phase") in {"Failed", "Succeeded"}
         ):
             return False

@@ -10,9 +10,8 @@ from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.objects import Object
 
-_OWNER_LABELS = frozenset(
-    {"kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name", "argocd.argoproj.io/tracking-id"}
-)
+_HELM_LABEL = "helm.toolkit.fluxcd.io/name"
+_OWNER_LABELS = frozenset({"kustomize.toolkit.fluxcd.io/name", _HELM_LABEL, "argocd.argoproj.io/tracking-id"})
 _COPIED_KINDS = frozenset({"pods", "replicasets.apps", "controllerrevisions.apps"})
 """Kinds that inherit the labels or annotations of an applied object."""
 
@@ -39,6 +38,8 @@ def snapshot_applied_objects(api: Api) -> dict[str, Object]:
         for key, item in objects.snapshot_objects(api).items()
         if item.kind not in _COPIED_KINDS
         and (item.namespace, item.name) not in hooks
+        # Helm does not apply an unchanged release again, so its Jobs only ever expire.
+        and not (item.kind == "jobs.batch" and _HELM_LABEL in item.labels)
         and (_OWNER_LABELS.intersection(item.labels) or (item.namespace, item.name) in synced)
     }
 

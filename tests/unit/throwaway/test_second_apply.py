@@ -1,4 +1,4 @@
-"""Which objects count as applied by Argo CD."""
+"""Which objects count as applied by Flux or Argo CD."""
 
 from clusterspec._throwaway import second_apply
 from clusterspec.probes.cluster import objects
@@ -21,3 +21,16 @@ def test_a_namespace_that_only_the_first_sync_created_does_not_count_as_applied(
     applied = second_apply.snapshot_applied_objects(Cluster(lambda _: {"applications": [application]}))
 
     assert list(applied) == ["configmaps"]
+
+
+def test_a_job_counts_as_applied_if_a_kustomization_has_it_but_not_if_a_helm_release_has(monkeypatch):
+    stored = {
+        tool: objects._summarize_object(
+            {"metadata": {"name": tool, "uid": tool, "labels": {f"{tool}.toolkit.fluxcd.io/name": "web"}}},
+            "jobs.batch",
+        )
+        for tool in ("helm", "kustomize")
+    }
+    monkeypatch.setattr(objects, "snapshot_objects", lambda _: stored)
+
+    assert list(second_apply.snapshot_applied_objects(Cluster(lambda _: {}))) == ["kustomize"]

@@ -315,3 +315,16 @@ def test_dropped_request_is_the_cause_of_the_workload_that_fails(create_verdict,
         f"dropped; {wiki.message}",
         "Allow.",
     )
+
+
+@pytest.mark.parametrize(("namespace", "is_awaited"), [("kube-system", False), ("shop", True)])
+def test_watch_waits_for_the_liveness_probe_of_coredns_only_if_the_repository_deploys_it(
+    create_verdict, namespace, is_awaited
+):
+    objects = workload(running(0), ready=True, livenessProbe={"initialDelaySeconds": 60, "periodSeconds": 10})
+    objects = json.loads(
+        json.dumps(objects).replace('"shop"', f'"{namespace}"').replace('"name": "app"', '"name": "coredns"')
+    )
+    verdict, cluster = create_verdict(lambda _: join(objects), min_uptime=1)
+    assert verdict.watch_containers(cluster) == []
+    assert (cluster.seconds >= 80) == is_awaited

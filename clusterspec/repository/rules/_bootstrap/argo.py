@@ -18,7 +18,7 @@ from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
-from clusterspec.repository.reading.paths import file_name_of, folder_of
+from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap.flux import list_subcharts
@@ -156,16 +156,32 @@ def find_own_cluster_names(repo: Repository) -> dict[str, RenderedObject | None]
 def _list_remote_charts(repo: Repository, outputs: list[SourceOutput]) -> Iterator[HelmRelease]:
     for release in filter(None, (output.release for output in outputs)):
         yield from list_subcharts(repo, release) if release.local else (release,)
-    # The helmCharts of a kustomization.
-    folders = {
+    # The helmCharts of a kustomization and of its bases.
+    folders = [
         output.source.path for output in outputs if not output.release and "path" in output.source.body
-    }
+    ]
+    bases = repo.once("kustomize bases", lambda: _map_bases(repo))
+    for folder in folders:  # The list grows during the loop.
+        folders += (base for base in bases.get(folder, ()) if base not in folders)
     for release in repo.releases:
         if (
             file_name_of(release.object.file) in KUSTOMIZATION_FILE_NAMES
             and folder_of(release.object.file) in folders
         ):
             yield release
+
+
+def _map_bases(repo: Repository) -> dict[str, list[str]]:
+    return {
+        folder: [
+            join_path(folder, str(entry))
+            for key in ("resources", "bases", "components")
+            for entry in get(document.body, key, default=[])
+        ]
+        for document in repo.documents
+        if file_name_of(document.file) in KUSTOMIZATION_FILE_NAMES
+        for folder in [folder_of(document.file)]
+    }
 
 
 def _read_wave(obj: RenderedObject) -> tuple[str, int] | None:

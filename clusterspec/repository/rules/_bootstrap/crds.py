@@ -48,6 +48,7 @@ _GENERIC_WORDS = frozenset(
     {"cluster", "config", "gateway", "k8s", "monitoring", "networking", "operator", "storage", "x-k8s"}
 )
 _INSTALLER_SUFFIX = re.compile(r"-(?:crds?|controller|operator)$")
+_NOT_COMMENT = r"(?![ \t]*(?:#|//))"
 _CRD_SWITCHES = (
     ("installCRDs",),
     ("crds", "enabled"),
@@ -103,12 +104,21 @@ def find_installation(repo: Repository, group: str) -> FileLocation | None:
         )
         return {file: repo.files.begin(file, limits.MAX_SOURCE_BYTES) for file in files}
 
+    helm_scripts = {
+        file: text for file, text in texts.items() if "helm " in text and "kubectl " in text and "crd" in text
+    }
     # Editor schemas have similar URLs, but end in .json.
     return (
-        _mentions.locate(texts, re.compile(rf"https://\S*(?:{names})\S*\.ya?ml\b"))
+        _mentions.locate(texts, re.compile(rf"(?m)^{_NOT_COMMENT}.*?https://\S*(?:{names})\S*\.ya?ml\b"))
         or (_mentions.locate(texts, _mentions.build_helm_pattern(charts)) if charts else None)
         or _mentions.locate(
             repo.once("bootstrap files", read_bootstrap_files),
-            re.compile(rf"^(?=.*https://)(?=.*\.y).*(?:{names})", re.MULTILINE),
+            re.compile(rf"^{_NOT_COMMENT}(?=.*https://)(?=.*\.y).*(?:{names})", re.MULTILINE),
+        )
+        # A script may keep the charts in a list, apart from its Helm command.
+        or (
+            _mentions.locate(helm_scripts, re.compile(rf"oci://\S*/(?:{charts})(?![\w/-])"))
+            if charts
+            else None
         )
     )
