@@ -56,6 +56,7 @@ class Adapter:
                 *self._adapt_placement(mapping),
                 *_adapt_resources(mapping),
                 *self._adapt_storage(mapping),
+                *_adapt_addresses(mapping),
             )
             for key, text in mapping.items():
                 if isinstance(text, str) and "\n" in text and _EMBEDDED_KEY.fullmatch(str(key)):
@@ -117,6 +118,16 @@ def _adapt_resources(mapping: dict[str, Any]) -> Iterator[str]:
         if holder.get(key):
             del holder[key]
             yield "device"
+
+
+def _adapt_addresses(mapping: dict[str, Any]) -> Iterator[str]:
+    """The cluster has only IPv4, and the API server rejects a Service that requires more."""
+    if "IPv6" in get(mapping, "ipFamilies", default=[]):
+        mapping["ipFamilies"] = ["IPv4"]
+        yield "IPv6 address"
+    if mapping.get("ipFamilyPolicy") == "RequireDualStack":
+        mapping["ipFamilyPolicy"] = "PreferDualStack"
+        yield "IPv6 address"
 
 
 def _is_label(value: object) -> bool:

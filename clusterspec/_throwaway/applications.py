@@ -20,10 +20,12 @@ from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, Deployment, n
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within
+from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap import simulation
 from clusterspec.repository.rules._bootstrap.steps import Link, Member, Stage
 from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
+FLUX_CHARTS = ("flux-operator", "flux-instance", "flux2", "flux2-sync")
 _JOB_KINDS = ("Job", "CronJob")
 _WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Pod", "Rollout", *_JOB_KINDS)
 _RELEASE_FIELD = re.compile(r"\{\{-? *\.Release\.(Name|Namespace) *-?\}\}")
@@ -126,6 +128,11 @@ def is_flux_component(member: Member) -> bool:
     return is_labelled or obj.file.endswith("gotk-components.yaml")
 
 
+def _is_flux(member: Member) -> bool:
+    """A run installs Flux itself, so it is not an application."""
+    return is_flux_component(member) or any(_charts.name_of(r) in FLUX_CHARTS for r in member.releases)
+
+
 def _is_applied(member: Member) -> bool:
     objects = (member.object, *(release.object for release in member.releases[:1]))
     return not any(obj.get("metadata", "annotations", LEFT_OUT_ANNOTATION) for obj in objects)
@@ -200,9 +207,7 @@ class Layout:
     def _find_applications(self) -> Iterator[Application]:
         cluster = self.deployment.cluster
         for unit in self.units:
-            workloads = [
-                member for member in unit.members if is_workload(member) and not is_flux_component(member)
-            ]
+            workloads = [member for member in unit.members if is_workload(member) and not _is_flux(member)]
             names = {*map(get_short_name, workloads)}
             key = (unit.object.namespace, unit.object.name)
             path = (cluster.by_key.get(key, cluster.root).path or "") if cluster else ""

@@ -10,7 +10,8 @@ from clusterspec import health
 from clusterspec._throwaway import waits
 from clusterspec._throwaway.progress import CRASH_LOOP
 from clusterspec._throwaway.states import Blame, State
-from clusterspec.findings.finding import Finding
+from clusterspec._throwaway.viability import Obstacle
+from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex
 from clusterspec.health.logs.crashes import find_key_line
@@ -50,6 +51,15 @@ def explain_pending(
         for cause in _find_causes(state, snapshot):
             blocked[_explain_late_object(cause, state, pending, owners)] += count
     return [finding for finding, _ in blocked.most_common()]
+
+
+def explain_late_crds(subject: Ref, error: str, obstacle: Obstacle) -> Finding:
+    """Return the finding for an obstacle of the plan that the cluster has confirmed with an error."""
+    evidence = (
+        Evidence("", shorten_error(" ".join(error.split()), _MAX_MESSAGE_LENGTH)),
+        Evidence("", "The run then installed the CRDs by hand, to test the applications."),
+    )
+    return Finding(subject, "CrdsComeTooLate", obstacle.what, obstacle.advice, evidence)
 
 
 def _find_causes(state: State, snapshot: health.Snapshot) -> Iterator[Finding]:

@@ -19,7 +19,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._bootstrap.argo import find_own_cluster_names
-from clusterspec.repository.values import RenderedObject, get, walk_values
+from clusterspec.repository.values import RenderedObject, UnreadFile, get, walk_values
 from clusterspec.text import join_with_and
 
 LEFT_OUT_ANNOTATION = "clusterspec/left-out"
@@ -72,6 +72,14 @@ class Deployment:
                 f"the root {self.root} deploys nothing{causes[0] if causes else ''}",
                 "correct the root Kustomization, or set throwaway.root to another one",
             )
+
+    def list_new_errors(self, earlier: Deployment) -> Iterator[UnreadFile]:
+        """Yield the deployed inputs that do not render, although they did in an earlier revision."""
+        known = {(unread.renderer, unread.place.file) for unread in earlier.repository.unread}
+        for unread in self.repository.unread:
+            is_applied = unread.kind == "rendered" and (unread.renderer or not self.cluster)
+            if is_applied and unread.broken and (unread.renderer, unread.place.file) not in known:
+                yield unread
 
     def resolve_cluster(self, body: Any) -> Any:
         """Return a manifest in which a name for Argo CD's own cluster is replaced by its URL."""

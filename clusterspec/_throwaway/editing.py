@@ -20,7 +20,7 @@ from clusterspec.repository.reading.argo_generators import GeneratorExpander
 from clusterspec.repository.reading.argo_templates import fill_template
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
-from clusterspec.repository.reading.paths import join_path
+from clusterspec.repository.reading.paths import is_within, join_path
 from clusterspec.repository.values import Document, RenderedObject, get, iter_mappings, walk_values
 
 Edit = Callable[[dict[str, Any]], object]
@@ -43,6 +43,7 @@ class Editor:
         self._template_edits = defaultdict[str, defaultdict[str, list[Edit]]](lambda: defaultdict(list))
         self._removed_fields: set[kustomize_patches.Field] = set()  # patches must stop referring to them
         self._new_manifests = defaultdict[str, dict[str, Any]](dict)  # by file and name
+        self._removed_files: set[str] = set()
         self._late_patches = defaultdict[str, list[dict[str, Any]]](list)  # by kustomization file
 
     def edit_document(self, document: Document, edit: Edit) -> None:
@@ -133,6 +134,8 @@ class Editor:
         outputs = self._deployment.repository.synced
         if source := next((output.source for output in outputs if output.release is release), None):
             self._remove_source(source)
+        elif release.local and obj.kind == "Chart" and obj.file == release.local.document.file:
+            self._remove_chart(release.local.folder)
         elif obj.api_version or obj.source is None:
             self.leave_out(obj)
         else:
@@ -161,6 +164,14 @@ class Editor:
         else:
             self.leave_out(obj)
 
+    def _remove_chart(self, folder: str) -> None:
+        """Empty a chart that no known Application deploys. A generator that cannot be read may still do so."""
+        own = (name for name in self._copy.names if is_within(name, join_path(folder, "templates")))
+        self._removed_files.update(own, (join_path(folder, name) for name in _CHART_SIDE_FILES))
+        for document in self._deployment.repository.documents:
+            if document.file == join_path(folder, charts.CHART_FILE):
+                self.edit_document(document, lambda chart: chart.pop("dependencies", None))
+
     def _remove_chart_entry(self, release: HelmRelease) -> None:
         obj = release.object
 
@@ -181,9 +192,9 @@ class Editor:
                 self.edit_document(document, remove_entry)
         vendored = posixpath.join(folder, "charts", release.chart)
         locks = [posixpath.join(folder, name) for name in _CHART_SIDE_FILES]
-        for name in [name for name in self._copy.names if name in locks or _is_archive_of(name, vendored)]:
-            self._copy.names.remove(name)
-            (self._copy.root / name).unlink()
+        self._removed_files.update(
+            name for name in self._copy.names if name in locks or _is_archive_of(name, vendored)
+        )
 
     def save(self) -> bool:
         """Write the edits. Return whether there were any."""
@@ -197,6 +208,9 @@ class Editor:
             self._copy.save(file, [*self._copy.load(file), *manifests.values()])
         for file, patches in self._late_patches.items():
             kustomize_patches.add_last_patches(self._copy, file, patches)
+        for name in self._removed_files & {*self._copy.names}:
+            self._copy.names.remove(name)
+            (self._copy.root / name).unlink()
         return has_edits
 
     def _save_file(self, file: str) -> None:

@@ -19,24 +19,32 @@ from clusterspec._throwaway.installing import Installer
 from clusterspec._throwaway.plan import Plan
 from clusterspec._throwaway.step_sources import (
     CONTROLLER_CHARTS,
+    DEFAULT_ARGO_CHART,
+    advise_crd_step,
     expand_entry,
     explain_omission,
+    find_argo_chart,
+    find_installation,
+    find_installer,
+    is_manifest_url,
     list_entries,
     list_groups,
 )
+from clusterspec._throwaway.viability import Obstacle
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.rules._bootstrap.first_steps import FirstStep, is_for_controller
-from clusterspec.repository.rules._bootstrap.steps import CRD
+from clusterspec.repository.rules._bootstrap.steps import CRD, Target
 from clusterspec.repository.values import get
+from clusterspec.text import join_with_and
 
 _CHART_TIMEOUT = "5m"
 
 
 @dataclass(frozen=True, slots=True)
 class Action:
-    """A prepared step: manifests to apply, or a command with the CRDs that it is known to install."""
+    """A prepared step: manifests to apply, or a command with the objects that it is known to create."""
 
     name: str
     installer: Installer
@@ -64,7 +72,20 @@ def prepare_steps(
     actions = preparer.prepare()
     if flux := installing.find_flux_settings(plan, settings.install):
         preparer.changes += (Change("Flux", what) for what in flux.differences)
-    return replace(plan, changes=tuple(sorted({*plan.changes, *preparer.changes}))), actions
+    has_own = plan.deployment.cluster or settings.install is not None or find_installation(plan.deployment)
+    if not has_own and find_argo_chart(plan.original) is DEFAULT_ARGO_CHART:
+        preparer.changes.append(Change("Argo CD", "the latest chart, because no manifest installs it"))
+    selection = replace(plan.selection, obstacles=(*preparer.obstacles, *plan.selection.obstacles))
+    changes = tuple(sorted({*plan.changes, *preparer.changes}))
+    return replace(plan, changes=changes, selection=selection), actions
+
+
+def prepare_crds(workspace: Workspace, plan: Plan, settings: Throwaway, group: str) -> Action:
+    """Return the step that installs the CRDs of an API group from a release of the repository. Raises UserError."""
+    (step,) = expand_entry(plan.original, ThrowawayStep(crds=find_installer(plan.original, group)))
+    installer = Installer(workspace, plan, settings.environment)
+    _, manifests = installer.render_chart(step, ())
+    return Action(f"CRDs of {step.name}", installer, [item for item in manifests if item.get("kind") == CRD])
 
 
 class _Preparer:
@@ -73,6 +94,7 @@ class _Preparer:
     def __init__(self, installer: Installer, plan: Plan, settings: Throwaway, checkout: Path) -> None:
         self._installer, self._plan, self._settings, self._checkout = installer, plan, settings, checkout
         self.changes: list[Change] = []
+        self.obstacles: list[Obstacle] = []
         self._deployed = {name_release(release) for release in plan.deployment.releases}
         self._used_groups = {obj.group for obj in plan.deployment.objects}
         self._definitions: list[Any] = []
@@ -89,14 +111,16 @@ class _Preparer:
         for index, step in enumerate(steps):
             if isinstance(step, ThrowawayStep):
                 actions[index] = self._prepare_command(step.command or ())
-            elif step.kind != "chart":
-                actions[index] = (
-                    self._prepare_manifests(step) if step.kind == "manifests" else self._prepare_chart(step)
-                )
+            elif step.kind == "manifests" or is_manifest_url(step.source):
+                actions[index] = self._prepare_manifests(step)
+            elif step.kind == "crds":
+                actions[index] = self._prepare_chart(step)
         # A chart may be needed only for the objects of a later one.
         for index, step in reversed([*enumerate(steps)]):
-            if isinstance(step, FirstStep) and step.kind == "chart":
+            if isinstance(step, FirstStep) and index not in actions:
                 actions[index] = self._prepare_chart(step)
+        if removed := sorted(self._installer.removed):
+            self._record("Steps before the controller", f"installed without their {join_with_and(removed)}")
         ordered = [action for _, action in sorted(actions.items()) if action]
         has_command = any(isinstance(step, ThrowawayStep) for step in steps)
         return [*self._postpone_custom_resources(ordered, has_command=has_command)]
@@ -122,18 +146,19 @@ class _Preparer:
     def _prepare_manifests(self, step: FirstStep) -> Action:
         kept: list[dict[str, Any]] = []
         for manifest in self._installer.render("throwaway.steps", step.source):
+            if step.kind == "crds" and manifest.get("kind") != CRD:
+                continue
             if why := self._explain_exclusion(manifest):
-                self._record(
-                    _name(manifest),
-                    f"not applied from {step.source}: {why}",
-                )
+                self._record(_name(manifest), f"not applied from {step.source}: {why}")
             else:
+                self._installer.adapt(manifest)
                 yaml_files.ensure_mapping(manifest, "metadata").setdefault(
                     "namespace", step.namespace or "default"
                 )
                 kept.append(manifest)
         self._learn(kept)
-        return Action(f"manifests {step.source}", self._installer, kept)
+        name = "CRDs of" if step.kind == "crds" else "manifests"
+        return Action(f"{name} {step.source}", self._installer, kept)
 
     def _explain_exclusion(self, manifest: dict[str, Any]) -> str:
         if is_for_controller(installing.get_group(manifest)):
@@ -191,7 +216,7 @@ class _Preparer:
                 return Action(
                     f"chart {step.name}",
                     self._installer,
-                    definitions,
+                    manifests,
                     command=[installing.find_helm(), "upgrade", "--install", *arguments, *options],
                 )
         self._learn(definitions)
@@ -212,10 +237,12 @@ class _Preparer:
             served |= {
                 (get(item, "spec", "group"), get(item, "spec", "names", "kind")) for item in definitions
             }
-            earlier, waiting = (
-                waiting,
-                [item for item in (*waiting, *action.manifests) if not is_served(item)],
-            )
+            unserved = [item for item in action.manifests if not is_served(item)]
+            if action.command:
+                # Helm installs a release whole or not at all.
+                self.obstacles += () if has_command else self._list_missing_crds(action, unserved)
+                unserved = []
+            earlier, waiting = waiting, [*(item for item in waiting if not is_served(item)), *unserved]
             yield replace(action, manifests=[*filter(is_served, action.manifests)])
             if ready := [*filter(is_served, earlier)]:
                 yield Action(f"custom resources after {action.name}", self._installer, ready)
@@ -223,6 +250,16 @@ class _Preparer:
             yield Action("remaining custom resources", self._installer, waiting)
         for manifest in () if has_command else waiting:
             self._record(_name(manifest), "not applied before the controller: no step installs its CRD")
+
+    def _list_missing_crds(self, action: Action, manifests: list[dict[str, Any]]) -> Iterator[Obstacle]:
+        for group, manifest in {installing.get_group(item): item for item in manifests}.items():
+            step = advise_crd_step(self._plan.original, group)
+            yield Obstacle(
+                f"the {action.name} in throwaway.steps has {_name(manifest)}, "
+                f"but no earlier step installs {Target(CRD, '', group)}",
+                f"install them earlier in your bootstrap{step and f', and {step}'}",
+                late_crds=step and group,
+            )
 
 
 def _name(manifest: dict[str, Any]) -> str:

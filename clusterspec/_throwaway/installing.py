@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec._throwaway import yaml_files
+from clusterspec._throwaway.adapting import Adapter
 from clusterspec._throwaway.deployment import name_release
 from clusterspec._throwaway.flux_settings import FluxSettings, read_flux_settings
 from clusterspec._throwaway.plan import Plan
@@ -76,12 +77,13 @@ def _find_renderer(program: str) -> tuple[str, ...]:
 
 
 class Installer:
-    """Renders parts of the copy, and applies them. Its methods raise UserError."""
+    """Renders parts of the copy, and applies them. `removed` has what `adapt` took out. Methods raise UserError."""
 
     def __init__(self, workspace: Workspace, plan: Plan, variables: Sequence[str] = ()) -> None:
         """`variables` names the further environment variables that commands get."""
         self._workspace, self._plan = workspace, plan
         self._environment = workspace.build_environment(Journal((), variables))
+        self.removed: set[str] = set()
 
     def _run(self, *argv: str) -> str:
         return self._workspace.run(argv, self._environment, _TIMEOUT_SECONDS)
@@ -117,12 +119,8 @@ class Installer:
         if settings:
             manifests = self._patch_flux(manifests or self._export_flux(settings), settings)
         elif entries is None:
-            if (chart := find_argo_chart(plan.original)) is None:
-                raise UserError(
-                    "the repository has no manifests that install Argo CD",
-                    "set throwaway.install to their path, or to the URL of Argo CD's install.yaml",
-                )
-            manifests = self.render_chart(replace(chart, namespace=plan.namespace), ())[1]
+            chart = replace(find_argo_chart(plan.original), namespace=plan.namespace)
+            manifests = self.render_chart(chart, ())[1]
         # The root Application may already use the name of its cluster.
         secrets = filter(None, find_own_cluster_names(plan.deployment.repository).values())
         present = {(item.get("kind"), get(item, "metadata", "name")) for item in manifests}
@@ -270,7 +268,14 @@ class Installer:
         trimmer = Trimmer(plan.original.list_hosts(), {obj.namespace for obj in plan.original.objects} - {""})
         for layer in layers:
             trimmer.trim(layer)
+            self.adapt(layer)
         return layers
+
+    def adapt(self, body: Any) -> None:
+        """Fit a manifest or Helm values to the node, like the objects of the controller."""
+        adapter = Adapter((), self._plan.storage_classes)
+        adapter.labels.update(self._plan.node_labels)
+        self.removed.update(adapter.adapt(body))
 
 
 def _parse(text: str) -> list[dict[str, Any]]:

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from clusterspec._throwaway import yaml_files
 from clusterspec._throwaway.working_tree import Copy
+from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of, join_path
 from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
@@ -17,6 +18,7 @@ PatchEdit = Callable[[Mapping[str, Any], Any], object]
 _PATCH_LISTS = ("patches", "patchesJson6902", "patchesStrategicMerge")
 NAME_HASH = re.compile(r"-[bcdfghkmt2456789]{10}\b")
 """The suffix that Kustomize derives from the content of a generated object."""
+_REMOTE = re.compile(r"://|^git@|^[\w-]+(\.[\w-]+)+/")
 _NO_OPERATION = {"op": "copy", "from": "/kind", "path": "/kind"}
 
 
@@ -106,6 +108,34 @@ def add_targets(copy: Copy, file: str, kustomization: dict[str, Any]) -> None:
         patches += [] if documents else [entry]
     if patches:
         kustomization["patches"] = patches
+
+
+def drop_missing_files(copy: Copy, folder: str) -> list[str]:
+    """Take the missing files, usually secrets, out of a folder's kustomization. Return their names."""
+    missing: list[str] = []
+
+    def is_complete(entry: Any) -> bool:
+        sources = (
+            [entry]
+            if isinstance(entry, str)
+            else [*get(entry, "files", default=[]), *get(entry, "envs", default=[])]
+        )
+        names = (
+            join_path(folder, str(name).rpartition("=")[2])
+            for name in sources
+            if not _REMOTE.search(str(name))
+        )
+        absent = [name for name in names if not (copy.root / name).exists()]
+        missing.extend(absent)
+        return not absent
+
+    for file in (join_path(folder, name) for name in KUSTOMIZATION_FILE_NAMES):
+        for kustomization in iter_mappings(copy.load(file)):
+            for key in {"resources", "secretGenerator"} & kustomization.keys():
+                kustomization[key] = [*filter(is_complete, get(kustomization, key, default=[]))]
+            if missing:
+                copy.save(file, [kustomization])
+    return missing
 
 
 def build_patch(obj: RenderedObject, before: Any, after: Any, *, by_namespace: bool) -> dict[str, Any]:

@@ -20,6 +20,7 @@ from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, P
 from clusterspec._throwaway.rewriting import Rewriter
 from clusterspec._throwaway.selection import Request, Selection
 from clusterspec._throwaway.sources import Redirection
+from clusterspec._throwaway.step_sources import advise_crd_step
 from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Obstacle, Viability
 from clusterspec.inventory._throwaway import Throwaway
@@ -30,6 +31,7 @@ from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.reading.sources import FLUX_SYSTEM, get_source_path
+from clusterspec.repository.rules._bootstrap.steps import CRD
 from clusterspec.repository.values import RenderedObject, get
 from clusterspec.text import join_with_and
 
@@ -105,6 +107,9 @@ def make_plan(
     if request.changed_since is not None:
         tree = export_revision(checkout, request.changed_since, folder / "revision")
         earlier = read_layout(tree, folder / "earlier", rewriter.original.root, placeholders)
+        # Its applications would look removed, which leaves nothing to test.
+        for unread in rewriter.original.list_new_errors(earlier.deployment):
+            raise UserError(f"{unread.place} no longer renders: {unread.why}", "correct it")
         request = replace(request, names=tuple(list_changed(earlier, rewriter.layout)), is_derived=True)
     plan = build_plan(rewriter, request)
     if plan.defects:
@@ -148,8 +153,9 @@ def build_plan(rewriter: Rewriter, request: Request) -> Plan:
     secrets = _build_manual_secrets(viability, deployment, placeholders, rewriter.replaced_files)
     changes = {*_list_changes(rewriter, deployment, secrets), *_list_selection_changes(selection)}
     obstacles = (
+        *(() if selection.applications else [_explain_lack_of_applications(rewriter.layout)]),
         *selection.obstacles,
-        *_list_deadlocks(Layout(rewriter.restrict(deployment), rewriter.layout)),
+        *_list_deadlocks(Layout(rewriter.restrict(deployment), rewriter.layout), rewriter.original),
     )
     return Plan(
         copy=copy,
@@ -186,14 +192,33 @@ def _drop_undeployed(deployment: Deployment, gone: Collection[str]) -> Deploymen
     )
 
 
-def _list_deadlocks(layout: Layout) -> Iterator[Obstacle]:
+def _explain_lack_of_applications(layout: Layout) -> Obstacle:
+    deployment = layout.deployment
+    files = {obj.file for obj in (*deployment.applications, *(member.object for member in layout.members))}
+    causes = [
+        f"{entry.place}: {entry.why}" for entry in deployment.repository.unread if entry.place.file in files
+    ]
+    causes += (
+        f"{member.object} has a templatePatch, which is not evaluated"
+        for member in layout.members
+        if member.object.get("spec", "templatePatch")
+    )
+    return Obstacle(
+        f"the root {deployment.root} leads to no application{f': {causes[0]}' if causes else ''}",
+        "set throwaway.root to the manifests that your bootstrap applies, or complete them in throwaway.patches",
+    )
+
+
+def _list_deadlocks(layout: Layout, original: Deployment) -> Iterator[Obstacle]:
     for deadlock in layout.simulation.deadlocks:
         if deadlock.certain and all(layout.get_unit(step.stage) for step, _ in deadlock.chain if step.stage):
             links = " → ".join(need.text for _, need in deadlock.chain if need.text)
-            secrets = (
-                need.target for _, need in deadlock.chain if need.target and need.target.kind == "Secret"
-            )
-            yield Obstacle(f"the bootstrap deadlocks: {links}", deadlock.advice, next(secrets, None))
+            targets = {need.target.kind: need.target for _, need in reversed(deadlock.chain) if need.target}
+            advice = f"the repository needs {deadlock.advice}"
+            group = targets[CRD].name if CRD in targets else ""
+            if step := group and advise_crd_step(original, group):
+                advice += f"; if your bootstrap installs these CRDs before the controller, {step}"
+            yield Obstacle(f"the bootstrap deadlocks: {links}", advice, targets.get("Secret"), step and group)
 
 
 def _list_selection_changes(selection: Selection) -> Iterator[Change]:

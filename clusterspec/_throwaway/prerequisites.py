@@ -244,6 +244,8 @@ class Prerequisites:
                 if group.startswith(f"{_charts.name_of(m.releases[0])}.")
                 and _charts.list_api_groups(m.releases[0])
             )
+        if not providers:
+            providers += self._find_charts_named_after_kinds(group)
         if not providers and group == GATEWAY_GROUP:  # Traefik's chart brings them for its own Gateway
             providers += (
                 m
@@ -252,6 +254,20 @@ class Prerequisites:
             )
         # A chart with nothing but CRDs is the smallest.
         return tuple(sorted(providers, key=_runs_pods))
+
+    def _find_charts_named_after_kinds(self, group: str) -> Iterator[Member]:
+        """A chart may be named after its kind instead of its API group, as "vpa" after VerticalPodAutoscaler."""
+        kinds = {member.object.kind for member in self._layout.members if member.object.group == group}
+        names = {
+            name.lower()
+            for kind in kinds
+            if len(initials := re.sub("[^A-Z]", "", kind)) > 2  # noqa: PLR2004
+            for name in (kind, initials)
+        }
+        for member in self._layout.members:
+            remote = (_charts.name_of(release) for release in member.releases if release.rendered is None)
+            if any(chart.removesuffix("-crds").replace("-", "") in names for chart in remote):
+                yield member
 
     def _find_operators(self, group: str, installers: Iterable[Provider]) -> Iterator[Provider]:
         for provider in installers:
@@ -291,6 +307,10 @@ class Prerequisites:
                 keys = " ".join(map(str, (*path[-3:], *(parent.get(key, "") for key in siblings))))
                 yield from self._find_named(text, keys, namespace, parent)
                 yield from self._find_servers(text, keys, user)
+                # A policy sends every request of a route to this Service first, as for forward authentication.
+                if user.object.kind.endswith("Policy") and path[-1] == "name" and "backendRef" in keys:
+                    address = f"{text}.{parent.get('namespace') or namespace}.svc"
+                    yield from self._find_servers(address, keys, user)
 
     def _find_named(
         self, text: str, keys: str, namespace: str, parent: dict[str, Any]

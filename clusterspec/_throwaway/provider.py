@@ -15,6 +15,7 @@ import shlex
 import time
 from collections.abc import Generator, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -28,6 +29,7 @@ from clusterspec._throwaway.selection import Request
 from clusterspec._throwaway.substitutes import Substitutes
 from clusterspec._throwaway.surroundings import Surroundings
 from clusterspec._throwaway.timeline import Timeline
+from clusterspec._throwaway.unblocking import Unblocker
 from clusterspec._throwaway.verdict import Verdict
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory import Inventory, Strict
@@ -212,10 +214,12 @@ class ThrowawayProvider:
             self._isolate(api, plan, surroundings, guard)
             substitutes.prepare(workspace, self._engine)
         watcher = self._timeline.create_watcher(api, layer, update, lambda seen: guard.rescue(seen.pods))
+        prepare_crds = partial(first_steps.prepare_crds, workspace, plan, self._settings)
+        unblocker = Unblocker(plan.selection.obstacles, prepare_crds, self._timeline, self._verdict)
         for step in self._session.steps:
             with self._timeline.record_phase(step.name):
                 surroundings.update(states.observe(api))
-                step.run()
+                unblocker.run_step(step)
         with self._timeline.record_phase(f"installation of {controller}"):
             installing.apply_manifests(workspace, self._session.installation)
             # Argo CD uses up its retries while its own components start.
@@ -229,7 +233,7 @@ class ThrowawayProvider:
                 for root in plan.roots
                 if root["kind"] in states.GITOPS_KINDS
             )
-            result = watcher.wait([*roots])
+            result = unblocker.wait(api, watcher, [*roots])
         guard.record_drops()
         self._timeline.report_result(api, layer, result)
         (workspace.folder / "trusted.crt").write_text("".join(_collect_cas(api, plan)), encoding="ascii")

@@ -24,11 +24,11 @@ from clusterspec._throwaway import (
 from clusterspec._throwaway.applications import Layout, is_flux_component, name_member
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import Deployment, read_deployment
-from clusterspec._throwaway.editing import Editor
+from clusterspec._throwaway.editing import Editor, merge_fields
 from clusterspec._throwaway.placeholders import USERNAME, Placeholders
 from clusterspec._throwaway.selection import Request, Selection, Slice
 from clusterspec._throwaway.sources import Redirection
-from clusterspec._throwaway.step_sources import restrict_assumptions
+from clusterspec._throwaway.step_sources import list_manual_folders, restrict_assumptions
 from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Viability
 from clusterspec._throwaway.working_tree import Copy
@@ -180,6 +180,9 @@ class Rewriter:
             # It is left out, but the render would take any other URL than this one for another repository.
             editor.edit(obj, lambda manifest: manifest["spec"]["sync"].update(url=self._url))
         self._save(original, editor)
+        for entry in list_manual_folders(original, settings):
+            for name in kustomize_patches.drop_missing_files(self.copy, entry):
+                log.record(f"File {name}", "not installed: it is missing, or Git ignores it")
         self.redirection.replace_in_texts(original, self.copy)
         if any(obj.get("spec", "decryption") for obj in original.objects if flux.is_kustomization(obj)):
             kustomize_patches.remove_spec_field(self.copy, "decryption")
@@ -256,9 +259,22 @@ class Rewriter:
                 if username and decode_data(obj).get("username") == USERNAME:
                     editor.edit(obj, partial(sops.set_secret_values, values={"username": username}))
                 self._set_test_values(obj, editor)
+        self._let_certificates_replace_keys(editor)
         # Files without manifests reach the cluster through a generator, or as Helm values.
         for name in files.keys() - {obj.file for obj in self.original.repository.written}:
             self.log.record(f"File {name}", files[name])
+
+    def _let_certificates_replace_keys(self, editor: Editor) -> None:
+        """A Secret that restores a certificate gets a generated key, which may not be of the required type."""
+        objects = self.original.objects
+        restored = {secret_stores.name_created_secret(obj) for obj in objects}
+        restored |= {obj.name for obj in objects if obj.kind == "Secret" and obj.file in self.replaced_files}
+        for obj in objects:
+            is_restored = obj.kind == "Certificate" and obj.get("spec", "secretName") in restored
+            if is_restored and obj.get("spec", "privateKey") and not self.log.is_accepted(str(obj)):
+                editor.edit(
+                    obj, partial(merge_fields, fields={"spec": {"privateKey": {"rotationPolicy": "Always"}}})
+                )
 
     def _set_test_values(self, secret: RenderedObject, editor: Editor) -> None:
         if test_values := self.placeholders.find_given(secret.namespace, secret.name):

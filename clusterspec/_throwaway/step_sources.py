@@ -10,7 +10,8 @@ from dataclasses import replace
 from typing import Any
 
 from clusterspec._throwaway import outside
-from clusterspec._throwaway.deployment import Deployment
+from clusterspec._throwaway.applications import FLUX_CHARTS
+from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
@@ -31,13 +32,31 @@ from clusterspec.repository.rules._bootstrap.first_steps import (
 from clusterspec.repository.rules._bootstrap.steps import CRD, OPERATOR, Target
 from clusterspec.repository.values import Document, FileLocation, RenderedObject, get
 
-CONTROLLER_CHARTS = ("argo-cd", "argocd-apps", "flux-operator", "flux-instance", "flux2", "flux2-sync")
+CONTROLLER_CHARTS = ("argo-cd", "argocd-apps", *FLUX_CHARTS)
+DEFAULT_ARGO_CHART = FirstStep(
+    "chart",
+    FileLocation("throwaway.install"),
+    "argo-cd",
+    name="argocd",
+    repository="https://argoproj.github.io/argo-helm",
+    # With these options, Kustomize renders in the cluster what it has rendered for the plan.
+    values=(
+        {
+            "configs": {
+                "cm": {"kustomize.buildOptions": "--enable-helm --load-restrictor LoadRestrictionsNone"}
+            }
+        },
+    ),
+)
 _CONTROLLERS = {"Flux": "kustomize-controller", "Argo CD": "argocd-application-controller"}
 _REMOTE_INSTALLATIONS = {
     "Flux": re.compile(r"fluxcd/flux2/+(?:manifests/install|releases/)"),
     "Argo CD": re.compile(r"argoproj/argo-cd(?!.*/crds)|^argo-cd$"),
 }
 _MANIFEST_URL = re.compile(r"https://[\w./@+-]+\.ya?ml\b")
+_AWAITED_KINDS = re.compile(
+    rf"Secret|ConfigMap|Namespace|ServiceAccount|{CRD}|.*Class|PersistentVolume.*|.*Store|.*Issuer"
+)
 
 
 def find_installation(deployment: Deployment) -> list[str]:
@@ -73,16 +92,15 @@ def _references(document: Document, pattern: re.Pattern[str]) -> bool:
     return False
 
 
-def find_argo_chart(deployment: Deployment) -> FirstStep | None:
-    """Return the chart of Argo CD that a helmfile, Terraform or one of its own Applications installs."""
+def find_argo_chart(deployment: Deployment) -> FirstStep:
+    """Return the chart of Argo CD that a helmfile, Terraform or an Application installs, or else the latest one."""
     repository = deployment.repository
     own_releases = (
         read_release(repository, release) for release in deployment.releases if release.chart == "argo-cd"
     )
     steps = (*list_first_steps(repository), *own_releases)
-    return next(
-        (step for step in steps if step.kind == "chart" and step.chart == "argo-cd" and step.source), None
-    )
+    own = (step for step in steps if step.kind == "chart" and step.chart == "argo-cd" and step.source)
+    return next(own, DEFAULT_ARGO_CHART)
 
 
 def draft_steps(original: Deployment) -> tuple[ThrowawayStep, ...]:
@@ -96,23 +114,51 @@ def draft_steps(original: Deployment) -> tuple[ThrowawayStep, ...]:
         if not NOT_APPLIED_PATH.search(step.place.file)
         and other_clusters.isdisjoint(step.place.file.split("/"))
         and not any(is_within(step.place.file, entry) for entry in installation)
-        and (step.kind == "manifests" or not explain_omission(step))
+        and (_is_awaited(repository, step.source) if step.kind == "manifests" else not explain_omission(step))
     )
-    urls = (ThrowawayStep(manifests=url) for _, _, url in _list_scripted_crds(original) if url)
-    return tuple(dict.fromkeys((*urls, *entries)))
+    scripted = (step for _, _, step in _list_scripted_crds(original) if step)
+    return tuple(dict.fromkeys((*scripted, *entries)))
 
 
-def _list_scripted_crds(original: Deployment) -> Iterator[tuple[str, FileLocation, str]]:
-    """Yield each API group that only a script or guide installs, with the place, and its URL if that is literal."""
+def _list_objects(repository: Repository, path: str) -> Iterator[RenderedObject]:
+    return (obj for obj in repository.manifests if path in (obj.renderer, obj.file, folder_of(obj.file)))
+
+
+def _is_awaited(repository: Repository, path: str) -> bool:
+    """A bootstrap folder also holds Jobs and patches for the real machines, which no deployed object can wait for."""
+    return any(_AWAITED_KINDS.fullmatch(obj.kind) for obj in _list_objects(repository, path))
+
+
+def _list_scripted_crds(original: Deployment) -> Iterator[tuple[str, FileLocation, ThrowawayStep | None]]:
+    """Yield each API group that a script or guide installs, with the place, and a step that does the same."""
     repository = original.repository
     groups = {obj.group for obj in original.objects if crds.needs_crd(obj.group)}
-    groups -= {obj.get("spec", "group") for obj in original.objects if obj.kind == CRD}
     groups -= {group for step in list_first_steps(repository) for group in list_groups(step, groups)}
+    defined = {obj.get("spec", "group") for obj in original.objects if obj.kind == CRD}
     for group in sorted(groups):
-        is_in_chart = any(crds.installs_group(release, group) for release in original.releases)
-        if not is_in_chart and (place := crds.find_installation(repository, group)):
-            lines = (repository.files.read_lossy(place.file) or "").split("\n")[place.line - 1 : place.line]
-            yield group, place, next(iter(_MANIFEST_URL.findall("".join(lines))), "")
+        if (place := crds.find_installation(repository, group)) is None:
+            continue
+        lines = (repository.files.read_lossy(place.file) or "").split("\n")[place.line - 1 : place.line]
+        url, release = next(iter(_MANIFEST_URL.findall("".join(lines))), ""), find_installer(original, group)
+        if release or group in defined:
+            # The controller installs the product. A guide's commands may be those of a former setup.
+            if not place.file.endswith(".md") and (url or release):
+                yield group, place, ThrowawayStep(crds=url or release)
+        else:
+            yield group, place, ThrowawayStep(manifests=url) if url else None
+
+
+def find_installer(original: Deployment, group: str) -> str:
+    """Return the name of a release that has the CRDs of an API group; "" if none is known."""
+    releases = (release for release in original.releases if crds.installs_group(release, group))
+    # A chart with nothing but CRDs is the smallest.
+    return next(map(name_release, sorted(releases, key=lambda release: "crd" not in release.chart)), "")
+
+
+def advise_crd_step(original: Deployment, group: str) -> str:
+    """Return the advice to install the CRDs of an API group before the controller; "" if no release has them."""
+    release = find_installer(original, group)
+    return release and f"put this first in throwaway.steps: {{ crds = {_quote(release)} }}"
 
 
 def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
@@ -120,9 +166,6 @@ def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
     lines, notes = list[str](), list[str]()
     if installation := find_installation(original):
         lines.append(f"install = [{_quote(installation[0])}]")
-    elif not (original.cluster or find_argo_chart(original)):
-        lines.append('# install = ["https://…/install.yaml"]  # required: the manifests that install Argo CD')
-        notes.append("set throwaway.install to the manifests that install Argo CD")
     if entries := draft_steps(original):
         lines += [
             "# These come before the controller. A script runs only if you add { command = [...] }.",
@@ -138,8 +181,8 @@ def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
     )
     notes += (
         f"{place} installs the CRDs of {group}, but the run executes no script; add them to throwaway.steps"
-        for group, place, url in _list_scripted_crds(original)
-        if not url
+        for group, place, step in _list_scripted_crds(original)
+        if not step
     )
     return lines, notes
 
@@ -152,11 +195,25 @@ def list_entries(original: Deployment, settings: Throwaway) -> Sequence[Throwawa
     return draft_steps(original) if settings.steps is None else settings.steps
 
 
+def list_manual_folders(original: Deployment, settings: Throwaway) -> set[str]:
+    """Return the paths of the installation and the steps, except those that the controller applies too."""
+    installation = find_installation(original) if settings.install is None else settings.install
+    steps = (entry.manifests for entry in list_entries(original, settings) if entry.manifests)
+    applied = {output.source.path for output in original.repository.synced}
+    applied.update(item.path or "" for item in (original.cluster.kustomizations if original.cluster else ()))
+    applied.update(folder_of(obj.file) for obj in (original.cluster.objects if original.cluster else ()))
+    return {join_path("", entry) for entry in (*installation, *steps) if "://" not in entry} - applied
+
+
 def expand_entry(original: Deployment, entry: ThrowawayStep) -> list[FirstStep]:
     """Return the releases of a helmfile or Terraform file, or else the entry as one step. Raises UserError."""
     if entry.kind == "command":
         return []
     files, path = original.repository.files, join_path("", entry.source)
+    if entry.kind != "manifests" and " " in entry.source and path not in {*files.names, *files.folders}:
+        for release in (release for release in original.releases if name_release(release) == entry.source):
+            return [replace(read_release(original.repository, release), kind=entry.kind)]
+        raise UserError(f"throwaway.steps: the repository deploys no {entry.source}", "correct the name")
     if entry.kind != "manifests" and path in files and not path.endswith(".tgz"):
         steps = [
             replace(step, kind=entry.kind)
@@ -183,6 +240,11 @@ def expand_entry(original: Deployment, entry: ThrowawayStep) -> list[FirstStep]:
     return [replace(step, name=entry.name or step.chart)]
 
 
+def is_manifest_url(source: str) -> bool:
+    """Return whether a step's source is a remote file with manifests, not a chart."""
+    return bool(_MANIFEST_URL.fullmatch(source))
+
+
 def explain_omission(step: FirstStep) -> str:
     """Return why the run does not install a release of a file, or ""."""
     if step.chart in CONTROLLER_CHARTS:
@@ -206,10 +268,8 @@ def restrict_assumptions(repository: Repository, original: Deployment, settings:
     objects: list[RenderedObject] = []
     for step in (step for entry in entries for step in expand_entry(original, entry)):
         path = join_path("", step.source)
-        if step.kind == "manifests":
-            objects += (
-                obj for obj in source.manifests if path in (obj.renderer, obj.file, folder_of(obj.file))
-            )
+        if step.kind == "manifests" or is_manifest_url(step.source):
+            objects += _list_objects(source, path)
             provided += (
                 f"{CRD} *.{group}"
                 for group in groups

@@ -60,7 +60,7 @@ class Timeline:
         """Report the enclosed work as one phase."""
         started = time.time()
         self._options.listener.waiting(
-            WaitEvent(CLUSTER_LAYER, unit, "it is finished", "", 0.0, self._settings.deadline)
+            WaitEvent(CLUSTER_LAYER, unit, "in progress", "", 0.0, self._settings.deadline)
         )
         try:
             yield

@@ -52,6 +52,10 @@ class Verdict:
         self._save("left-out", omissions.list_left_out(plan))
         self._save("violations", [*omissions.find_hidden_faults(plan, checkout)])
 
+    def record_faults(self, faults: Iterable[Finding]) -> None:
+        """Save the faults that the run has worked around."""
+        self._save("violations", [*self._load("violations"), *faults])
+
     def create_watcher(
         self,
         api: Api,

@@ -31,11 +31,18 @@ _REPORTED_SUFFIXES = ("SecretStore", "Issuer")
 
 @dataclass(frozen=True, slots=True, order=True)
 class Obstacle:
-    """Something that will probably stop a bootstrap. `advice` ends with a line for the inventory, if one helps."""
+    """Something that will probably stop a bootstrap.
+
+    Attributes:
+        advice: It ends with a line for the inventory, if one helps.
+        late_crds: The API group whose CRDs a release installs too late, if that is the obstacle.
+
+    """
 
     what: str
     advice: str
     target: Target | None = field(default=None, compare=False)
+    late_crds: str = ""
 
     def __str__(self) -> str:
         return f"{self.what}\n    to do: {self.advice}"

@@ -60,10 +60,10 @@ class ThrowawayStep(Table):
     manifests: kinds.Text | None = None
     """a file, folder or `https://` URL to apply"""
     chart: kinds.Text | None = None
-    """a chart to install: its folder, `oci://` URL or name in `repository`; or a helmfile or Terraform file, for
-    its releases"""
+    """a chart to install: its folder, `oci://` URL or name in `repository`; a helmfile or Terraform file, for its
+    releases; or a release that the controller deploys, such as `"HelmRelease network/traefik"`"""
     crds: kinds.Text | None = None
-    """like `chart`, but only the CRDs are applied"""
+    """like `chart`, or the `https://` URL of manifests, but only the CRDs are applied"""
     command: kinds.Command | None = None
     """a command to run in the copy of the repository, with the cluster's `$KUBECONFIG` and a private `$HOME`"""
     name: kinds.Text | None = None

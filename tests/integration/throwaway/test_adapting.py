@@ -329,3 +329,15 @@ def test_variables_of_a_manual_secret_are_generated(plan_files):
 def test_secret_with_variables_that_nothing_creates_is_an_obstacle(plan_files):
     plan = plan_files(build_with_variables())
     assert any("Secret flux-system/settings" in obstacle.what for obstacle in plan.selection.obstacles)
+
+
+@pytest.mark.parametrize(("restored", "policy"), [("wildcard", "Always"), ("other", None)])
+def test_certificate_may_replace_its_key_only_if_that_is_generated(plan_files, restored, policy):
+    spec = {"secretName": "wildcard", "privateKey": {"algorithm": "ECDSA"}}
+    certificate = manifest("Certificate", "wildcard", "cert-manager.io/v1", spec=spec)
+    restoring = manifest(
+        "ExternalSecret", restored, SECRETS, spec={"dataFrom": [{"extract": {"key": "tls"}}]}
+    )
+    plan = plan_files(with_flux({"k8s/all.yaml": (VAULT, certificate, restoring)}))
+    deployed = index_objects(plan.deployment)["Certificate apps/wildcard"]
+    assert deployed.get("spec", "privateKey", "rotationPolicy") == policy

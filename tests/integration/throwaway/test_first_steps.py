@@ -216,6 +216,105 @@ def test_a_simulation_of_the_run_assumes_only_the_objects_of_its_steps(plan_file
     assert len(simulate_cluster(repository, original.cluster).deadlocks) == count
 
 
+MONITOR = manifest("ServiceMonitor", "web", "monitoring.coreos.com/v1")
+STACK = "HelmRelease apps/kube-prometheus-stack"
+CRDS_URL = "https://downloads.example/prometheus-operator/v1.0.0/crds.yaml"
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "steps"),
+    [
+        ("scripts/start.sh", f"kubectl apply -f {CRDS_URL}", [ThrowawayStep(crds=CRDS_URL)]),
+        (
+            "scripts/start.sh",
+            "charts=(oci://r.example/kube-prometheus-stack)\nhelm show crds $chart | kubectl apply -f -",
+            [ThrowawayStep(crds=STACK)],
+        ),
+        (
+            "Taskfile.yaml",
+            "cmd: kubectl apply -f https://downloads.example/prometheus-operator/{{.VERSION}}/crds.yaml",
+            [ThrowawayStep(crds=STACK)],
+        ),
+        (".renovate/managers.json5", f"  // matches {CRDS_URL}", []),
+        ("README.md", f"kubectl apply -f {CRDS_URL}", []),
+    ],
+    ids=["URL", "chart in a list", "URL with a variable", "comment", "guide"],
+)
+def test_crds_of_a_deployed_chart_are_drafted_only_if_a_script_installs_them_first(
+    plan_files, file, text, steps
+):
+    plan = plan_files(with_flux({"k8s/apps.yaml": (release("kube-prometheus-stack"), MONITOR), file: text}))
+    assert [*step_sources.draft_steps(plan.original)] == steps
+    assert [obstacle.late_crds for obstacle in plan.selection.obstacles] == (
+        [] if steps else ["monitoring.coreos.com"]
+    )
+
+
+def test_the_line_in_the_advice_for_late_crds_removes_the_obstacle(plan_files):
+    files = with_flux({"k8s/apps.yaml": (release("kube-prometheus-stack"), MONITOR)})
+    (obstacle,) = plan_files(files).selection.obstacles
+    assert obstacle.advice.endswith(f'put this first in throwaway.steps: {{ crds = "{STACK}" }}')
+    assert plan_files(files, steps=(ThrowawayStep(crds=STACK),)).selection.obstacles == ()
+    with pytest.raises(UserError, match="the repository deploys no HelmRelease apps/stack"):
+        plan_files(files, steps=(ThrowawayStep(crds="HelmRelease apps/stack"),))
+
+
+@pytest.mark.parametrize(("manifests", "count"), [((MONITOR,), 1), ((GAUGE,), 0)])
+def test_a_chart_is_an_obstacle_if_no_step_has_the_crd_of_one_of_its_objects(prepare, manifests, count):
+    files = {
+        "bootstrap/helmfile.yaml": {"releases": [METERS]},
+        "bootstrap/meters/templates/more.yaml": manifests,
+        "k8s/apps.yaml": release("kube-prometheus-stack"),
+    }
+    plan, _ = prepare(CHART | files)
+    assert [(obstacle.what, obstacle.late_crds) for obstacle in plan.selection.obstacles] == count * [
+        (
+            (
+                "the chart meters in throwaway.steps has ServiceMonitor web, "
+                "but no earlier step installs the CRDs of monitoring.coreos.com"
+            ),
+            "monitoring.coreos.com",
+        )
+    ]
+
+
+def test_bootstrap_manifests_are_drafted_only_if_something_can_wait_for_them_and_are_fitted_to_the_node(
+    prepare,
+):
+    service = manifest(
+        "Service", "dns", spec={"ipFamilies": ["IPv6", "IPv4"], "ipFamilyPolicy": "RequireDualStack"}
+    )
+    files = {
+        "bootstrap/wipe.yaml": (manifest("Job", "wipe", "batch/v1"), service),
+        "bootstrap/dns.yaml": (manifest("ConfigMap", "dns"), service),
+    }
+    plan, (action,) = prepare(files)
+    assert action.name == "manifests bootstrap/dns.yaml"
+    assert action.manifests[1]["spec"] == {"ipFamilies": ["IPv4"], "ipFamilyPolicy": "PreferDualStack"}
+    assert describe_changes(plan, "Steps before the controller") == "installed without their IPv6 address"
+
+
+def test_a_missing_file_is_left_out_of_the_installation_but_not_of_what_flux_applies(plan_files):
+    files = {
+        "install/kustomization.yaml": {"resources": ["flux.yaml", "secret.yaml"]},
+        "install/flux.yaml": controller("kustomize-controller"),
+        "k8s/web.yaml": kustomization("web", "./web"),
+        "web/kustomization.yaml": {"resources": ["secret.yaml"]},
+    }
+    plan = plan_files(with_flux(files), steps=(ThrowawayStep(manifests="web"),))
+    installed = installing.render_installation(open_workspace(plan), plan, None)
+    assert [item["kind"] for item in installed] == ["Namespace", "Deployment"]
+    assert "Git ignores it" in describe_changes(plan, "File install/secret.yaml")
+    assert plan.copy.load("web/kustomization.yaml") == [{"resources": ["secret.yaml"]}]
+
+
+def test_argo_cd_comes_from_its_latest_chart_if_no_manifest_installs_it(plan_files, tmp_path):
+    plan = plan_files({"root.yaml": application("wiki", path="wiki"), "wiki/a.yaml": workload("wiki")})
+    assert step_sources.find_argo_chart(plan.original).repository == "https://argoproj.github.io/argo-helm"
+    plan, _ = first_steps.prepare_steps(open_workspace(plan), plan, Throwaway(), tmp_path)
+    assert describe_changes(plan, "Argo CD") == "the latest chart, because no manifest installs it"
+
+
 def controller(name):
     return manifest(
         "Deployment",

@@ -189,3 +189,39 @@ def test_only_the_features_of_changed_applications_are_collected(collect, tmp_pa
 def test_unknown_application_is_a_usage_error(collect):
     result = collect("--application=wikki")
     assert (result.returncode, 'did you mean "wiki"?' in result.stderr) == (4, True)
+
+
+def test_the_charts_of_flux_are_not_applications(run_init):
+    result = run_init(
+        with_flux({"k8s/flux.yaml": release("flux-instance"), "k8s/wiki.yaml": workload("wiki")})
+    )
+    assert "1 of 1 application can run" in result.stdout
+
+
+def test_a_root_without_applications_is_an_obstacle_with_its_cause(run_init):
+    result = run_init({"root.yaml": application("root", repoURL="REPLACE", path="REPLACE")})
+    assert "obstacle: the root . leads to no application: root.yaml:" in result.stdout
+    assert "its source replace is another repository" in result.stdout
+
+
+def test_a_local_chart_without_an_application_is_emptied_if_its_subchart_reaches_the_outside(
+    run_init, tmp_path
+):
+    backup = manifest("ScheduledBackup", "db", "postgresql.cnpg.io/v1")
+    files = {
+        "root.yaml": application("wiki", path="wiki"),
+        "wiki/a.yaml": workload("wiki"),
+        "charts/db/Chart.yaml": {"apiVersion": "v2", "name": "db", "version": "1.0.0"},
+        "charts/db/templates/backup.yaml": backup,
+        "apps/shop/Chart.yaml": {
+            "apiVersion": "v2",
+            "name": "shop",
+            "version": "1.0.0",
+            "dependencies": [{"name": "db", "version": "1.0.0", "repository": "file://../../charts/db"}],
+        },
+    }
+    result = run_init(files)
+    assert result.returncode == 0, result.stderr
+    inventory = load(tmp_path / "checkout/inventory.toml")
+    plan = make_plan(inventory.repository.path, tmp_path / "run", inventory.throwaway, URL)
+    assert "dependencies" not in plan.copy.load("apps/shop/Chart.yaml")[0]

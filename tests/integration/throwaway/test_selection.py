@@ -411,6 +411,14 @@ def test_change_outside_the_manifests_selects_nothing(select_changes):
         select_changes(FILES, {"README.md": "text"})
 
 
+def test_change_that_breaks_a_kustomization_is_an_error_and_not_an_empty_selection(select_changes):
+    with pytest.raises(
+        UserError, match=r"apps/blog/kustomization\.yaml.* no longer renders: .*gone\.yaml"
+    ) as raised:
+        select_changes(FILES, {"apps/blog/kustomization.yaml": {"resources": ["gone.yaml"]}})
+    assert not isinstance(raised.value, NothingSelected)
+
+
 def test_unknown_revision_is_an_error(select_changes):
     with pytest.raises(UserError, match="there is no commit 'missing'"):
         select_changes(FILES, {}, "missing")
@@ -443,3 +451,45 @@ def test_application_set_generates_only_the_selected_application_and_its_prerequ
     plan = select(files, "blog")
     assert {unit.name for unit in Layout(plan.deployment).units} == {"root", "blog", "shop", "ingress-nginx"}
     assert "Deployment apps/wiki" not in index_objects(plan.deployment)
+
+
+def test_server_that_a_policy_asks_before_each_request_comes_with_the_application(plan_files):
+    spec = {"extAuth": {"http": {"backendRefs": [{"name": "guard", "port": 80}]}}}
+    files = {
+        "k8s/wiki/all.yaml": (
+            *server("wiki"),
+            manifest("SecurityPolicy", "wiki", "gateway.envoyproxy.io/v1", spec=spec),
+        ),
+        "k8s/guard/all.yaml": server("guard"),
+        "k8s/shop/all.yaml": server("shop"),
+    }
+    assert plan_files(with_flux(files), applications=("wiki",)).deployed_applications == ("guard", "wiki")
+
+
+@pytest.mark.parametrize(
+    ("chart", "is_provider"), [("vertical-pod-autoscaler", True), ("vpa", True), ("vault", False)]
+)
+def test_chart_that_is_named_after_a_kind_brings_its_crds(plan_files, chart, is_provider):
+    autoscaler = manifest("VerticalPodAutoscaler", "wiki", "autoscaling.k8s.io/v1")
+    files = {
+        "k8s/layers.yaml": (kustomization("wiki", "./wiki"), kustomization("scaler", "./scaler")),
+        "wiki/all.yaml": (*server("wiki"), autoscaler),
+        "scaler/all.yaml": release("scaler", chart),
+    }
+    plan = plan_files(with_flux(files), applications=("wiki",))
+    assert ("scaler" in plan.deployed_applications, not plan.selection.obstacles) == (
+        is_provider,
+        is_provider,
+    )
+
+
+def test_chart_in_the_base_of_an_application_brings_its_crds(plan_files):
+    chart = {"name": "cert-manager", "repo": "https://charts.example", "version": "1.0.0"}
+    files = {
+        "root/apps.yaml": (application("wiki", path="wiki"), application("platform", path="platform/prod")),
+        "wiki/all.yaml": (*server("wiki"), manifest("Certificate", "wiki", "cert-manager.io/v1")),
+        "platform/prod/kustomization.yaml": {"resources": ["../base"]},
+        "platform/base/kustomization.yaml": {"helmCharts": [chart]},
+    }
+    plan = plan_files(files, applications=("wiki",))
+    assert (sorted(plan.deployed_applications), plan.selection.obstacles) == (["platform", "wiki"], ())
