@@ -14,6 +14,7 @@ from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository import read
 from clusterspec.repository.reading import argo
+from clusterspec.repository.reading.charts import CHART_FILE
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
@@ -78,7 +79,10 @@ class Deployment:
         known = {(unread.renderer, unread.place.file) for unread in earlier.repository.unread}
         for unread in self.repository.unread:
             is_applied = unread.kind == "rendered" and (unread.renderer or not self.cluster)
-            if is_applied and unread.broken and (unread.renderer, unread.place.file) not in known:
+            # A chart may fail only because its dependencies are not downloaded here.
+            is_chart = file_name_of(unread.place.file) == CHART_FILE
+            is_invalid = unread.broken if is_chart else unread.cause and not unread.elsewhere
+            if is_applied and is_invalid and (unread.renderer, unread.place.file) not in known:
                 yield unread
 
     def resolve_cluster(self, body: Any) -> Any:
