@@ -46,7 +46,7 @@ class GitHistory(Checkout):
     def git_output(self, *arguments: str) -> str:
         """Run a read-only Git command and return its output, or "" if it fails."""
         try:
-            return self._git(*arguments).decode(errors="replace").strip()
+            return self.git.run(*arguments).decode(errors="replace").strip()
         except GitFailed:
             return ""
 
