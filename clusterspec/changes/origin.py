@@ -8,9 +8,10 @@ from dataclasses import dataclass, replace
 from clusterspec.changes import _reverts, admission, commits, diff, fields, paths
 from clusterspec.changes.checkout import Checkout, Commit, GitFailed
 from clusterspec.changes.commits import Blame
+from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.changes.key import HmacKey
 from clusterspec.changes.model import Difference, FieldChange, Fingerprint
-from clusterspec.changes.suspect_fields import filter_relevant, is_inert
+from clusterspec.changes.suspect_fields import filter_relevant, is_decided_by_kubernetes, is_inert
 from clusterspec.findings import catalogue as findings_catalogue
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
@@ -63,7 +64,27 @@ def trace_finding(
         return failed
     all_changes = find_changes(before, after, cause)
     changes = filter_relevant(all_changes, cause.reason, cause.message, after) or all_changes
+    if changes and is_decided_by_kubernetes(cause.reason):
+        changes = _filter_direct(changes, before, after, parse_finding_object(cause.object)) or changes
     return FindingOrigin(tuple(changes), blame_changes(changes, checkout))
+
+
+def _filter_direct(
+    changes: Sequence[Difference], before: Fingerprint, after: Fingerprint, subject: Ref
+) -> list[Difference]:
+    """Keep the fields that name a missing object. Otherwise, drop the applications that are used indirectly."""
+    if subject not in after.objects and all(changed.object != subject for changed in changes):
+        naming = (
+            replace(changed, fields=tuple(field for field in changed.fields if field.after == subject.name))
+            for changed in changes
+        )
+        return [changed for changed in naming if changed.fields]
+    indirect = {
+        changed.object
+        for changed, distance in paths.list_changes_with_distances(before, after, [paths.PathStart(subject)])
+        if distance > 1 and changed.object.kind in {*CONTROLLER_KINDS, "ConfigMap", "Service"}
+    }
+    return [changed for changed in changes if changed.object not in indirect]
 
 
 def blame_changes(changes: Sequence[Difference], checkout: Checkout | None) -> Blame:

@@ -45,6 +45,8 @@ _CONTAINER_FAILURE_RULES = (
     READINESS_PROBE_FAILED,
     STARTUP_PROBE_FAILED,
 )
+_RULES_BEFORE_START = (IMAGE_PULL_BACK_OFF, INVALID_IMAGE_NAME, UNSCHEDULABLE)
+"""Failures that no ConfigMap can cause, not even one that was added or removed."""
 _LIMIT = re.compile(r"\.resources\.limits\.(?:cpu|memory)$")
 _OPTION_OR_VARIABLE = re.compile(r"\.(?:args|command|env)\[([^]]{4,})]")
 _CONTAINER = re.compile(r"(?i)containers\[([^]]+)]\.image$")
@@ -75,9 +77,19 @@ def filter_relevant(
     field_counts = {changed.object: len(changed.fields) for changed in suspects}
     for test in _build_filters(suspects, reason, message, now):
         suspects = _filter_fields(suspects, test) or suspects
+    if findings_catalogue.find_rule(reason) in _RULES_BEFORE_START:
+        suspects = [changed for changed in suspects if changed.object.kind != "ConfigMap"] or suspects
     return [
         replace(changed, cleared=field_counts[changed.object] - len(changed.fields)) for changed in suspects
     ]
+
+
+def is_decided_by_kubernetes(reason: str) -> bool:
+    """Whether a finding follows from the objects alone, so that the behaviour of no application can cause it."""
+    rule = findings_catalogue.find_rule(reason)
+    return rule is not None and (
+        rule.check in {"references", "services"} or rule in (CREATE_CONTAINER_ERROR, *_RULES_BEFORE_START)
+    )
 
 
 def _filter_fields(changes: Sequence[Difference], test: _FieldFilter) -> list[Difference]:

@@ -15,6 +15,7 @@ from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause, Run
 from clusterspec.verify import _former_fixes, _resolution, _undoing, unresolved
+from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._resolution import Recheck
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import get_cluster_uid, load_cluster_run
@@ -70,6 +71,26 @@ class SavedRuns:
         # A failure in a run before this verification says nothing about the current change.
         return Recheck(problem, "unchecked", recheck.finding if recheck else last_known)
 
+    def follow_wrong_fixes(self, observed: Sequence[AttributedEntry]) -> tuple[OpenProblem, ...]:
+        """Return the stored problems, with the findings into which wrong fixes have turned them."""
+        comparison, problems = self.observation.comparison, list[OpenProblem]()
+        stored = comparison.state.problems
+        unknown = [entry for entry in observed if not any(is_reported(problem, entry) for problem in stored)]
+        for problem in stored:
+            reports = [entry for entry in observed if is_reported(problem, entry)]
+            is_check = comparison.has_snapshot_check(problem.scenarios)
+            current, added = problem, list[OpenProblem]()
+            for entry in reports if reports and is_check else (*reports, *unknown):
+                if followed := _undoing.follow_wrong_fix(problem, entry, comparison, self.checkout):
+                    is_rechecked = is_check or not {*entry.scenarios}.isdisjoint(problem.scenarios)
+                    # A finding that is still there, or that was not checked again, stays beside the new one.
+                    if entry in reports or (is_rechecked and not reports and current is problem):
+                        current = followed
+                    else:
+                        added.append(followed)
+            problems += (current, *added)
+        return tuple(problems)
+
     def recheck_problems(self, observed: Sequence[DigestEntry]) -> list[Recheck]:
         """Return the state of each stored problem that is not among the observed ones."""
         comparison = self.observation.comparison
@@ -96,10 +117,19 @@ class SavedRuns:
                 is_touched or problem.attempts or faulty.isdisjoint(_undoing.list_blamed_objects(problem))
             )
 
+        failing = [problem for problem in stored if problem not in unreported]
+        resolved = [recheck.problem for recheck in rechecks if recheck.status == "resolved"]
+
+        def is_dropped(recheck: Recheck) -> bool:
+            """Whether a resolved finding's fault remains, or an unchecked URL was the effect of a resolved one."""
+            problem = recheck.problem
+            if recheck.status == "resolved":
+                return is_pause(problem) or _shares_fault(problem, failing)
+            is_effect = problem.scenarios == (promises.STILL_SERVED,)
+            return recheck.status == "unchecked" and is_effect and _shares_fault(problem, resolved)
+
         return [
-            replace(recheck, status="dropped")
-            if recheck.status == "resolved" and is_pause(recheck.problem)
-            else recheck
+            replace(recheck, status="dropped", finding=None) if is_dropped(recheck) else recheck
             for recheck in rechecks
         ]
 
@@ -122,12 +152,25 @@ class SavedRuns:
         return filter(None, (load_cluster_run(folder, uid, self.cluster) for folder in folders))
 
 
+def _shares_fault(problem: OpenProblem, others: Sequence[OpenProblem]) -> bool:
+    fault = (problem.baseline, problem.commits, problem.original_values)
+    return bool(problem.original_values) and any(
+        (other.baseline, other.commits, other.original_values) == fault for other in others
+    )
+
+
 def report_closed(
     verification: Verification, stored: Sequence[OpenProblem], rechecks: Sequence[Recheck]
 ) -> Verification:
     """Let the rechecks decide which stored problems are resolved. The baseline decides it for the other findings."""
     subjects = {get_finding_key(problem.cause)[0] for problem in stored}
-    untracked = (cause for cause in verification.mended if get_finding_key(cause)[0] not in subjects)
+    # In a repeated verification, the baseline still has the finding that a wrong fix has replaced.
+    broken = {name for problem in stored for name in unresolved.list_broken(problem.cause)}
+    untracked = (
+        cause
+        for cause in verification.mended
+        if get_finding_key(cause)[0] not in subjects and broken.isdisjoint(cause.effects)
+    )
     resolved = (recheck.problem.cause for recheck in rechecks if recheck.status == "resolved")
     reverted = (recheck.problem.cause for recheck in rechecks if recheck.status == "reverted")
     return replace(verification, mended=(*resolved, *untracked), reverted=tuple(reverted))

@@ -60,7 +60,7 @@ def search_runs(
     for run in runs:
         if not unresolved.is_in_run_scope(run, cause):
             continue
-        results = [result for result in run.scenarios if is_conclusive(result, problem)]
+        results = list_conclusive_results(run, problem)
         if current := next(filter(None, (_find_failure(result, problem) for result in results)), None):
             return Recheck(problem, "failing", None if current.accepted else current, run.id)
         if is_hidden(cause, results):
@@ -103,6 +103,19 @@ def _is_check(result: Scenario) -> bool:
     """Whether a scenario covers many objects, and reports each one that fails."""
     other_checks = {*promises.HOST_SCENARIOS, promises.URGENT_ALERTS}
     return Comparison.has_snapshot_check([result.id]) or result.id in other_checks
+
+
+def list_conclusive_results(run: Run, problem: OpenProblem) -> list[Scenario]:
+    """Return the results that show if a problem still exists. The URLs of a host that is down are not compared."""
+    down = {
+        host
+        for result in run.scenarios
+        if result.id in {promises.HOSTS_RESOLVE, promises.HOSTS_RESPOND}
+        for cause in (*result.diagnosis, *result.accepted)
+        for host in cause.affects
+    }
+    skipped = "" if down.isdisjoint(problem.cause.hosts) else promises.STILL_SERVED
+    return [result for result in run.scenarios if result.id != skipped and is_conclusive(result, problem)]
 
 
 def is_conclusive(result: Scenario, problem: OpenProblem) -> bool:

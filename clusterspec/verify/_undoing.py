@@ -11,7 +11,9 @@ from dataclasses import dataclass, replace
 
 from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, _reverts, origin
 from clusterspec.changes.suspect_fields import is_inert
+from clusterspec.findings import catalogue
 from clusterspec.findings.ref import Ref
+from clusterspec.verify import unresolved
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._original_values import find_edit, has_original_values
 from clusterspec.verify._records import Edit, identify
@@ -29,6 +31,10 @@ def is_reverted(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checko
     specs = problem.original_specs
     if specs and all(_digest_spec(fingerprint, Ref.read(name)) == specs[name] for name in specs):
         return True
+    return _is_commit_reverted(problem, fingerprint, checkout)
+
+
+def _is_commit_reverted(problem: OpenProblem, fingerprint: Fingerprint, checkout: Checkout) -> bool:
     commit = problem.cause.commit
     return bool(commit) and _reverts.is_reverted(checkout, commit, _list_revisions(fingerprint))
 
@@ -91,6 +97,49 @@ def list_commits(changes: Iterable[Difference], checkout: Checkout) -> list[str]
     return [commit.id for change in changes for commit in origin.blame_changes([change], checkout).candidates]
 
 
+def follow_wrong_fix(
+    problem: OpenProblem, entry: AttributedEntry, comparison: Comparison, checkout: Checkout
+) -> OpenProblem | None:
+    """Return an open problem with the finding of an entry, if a wrong fix has only turned the one into the other.
+
+    That is so if something still fails, and the entry is traced to the faulty fields or to the failing object.
+    """
+    old, before, now = problem.cause, comparison.before, comparison.now
+    if before is None or problem.baseline == comparison.series.baseline or not entry.objects:
+        return None
+    # A broken reference need have no effects, so its edited referrers count as failing too.
+    rule = catalogue.find_rule(entry.cause.reason)
+    failing = unresolved.list_broken(entry.cause).union(
+        entry.objects if rule and rule.check == "references" else ()
+    )
+    broken = failing & (unresolved.list_broken(old) | list_blamed_objects(problem)) - {""}
+    if not broken or is_reverted(problem, before, checkout) or _is_commit_reverted(problem, now, checkout):
+        return None
+    values, new_values = problem.original_values, entry.original_values or {}
+    if has_original_values(now, values):
+        # The faulty fields are gone, but their lines are not restored: one commit has replaced them, as by a new key.
+        rewriters = list_commits(list_blamed_edits(comparison, problem), checkout)
+        is_same_fault = old.commit and entry.objects <= values.keys() and entry.cause.commit in rewriters
+        values = {name: {**new_values.get(name, {}), **fields} for name, fields in values.items()}
+    else:
+        overlaps = [
+            path in values[name] if name in values else name == old.object
+            for name, fields in new_values.items()
+            for path in [*filter(None, fields)] or fields
+        ]
+        # Of several new commits, one may have fixed the fault and another may have added one.
+        known = problem.commits if comparison.has_snapshot_check(problem.scenarios) else ()
+        is_same_fault = all(overlaps) or (any(overlaps) and len({*entry.commits} - {*known}) == 1)
+    if not is_same_fault:
+        return None
+    if entry.cause.object == old.object and {*entry.scenarios} <= {*problem.scenarios}:
+        return replace(problem, original_values=values)
+    cause = replace(
+        entry.cause, change=old.change, commit=old.commit, revert=old.revert, evidence=(), path=()
+    )
+    return replace(problem, cause=cause, scenarios=entry.scenarios, original_values=values)
+
+
 @dataclass(frozen=True, slots=True)
 class Repairs:
     """The changes whose revert would bring back a problem, or may.
@@ -118,8 +167,7 @@ class Repairs:
         for recheck in rechecks:
             problem, status = recheck.problem, recheck.status
             # A commit that undoes another one is recognized by its lines, so the rest of the push is not a repair.
-            commit = problem.cause.commit
-            if commit and _reverts.is_reverted(checkout, commit, _list_revisions(comparison.now)):
+            if _is_commit_reverted(problem, comparison.now, checkout):
                 continue
             if status in {"resolved", "dropped"}:
                 fixes += _list_fixing_changes(comparison, recheck)

@@ -20,7 +20,7 @@ from clusterspec.changes.checkout import Checkout
 from clusterspec.changes.paths import PathStart
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.digest import DigestEntry
-from clusterspec.reports.model import Cause, Scenario, Verdict
+from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.verify import _original_values, _undoing, unresolved
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._records import identify, is_derived
@@ -60,10 +60,12 @@ class Attribution:
         all_changes = self._list_changes(before)
         changed_now = {identify(change.object) for change in self.comparison.differences}
         has_earlier_changes = any(identify(change.object) not in changed_now for change in all_changes)
-        # A revert or repair of an earlier change has probably only uncovered the problem.
-        if not on_path or (has_earlier_changes and self._is_repair(on_path.changes, changed_now)):
+        is_check = self.comparison.has_snapshot_check(entry.scenarios)
+        # A repair has probably only uncovered a scenario's failure, which may depend on more than its known path.
+        may_be_uncovered = has_earlier_changes and not is_check
+        if not on_path or (may_be_uncovered and self._is_repair(on_path.changes, changed_now)):
             return self._attribute_to_any_change(entry, on_path, all_changes, before, baseline)
-        is_known = self._was_checked_before(entry) or self.comparison.has_snapshot_check(entry.scenarios)
+        is_known = is_check or self._was_checked_before(entry)
         cause = _with_change(entry.cause, on_path.changes, on_path.blame, "" if is_known else _MAY_BE_OLDER)
         cause = _add_review_advice(cause, entry, on_path.changes)
         return replace(_build_attributed_entry(entry, cause, before, on_path), is_on_path=True)
@@ -155,15 +157,8 @@ class Attribution:
         if earlier is None:
             return ""
         runs = (run for _, run in earlier.iter_runs()) if earlier.folders else [earlier.run]
-        for run in runs:
-            failures = (failure for result in run.scenarios for failure in unresolved.list_failures(result))
-            if any(_may_mask(failure, cause) for failure in failures):
-                continue
-            if unresolved.is_in_run_scope(run, cause) and any(
-                _rules_out(result, entry) for result in run.scenarios
-            ):
-                return run.id
-        return ""
+        clear_runs = (run for run in runs if unresolved.is_in_run_scope(run, cause) and _is_clear(run, entry))
+        return next((run.id for run in clear_runs), "")
 
     def _list_blamed_objects(self) -> set[str]:
         """Return the objects to which an open problem is attributed, unless they have been reverted."""
@@ -286,10 +281,22 @@ def _read_login_requests(result: Scenario | None, hosts: Sequence[str]) -> set[s
     return {entry.seen for entry in entries if entry.part == "login" and entry.host in hosts}
 
 
-def _may_mask(failure: Cause, cause: Cause) -> bool:
-    has_same_host = {*cause.affects, *cause.hosts} & {*failure.affects, *failure.hosts}
-    has_same_object = {cause.object, *cause.effects} & {failure.object, *failure.effects}
-    return bool(has_same_host or has_same_object)
+def _is_clear(run: Run, entry: DigestEntry) -> bool:
+    """Whether a run would have shown a finding, but did not."""
+
+    def is_masked(results: Iterable[Scenario], cause: Cause) -> bool:
+        failures = (failure for result in results for failure in unresolved.list_failures(result))
+        return any(unresolved.list_broken(failure) & unresolved.list_broken(cause) for failure in failures)
+
+    results = [result for result in run.scenarios if _rules_out(result, entry)]
+    if not Comparison.has_snapshot_check(entry.scenarios):
+        return bool(results) and not is_masked(run.scenarios, entry.cause)
+    # A snapshot check evaluates each object, even behind a host that is down. Only its own findings can hide another.
+    return any(
+        Comparison.has_snapshot_check([result.id])
+        and not is_masked([result], replace(entry.cause, affects=(), hosts=()))
+        for result in results
+    )
 
 
 def _rules_out(result: Scenario, entry: DigestEntry) -> bool:

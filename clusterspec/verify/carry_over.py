@@ -94,9 +94,12 @@ class CarryOver:
         observed = [
             AttributedEntry.of(entry) for entry in (*data.problems, *verification.problems, *regressions)
         ]
+        stored = comparison.state.problems
+        followed = self._runs.follow_wrong_fixes(observed)
+        comparison.state = replace(comparison.state, problems=followed)
         rechecks = self._runs.recheck_problems(observed)
         problems, open_problems = _split_tracked(self._iter_problems(observed, rechecks, newest_run))
-        verification = _rechecks.report_closed(verification, comparison.state.problems, rechecks)
+        verification = _rechecks.report_closed(verification, (*stored, *followed), rechecks)
         reported = {get_finding_key(entry.cause) for entry in problems}
         new_warnings = [
             AttributedEntry.of(entry)
@@ -249,14 +252,17 @@ class CarryOver:
             yield shown, problem if recheck.is_open else None
 
     def _has_new_cause(self, entry: AttributedEntry, open_problem: OpenProblem) -> bool:
-        """Whether the change behind an open problem was undone, and the current change caused the problem again."""
+        """Whether an open problem's fault was undone or fixed, and the current change broke its object again."""
         comparison = self.observation.comparison
-        if (
-            open_problem.baseline == self._baseline_id
-            or comparison.before is None
-            or not self._is_reverted(open_problem)
-        ):
+        if open_problem.baseline == self._baseline_id or comparison.before is None:
             return False
+        if not self._is_reverted(open_problem):
+            # One commit has edited the faulty fields, and a different failure is traced to another commit.
+            fixes = _undoing.list_commits(_undoing.list_blamed_edits(comparison, open_problem), self.checkout)
+            is_different = entry.is_on_path and entry.cause.reason != open_problem.cause.reason
+            return (
+                is_different and bool(fixes) and entry.cause.commit not in {"", *fixes, *open_problem.commits}
+            )
         # The revert may be part of the baseline, or else of the current change.
         if _undoing.is_reverted(open_problem, comparison.before, self.checkout):
             return bool(entry.cause.change) and self._is_introduced(entry)
@@ -378,7 +384,7 @@ class CarryOver:
             is_edited = warning.baseline != self._baseline_id and self._has_further_edits(warning)
             return bool(warning.scenarios) and is_edited
         for run in self._runs.iter_runs_after(warning.last_seen):
-            results = [result for result in run.scenarios if _resolution.is_conclusive(result, warning)]
+            results = _resolution.list_conclusive_results(run, warning)
             if results and unresolved.is_in_run_scope(run, warning.cause):
                 return not any(is_among(warning.cause, result.warnings) for result in results)
         return False
