@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 
@@ -35,21 +36,26 @@ _LINKS = {
 @cache
 def unpack_system(engine: str = "docker") -> Path:
     """Return a root file system with Docker or Podman and the shell tools. No package script has run in it."""
-    layout, packages = CacheLayout(caches.default_root()), _PACKAGES_BY_ENGINE[engine]
+    return unpack_packages(engine, _SUITE, _PACKAGES_BY_ENGINE[engine])
+
+
+def unpack_packages(name: str, suite: str, packages: Sequence[str]) -> Path:
+    """Return a root file system with these packages of a Debian release and their dependencies."""
+    layout = CacheLayout(caches.default_root())
 
     def unpack(folder: Path) -> None:
-        log, scratch, root = layout.log(engine), folder / "scratch", folder / "root"
+        log, scratch, root = layout.log(name), folder / "scratch", folder / "root"
         scratch.mkdir()
-        source = mirrors.prepare(scratch, log, lambda: None, _SUITE)
+        source = mirrors.prepare(scratch, log, lambda: None, suite)
         options = ["--variant=extract", f"--include={','.join(packages)}"]
         processes.run(
-            [*source.command, *options, _SUITE, str(root), *source.mirrors], log=log, called="mmdebstrap"
+            [*source.command, *options, suite, str(root), *source.mirrors], log=log, called="mmdebstrap"
         )
         for path in (
             scratch,
             *(
-                root / name
-                for name in ("etc/apt", "dev", "usr/share/doc", "usr/share/locale", "usr/share/man")
+                root / unused
+                for unused in ("etc/apt", "dev", "usr/share/doc", "usr/share/locale", "usr/share/man")
             ),
         ):
             caches.remove(path)
@@ -57,8 +63,8 @@ def unpack_system(engine: str = "docker") -> Path:
             (root / link).symlink_to(target)
         (root / "etc/passwd").write_text("root:x:0:0:root:/root:/bin/sh\n")
         (root / "etc/group").write_text("root:x:0:\n")
-        for name in ("hostname", "resolv.conf"):
-            (root / "etc" / name).write_text("")
+        for file in ("hostname", "resolv.conf"):
+            (root / "etc" / file).write_text("")
 
-    key = caches.key({"packages": " ".join((_SUITE, *packages)).encode()})
-    return layout.store.obtain(engine, key, unpack) / "root"
+    key = caches.key({"packages": " ".join((suite, *packages)).encode()})
+    return layout.store.obtain(name, key, unpack) / "root"

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
 from functools import cache
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from clusterspec.provisioning.lab.artifacts import build, conda, pins
 from clusterspec.provisioning.lab.artifacts import cache as caches
@@ -36,6 +37,29 @@ _TAGS = {
 }
 
 
+class _TaggedImage(definitions.Image):
+    def reference(self, _versions: Mapping[str, str]) -> str:
+        return self.version_of
+
+
+@dataclass(frozen=True)
+class Release:
+    """One version of a program as an image: a folder of the cache on top of the image `base`."""
+
+    reference: str
+    base: str
+    files: Path
+    entrypoint: str
+    environment: tuple[str, ...] = ()
+
+    def define_image(self) -> definitions.Image:
+        tree = definitions.Tree(PurePosixPath("/"), "artifact", self.reference, (caches.MANIFEST,))
+        name, environment = self.reference.partition("/")[2], (definitions._PATH, *self.environment)
+        return _TaggedImage(
+            name, name, self.reference, self.base, (self.entrypoint,), (), environment, {}, (), (tree,), None
+        )
+
+
 def _find_program(name: str) -> Path:
     """Return the file of a program, which is downloaded or compiled unless it is in the cache."""
     if name == "etcd":
@@ -51,7 +75,9 @@ def _find_program(name: str) -> Path:
 
 
 @cache
-def build_seed(names: Collection[str] = (*NODE_IMAGES, *SAMPLE_IMAGES)) -> Path:
+def build_seed(
+    names: Collection[str] = (*NODE_IMAGES, *SAMPLE_IMAGES), more: tuple[Release, ...] = ()
+) -> Path:
     """Return a containerd root in which these images are unpacked. Their references are the lab's."""
     lab_pins, cache_dirs, task = (
         pins.load(),
@@ -62,12 +88,14 @@ def build_seed(names: Collection[str] = (*NODE_IMAGES, *SAMPLE_IMAGES)) -> Path:
         pin.name: pin.version for pin in (*lab_pins.conda_pins(), *lab_pins.modules, *lab_pins.mavens)
     } | _TAGS
     own_images = map(definitions._read_image, sorted(Path(__file__).with_name("images").glob("*.toml")))
+    versions |= {release.reference: release.reference.rpartition(":")[2] for release in more}
     images_by_name = {image.name: image for image in (*definitions.load(), *own_images)}
-    images = [images_by_name[name] for name in names]
+    images = [*(images_by_name[name] for name in names), *(release.define_image() for release in more)]
     with tempfile.TemporaryDirectory() as links:
         for program in {file.source for image in images for file in image.files if file.kind == "program"}:
             Path(links, program).symlink_to(_find_program(program))
         trees = {"keycloak": install_keycloak()} if "keycloak" in names else {}
+        trees |= {release.reference: release.files for release in more}
         sources = ImageSources(Path(links), trees, build.debian_system())
 
         def import_images(folder: Path) -> None:

@@ -1,0 +1,1 @@
+"""Pull requests that upgrade real programs, for `--upgrade-from`."""
