@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 import secrets
 from collections.abc import Iterable, Mapping
@@ -122,8 +123,11 @@ class Placeholders:
     def issue_server_pair(self, hosts: Iterable[str]) -> dict[str, str]:
         """Return a server certificate of the test CA, as the data of a TLS Secret."""
         names = tuple(name for host in sorted(hosts) for name in (host, f"*.{host}")) or (self.domain,)
-        certificates.issue_certificate(self.folder / "ca", self.folder / "server", "throwaway", serves=names)
-        return self.read_pair("server")
+        # The same hosts get the same certificate in each copy, or an upgrade would replace it.
+        stem = f"server-{hashlib.sha256(' '.join(names).encode()).hexdigest()[:12]}"
+        if not (self.folder / f"{stem}.crt").exists():
+            certificates.issue_certificate(self.folder / "ca", self.folder / stem, "throwaway", serves=names)
+        return self.read_pair(stem)
 
 
 def announce_secrets(password: str, given: Mapping[str, Mapping[str, str]]) -> None:

@@ -89,6 +89,12 @@ class Plan:
         """The namespace of the GitOps controller."""
         return str(self.roots[-1]["metadata"]["namespace"])
 
+    def check_defects(self) -> None:
+        """Raise UserError if the bootstrap would fail only because of the rewriting."""
+        if self.defects:
+            advice = "add the object that applies it to throwaway.skip, or change it in throwaway.patches"
+            raise UserError("\n  ".join(self.defects), advice)
+
 
 def make_plan(
     checkout: Path,
@@ -112,10 +118,7 @@ def make_plan(
             raise UserError(f"{unread.place} no longer renders: {unread.why}", "correct it")
         request = replace(request, names=tuple(list_changed(earlier, rewriter.layout)), is_derived=True)
     plan = build_plan(rewriter, request)
-    if plan.defects:
-        # The bootstrap would fail only because of the rewriting.
-        advice = "add the object that applies it to throwaway.skip, or change it in throwaway.patches"
-        raise UserError("\n  ".join(plan.defects), advice)
+    plan.check_defects()
     return plan
 
 

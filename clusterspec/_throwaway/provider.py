@@ -13,7 +13,7 @@ import json
 import os
 import shlex
 import time
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -24,10 +24,11 @@ from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
 from clusterspec._throwaway.restrictions import Guard
+from clusterspec._throwaway.revisions import Planner, Revisions
 from clusterspec._throwaway.routing import IngressVantage
-from clusterspec._throwaway.selection import Request
+from clusterspec._throwaway.selection import NothingSelected, Request
 from clusterspec._throwaway.substitutes import Substitutes
-from clusterspec._throwaway.surroundings import Surroundings
+from clusterspec._throwaway.surroundings import Surroundings, send
 from clusterspec._throwaway.timeline import Timeline
 from clusterspec._throwaway.unblocking import Unblocker
 from clusterspec._throwaway.verdict import Verdict
@@ -49,6 +50,8 @@ PROVIDER = "throwaway"
 _CLOCK_TOLERANCE_SECONDS = 120.0
 """The virtual machine of a container engine has its own clock."""
 _WORKSTATION = vantages.DISPLAY_NAMES["workstation"]
+_STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
+_Supplier = Callable[[states.Observation], None]
 
 
 class Unit(NamedTuple):
@@ -68,6 +71,8 @@ class Session:
         installation: The manifests that install the GitOps controller.
         request: The applications to deploy; None for those of the inventory.
         steps: What runs before the controller is installed.
+        upgrade_from: A Git revision. `plan` is then that of the earlier of the `revisions`, if there is one.
+        suppliers: Each gives the objects of an observation what they need from the run.
 
     """
 
@@ -79,6 +84,14 @@ class Session:
     plan: Plan | None = None
     installation: list[JsonObject] = field(default_factory=list[JsonObject])
     steps: list[first_steps.Action] = field(default_factory=list[first_steps.Action])
+    upgrade_from: str | None = None
+    revisions: Revisions | None = None
+    suppliers: list[_Supplier] = field(default_factory=list[_Supplier])
+
+    @property
+    def final_plan(self) -> Plan | None:
+        """The plan of the working tree."""
+        return self.revisions.later if self.revisions and self.revisions.earlier else self.plan
 
 
 class ThrowawayProvider:
@@ -90,7 +103,7 @@ class ThrowawayProvider:
     def __init__(self, inventory: Inventory, options: ProviderOptions, session: Session) -> None:
         self.inventory, self._options, self._session = inventory, options, session
         self._settings, self._workspace = inventory.throwaway or Throwaway(), session.workspace
-        self._engine = Engine(self._workspace, self._settings)
+        self.engine = Engine(self._workspace, self._settings)
         self._verdict = Verdict(self._workspace, self._settings)
         self._timeline, self._started = Timeline(options, self._verdict), time.time()
 
@@ -114,31 +127,37 @@ class ThrowawayProvider:
             raise UserError(
                 f"{workspace.folder} cannot be created: {error.strerror}", "set XDG_STATE_HOME"
             ) from None
-        self._engine.check()
-        plan = make_plan(
-            session.checkout,
-            workspace.folder,
-            self._settings,
-            session.url,
-            self.inventory.cluster.domain,
-            session.request,
-        )
+        checkout, domain = session.checkout, self.inventory.cluster.domain
+        if session.upgrade_from is None:
+            self.engine.check()
+            plan = make_plan(checkout, workspace.folder, self._settings, session.url, domain, session.request)
+        else:
+            planner = Planner(checkout, workspace.folder, self._settings, session.url, domain)
+            revisions = planner.plan_upgrade(session.upgrade_from, session.request or Request())
+            if revisions.later:
+                self.engine.check()
+            session.revisions = revisions
+            if revisions.later is None:
+                raise NothingSelected("no cluster was created", "")
+            plan, checkout = (
+                (revisions.earlier, revisions.tree) if revisions.earlier else (revisions.later, checkout)
+            )
         serving.commit_copy(workspace, plan)
         session.installation = installing.render_installation(
             workspace, plan, self._settings.install, self._settings.environment
         )
-        plan, session.steps = first_steps.prepare_steps(workspace, plan, self._settings, session.checkout)
+        plan, session.steps = first_steps.prepare_steps(workspace, plan, self._settings, checkout)
         (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
         workspace.owners_file.write_text(json.dumps(owners), encoding="utf-8")
-        self._verdict.record_plan(plan, session.checkout)
+        self._verdict.record_plan(plan, checkout)
         session.plan = plan
 
     def build(self) -> Target:
         """Create and bootstrap the cluster, or apply the repository again if the cluster exists."""
         try:
             if self.generation():
-                self._timeline.apply_again(self._open_api())
+                self._timeline.apply_again(self.open_api())
             else:
                 self.check()
                 self._bootstrap(self._session.plan)
@@ -167,10 +186,23 @@ class ThrowawayProvider:
             capabilities=self.capabilities,
         )
 
+    def serve_later(self) -> str:
+        """Serve the working tree as the next commit, and return its id. Raises UserError and CannotObserve."""
+        session, workspace = self._session, self._workspace
+        if (earlier := session.plan) is None or (later := session.final_plan) is None:
+            raise UserError("the copy of the repository was not prepared", "")
+        substitutes = Substitutes(self.open_api(), later, self._settings)
+        substitutes.prepare(workspace, self.engine)
+        session.suppliers.append(lambda _: substitutes.update())
+        commit = serving.commit_copy(workspace, later)
+        # No controller applies a root, unless it manages itself.
+        installing.apply_manifests(workspace, (root for root in later.roots if root not in earlier.roots))
+        return commit
+
     def record_drops(self) -> None:
         """Bring `restrictions.read` up to date with the requests that the scenarios have caused."""
         if self.generation():
-            Guard(self._open_api(), self._workspace, self._engine, self._settings).record_drops()
+            Guard(self.open_api(), self._workspace, self.engine, self._settings).record_drops()
 
     def destroy(self) -> None:
         """Delete the cluster, if this run has created it."""
@@ -182,14 +214,15 @@ class ThrowawayProvider:
         if workspace.read_journal() is None:
             return "no throwaway cluster was created"
         workspace.kept_marker.touch()
-        home = [] if self._engine.is_kind else [f"HOME={workspace.folder / 'home'}"]
-        delete = ["env", *home, f"KUBECONFIG={workspace.kubeconfig}", *self._engine.journal.delete]
+        home = [] if self.engine.is_kind else [f"HOME={workspace.folder / 'home'}"]
+        delete = ["env", *home, f"KUBECONFIG={workspace.kubeconfig}", *self.engine.journal.delete]
         return (
             f"the throwaway cluster is kept: export KUBECONFIG={shlex.quote(str(workspace.kubeconfig))}\n"
             f"to delete it: {shlex.join(delete)} && rm -r {shlex.quote(str(workspace.folder))}"
         )
 
-    def _open_api(self) -> Api:
+    def open_api(self) -> Api:
+        """Return a client for the cluster whose requests do not count as those of a scenario."""
         return Api(self._workspace.kubeconfig, LocalVantage(_WORKSTATION), recorded=False)
 
     def _bootstrap(self, plan: Plan | None) -> None:
@@ -198,11 +231,11 @@ class ThrowawayProvider:
         controller, workspace = plan.deployment.controller, self._workspace
         layer = f"02-{controller}"
         with self._timeline.record_phase("creation"):
-            self._engine.create()
-            api = self._open_api()
+            self.engine.create()
+            api = self.open_api()
             identity = self._identify_new_cluster(api)
         surroundings = Surroundings(api, plan, self._settings.ingress)
-        guard = Guard(api, workspace, self._engine, self._settings)
+        guard = Guard(api, workspace, self.engine, self._settings)
         substitutes = Substitutes(api, plan, self._settings)
 
         def update(observation: states.Observation) -> None:
@@ -210,9 +243,10 @@ class ThrowawayProvider:
             surroundings.update(observation)
             substitutes.update()
 
+        self._session.suppliers.append(update)
         with self._timeline.record_phase("isolation"):
             self._isolate(api, plan, surroundings, guard)
-            substitutes.prepare(workspace, self._engine)
+            substitutes.prepare(workspace, self.engine)
         watcher = self._timeline.create_watcher(api, layer, update, lambda seen: guard.rescue(seen.pods))
         prepare_crds = partial(first_steps.prepare_crds, workspace, plan, self._settings)
         unblocker = Unblocker(plan.selection.obstacles, prepare_crds, self._timeline, self._verdict)
@@ -273,8 +307,22 @@ class ThrowawayProvider:
         installing.apply_manifests(self._workspace, serving.build_service(host, server.port))
         guard.install(server)
         surroundings.add_storage_classes()
+        hosts, later = plan.original.list_hosts(), self._session.final_plan
+        if later and later is not plan:
+            hosts |= later.original.list_hosts()
+            _allow_expansion(api, later)
         domains = filter(None, (self.inventory.cluster.domain, *settings.domains))
-        surroundings.redirect_dns({*domains, *plan.original.list_hosts()} - {*settings.external_hosts})
+        surroundings.redirect_dns({*domains, *hosts} - {*settings.external_hosts})
+
+
+def _allow_expansion(api: Api, plan: Plan) -> None:
+    """Let the API server accept a larger PVC, unless the repository's own StorageClass would not."""
+    classes = (obj for obj in plan.original.objects if obj.kind == "StorageClass")
+    fixed = {obj.name for obj in classes if obj.get("allowVolumeExpansion") is not True}
+    for name in {
+        item["metadata"]["name"] for item in api.list("the StorageClasses", _STORAGE_CLASSES)
+    } - fixed:
+        send(api, "PATCH", f"{_STORAGE_CLASSES}/{name}", {"allowVolumeExpansion": True})
 
 
 def _collect_cas(api: Api, plan: Plan) -> Iterator[str]:

@@ -21,7 +21,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import certificates
 
 NAMESPACE = "clusterspec-throwaway"
-_REPOSITORY = "repository.git"
+REPOSITORY = "repository.git"
 _GIT_TIMEOUT_SECONDS = 300.0
 _GIT_VARIABLES = {"GIT_CONFIG_NOSYSTEM": "1"}
 
@@ -38,37 +38,40 @@ class Server:
 
 def make_url() -> str:
     """Return a new URL for the copy. It names a Service, so the copy is final before the cluster exists."""
-    return f"http://git.{NAMESPACE}.svc/{secrets.token_hex(12)}/{_REPOSITORY}"
+    return f"http://git.{NAMESPACE}.svc/{secrets.token_hex(12)}/{REPOSITORY}"
 
 
-def commit_copy(workspace: Workspace, plan: Plan) -> None:
-    """Store the copy as the only commit of a new repository. Raises UserError."""
+def commit_copy(workspace: Workspace, plan: Plan) -> str:
+    """Store the copy as the first or the next commit of the served repository, and return its id. Raises UserError."""
     environment = workspace.build_environment() | _GIT_VARIABLES
     identity = ("-c", "user.name=clusterspec", "-c", "user.email=clusterspec@example.invalid")
 
     def run_git(*arguments: str) -> str:
         return workspace.run(["git", *arguments], environment, _GIT_TIMEOUT_SECONDS).strip()
 
-    run_git("init", "--quiet", "--bare", f"--initial-branch={BRANCH}", _REPOSITORY)
-    environment |= {"GIT_DIR": str(workspace.folder / _REPOSITORY), "GIT_WORK_TREE": str(plan.served)}
-    run_git("add", "--all", "--force")
-    run_git(*identity, "commit", "--quiet", "--message=The working tree, rewritten for a throwaway cluster")
-    for branch in sorted(plan.branches - {BRANCH}):
-        run_git(
-            "branch", branch.removeprefix("refs/heads/") if branch != f"refs/heads/{BRANCH}" else "_", BRANCH
+    def commit(folder: Path, branch: str) -> str:
+        environment.update(
+            GIT_WORK_TREE=str(folder), GIT_INDEX_FILE=str(workspace.folder / f"{branch}.index")
         )
-    for folder in sorted({*plan.deployment.repository.source_folders.values()}):
-        branch = name_branch(folder)
-        environment |= {
-            "GIT_WORK_TREE": str(plan.copy.root / folder),
-            "GIT_INDEX_FILE": str(workspace.folder / branch),
-        }
+        run_git("read-tree", "--empty")
         run_git("add", "--all", "--force")
-        run_git(
-            "branch",
-            branch,
-            run_git(*identity, "commit-tree", "-m", "A folder of the copy", run_git("write-tree")),
+        reference = f"refs/heads/{branch}"
+        parents = (
+            f"-p{parent}" for parent in run_git("for-each-ref", "--format=%(objectname)", reference).split()
         )
+        message = "A copy of the repository, rewritten for a throwaway cluster"
+        commit_id = run_git(*identity, "commit-tree", *parents, "-m", message, run_git("write-tree"))
+        run_git("update-ref", reference, commit_id)
+        return commit_id
+
+    run_git("init", "--quiet", "--bare", f"--initial-branch={BRANCH}", REPOSITORY)
+    environment["GIT_DIR"] = str(workspace.folder / REPOSITORY)
+    for folder in sorted({*plan.deployment.repository.source_folders.values()}):
+        commit(plan.copy.root / folder, name_branch(folder))
+    tip = commit(plan.served, BRANCH)
+    for branch in sorted(plan.branches - {BRANCH, f"refs/heads/{BRANCH}"}):
+        run_git("update-ref", f"refs/heads/{branch.removeprefix('refs/heads/')}", tip)
+    return tip
 
 
 def find_source_address(node_address: str) -> str:
@@ -96,7 +99,7 @@ def serve_copy(workspace: Workspace, url: str, address: str) -> Generator[Server
             probe.bind((address, 0))
         except OSError:
             bound = ""
-    arguments = (folder / _REPOSITORY, workspace.kept_marker, bound)
+    arguments = (folder / REPOSITORY, workspace.kept_marker, bound)
     variables = {git_server.PATH_VARIABLE: path, "PYTHONPATH": str(Path(__file__).parents[2])}
     server = subprocess.Popen(
         [sys.executable, "-P", "-m", git_server.__name__, *map(str, arguments)],

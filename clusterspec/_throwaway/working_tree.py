@@ -166,13 +166,19 @@ def _copy_file(checkout: Path, name: str, size: int, copy: Copy) -> None:
         return
     # Kustomize needs the file. The key of a TLS Secret must also match its certificate.
     if secret_key and secret_key != TLS_KEY:
-        key = generate_private_key().strip()
+        key = _get_substitute_key(name)
         replaced, count = _PEM_KEY.subn(lambda _: key, text)
         content = (replaced if count else key).encode("latin-1")
         copy.omitted[name] = f"it is {access_kind}, so a generated key takes its place"
     (copy.root / name).parent.mkdir(parents=True, exist_ok=True)
     (copy.root / name).write_bytes(content)
     copy.names.append(name)
+
+
+@cache
+def _get_substitute_key(_name: str) -> str:
+    """A file gets the same key in each copy, so that two revisions do not differ in it."""
+    return generate_private_key().strip()
 
 
 def _find_secret_key(checkout: Path, name: str) -> str:

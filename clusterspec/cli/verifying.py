@@ -57,7 +57,6 @@ if TYPE_CHECKING:
     from clusterspec.cli.temporary_inventory import TemporaryInventory
 
 _EXIT_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
-_MAX_VERDICT_LENGTH = 100
 _COMMIT_STATE_BY_VERDICT: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
 
 
@@ -148,10 +147,12 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
         read_credential = partial(
             credentials.load_secret_value, inventory, read_secret=partial(credentials.read_secret, check.api)
         )
-        plain_text = "\n".join(_format_verification(verification, console.Style()))
+        plain_text = "\n".join(_report.format_verification(verification, console.Style()))
         notes += send_result(inventory, verification, plain_text, read_credential)
     verification = replace(verification, notes=(*verification.notes, *notes))
-    lines = _format_verification(verification, console.Style.for_stream(sys.stdout, verbose=args.verbose))
+    lines = _report.format_verification(
+        verification, console.Style.for_stream(sys.stdout, verbose=args.verbose)
+    )
     lines += [check_result.format_report_line(page)] if page else []
     data = {**verification.document(), **({"report": str(page)} if page else {})}
     return CommandResult(
@@ -164,21 +165,6 @@ def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig
     # An inventory that happens to be in the working directory must not redirect a command to another cluster.
     if getattr(args, "inventory_is_implied", False) and not (args.kubeconfig or args.context):
         command.require_current_cluster(access, args.inventory)
-
-
-def _format_verification(verification: Verification, style: console.Style) -> list[str]:
-    summary = "; ".join(filter(None, (verification.headline, verification.coverage.summary)))
-    summary = text.first_line(summary, _MAX_VERDICT_LENGTH - len(f"{verification.colour}: "))
-    verdict_line = [*style.paragraph(f"{verification.colour}: {summary}", verification.colour, "")]
-    gaps = tuple(gap for gap in verification.gaps if style.verbose or gap not in verification.constant_gaps)
-    digest_lines = console.format_digest(replace(verification, passes=summary, gaps=gaps), style)
-    report_lines = digest_lines[: -len(verdict_line)]  # the remarks go before the verdict
-    details = [verification.observed] if style.verbose else []
-    details += [verification.passes] if style.verbose or not verification.compared_with else []
-    remarks = [
-        line for remark in (*verification.remarks(), *details) for line in style.paragraph(remark, "", "")
-    ]
-    return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
 def _verify_change(

@@ -146,6 +146,12 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         help="with --target=throwaway: select the applications whose rendered manifests differ from this Git revision",
     )
     group.addoption(
+        "--upgrade-from",
+        metavar="REF",
+        help="with --target=throwaway: deploy the changed applications as they are at this Git revision, then apply "
+        "the working tree, and check that they still work and have their data",
+    )
+    group.addoption(
         "--variant",
         dest="lab_variants",
         action="append",
@@ -304,6 +310,15 @@ def _check_application_options(config: pytest.Config) -> None:
         bool(config.getoption("applications")),
         config.getoption("changed_since") is not None,
     )
+    if config.getoption("upgrade_from") is not None:
+        if config.getoption("target") != "throwaway":
+            raise pytest.UsageError("--upgrade-from needs --target=throwaway")
+        if has_revision:
+            raise pytest.UsageError(
+                "--upgrade-from selects the changed applications itself: leave out --changed-since"
+            )
+        if config.getoption("numprocesses", default=None):
+            raise pytest.UsageError("--upgrade-from runs each scenario twice, in one process: leave out -n")
     if has_names and has_revision:
         raise pytest.UsageError("--application and --changed-since both select applications: leave out one")
     if (has_names or has_revision) and config.getoption("target") != "throwaway":

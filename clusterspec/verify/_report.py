@@ -1,4 +1,4 @@
-"""Makes the saved runs of a verification agree with its verdict.
+"""Formats the verdict of a verification, and makes its saved runs agree with that verdict.
 
 A run is saved before the verdict is known. It lists each finding on its own, and knows nothing of the earlier
 problems that make a revert command unsafe.
@@ -11,12 +11,31 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import codec, publish, store
+from clusterspec.reports import codec, console, publish, store
 from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause, Run
 from clusterspec.verify.verdict import Verification
+
+_MAX_VERDICT_LENGTH = 100
+
+
+def format_verification(verification: Verification, style: console.Style) -> list[str]:
+    """Return the lines for the terminal. The last one is the verdict."""
+    summary = "; ".join(filter(None, (verification.headline, verification.coverage.summary)))
+    summary = text.first_line(summary, _MAX_VERDICT_LENGTH - len(f"{verification.colour}: "))
+    verdict_line = [*style.paragraph(f"{verification.colour}: {summary}", verification.colour, "")]
+    gaps = tuple(gap for gap in verification.gaps if style.verbose or gap not in verification.constant_gaps)
+    digest_lines = console.format_digest(replace(verification, passes=summary, gaps=gaps), style)
+    report_lines = digest_lines[: -len(verdict_line)]  # the remarks go before the verdict
+    details = [verification.observed] if style.verbose else []
+    details += [verification.passes] if style.verbose or not verification.compared_with else []
+    remarks = [
+        line for remark in (*verification.remarks(), *details) for line in style.paragraph(remark, "", "")
+    ]
+    return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
 def update_reports(

@@ -115,7 +115,8 @@ class SettleWatcher:
 
     ``compare`` compares a snapshot with the baseline run. With ``any_start``, every starting workload is waited for,
     and not only those that the change affects. Without a target, ``history`` finds the commits made since the
-    baseline.
+    baseline. With ``waits_for_all``, a permanent problem does not end the wait for the other objects. `pending` has
+    the objects that the last poll has waited for.
     """
 
     def __init__(
@@ -128,9 +129,11 @@ class SettleWatcher:
         any_start: bool = False,
         clock: Clock = SYSTEM_CLOCK,
         history: GitHistory | None = None,
+        waits_for_all: bool = False,
     ) -> None:
+        self.pending: Pending = {}
         self._cluster, self._target, self._compare, self._accepted = cluster, target, compare, accepted
-        self._any_start, self._clock = any_start, clock
+        self._any_start, self._clock, self._waits_for_all = any_start, clock, waits_for_all
         self._observation: ClusterObservation | None = None
         self._history, self._change, self._deadline = history, Change(), 0.0
         self._observed_at = 0.0  # when the last full snapshot was taken
@@ -155,7 +158,7 @@ class SettleWatcher:
             meanwhile()
         with suppress(NeverHappened):
             eventually(
-                self._observe,
+                self._poll,
                 lambda state: state.is_final,
                 expected="the cluster has settled",
                 timeouts=timeouts,
@@ -165,6 +168,11 @@ class SettleWatcher:
         if self._observation and self._observation.is_final:
             return self._observation
         return self._take_observation(self._find_unfetched_sources(self._cluster.poll()))
+
+    def _poll(self) -> _PollState:
+        state = self._observe()
+        self.pending = state.pending
+        return state
 
     def _observe(self) -> _PollState:
         polled, observation = self._cluster.poll(), self._observation
@@ -308,12 +316,13 @@ class SettleWatcher:
         problems = [cause for cause in introduced if cause.object not in pending]
         # Wait for all syncs first, because a later Kustomization may create a missing object.
         is_delivered = not unfetched and all(str(state.object) not in pending for state in deliveries)
-        if is_delivered and any(_is_permanent(snapshot, cause) for cause in problems):
+        permanent = [cause for cause in problems if is_delivered and _is_permanent(snapshot, cause)]
+        if permanent and not self._waits_for_all:
             return replace(observation, is_final=True)
         retried = {
             cause.object: "it has a new problem; waiting to see whether it lasts"
             for cause in problems
-            if self._may_recover(observation, cause)
+            if cause not in permanent and self._may_recover(observation, cause)
         }
         retried |= {
             cause.object: "it failed before this change, and may still recover"

@@ -1,8 +1,20 @@
-# Deploys the applications that a pull request changes to an empty cluster, on a hosted runner and without secrets. A
-# manual run deploys those of the inventory. Copy this file to the cluster's repository
-# as .github/workflows/bootstrap.yaml, and set the repository's variable CLUSTERSPEC. See docs/throwaway.md.
+# Tests a Flux or Argo CD repository on a throwaway cluster, on a hosted runner and without secrets:
+#   - A pull request: the applications that it changes are deployed from its base and upgraded. New ones are deployed
+#     from nothing. The job's summary lists each with both versions and the result.
+#   - Every week, and on demand: all applications of the inventory are deployed from nothing.
+#
+# 1. Copy this file to the cluster's repository as .github/workflows/bootstrap.yaml.
+# 2. Commit your suite (`clusterspec init --repository=.`) in a folder that is not deployed, and name it in SUITE.
+# 3. clusterspec is not on PyPI. Set the repository's variable CLUSTERSPEC (Settings > Secrets and variables > Actions)
+#    to `git+URL@COMMIT`, or to the URL or the path in the repository of a wheel from `pip wheel --no-deps .`.
+#
+# See docs/upgrades.md.
 name: bootstrap
-on: [pull_request, workflow_dispatch]
+on:
+  pull_request:
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
 permissions:
   contents: read
 concurrency:
@@ -12,7 +24,7 @@ env:
   SUITE: . # the folder with inventory.toml and conftest.py
 jobs:
   bootstrap:
-    runs-on: ubuntu-latest # has Docker, kind, kubectl and Chromium
+    runs-on: ubuntu-latest # has Docker, kind, kubectl, Kustomize, Helm and Chromium
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
@@ -35,14 +47,17 @@ jobs:
           --only secrets-are-decrypted || [ $? = 2 ]
       # Chromium needs certutil to trust the test CA.
       - run: sudo apt-get update -qq && sudo apt-get install -qq libnss3-tools
-      - name: Bootstrap a throwaway cluster
+      - name: Upgrade the applications that the pull request changes
+        if: github.event_name == 'pull_request'
         working-directory: ${{ env.SUITE }}
         env:
           BASE: ${{ github.event.pull_request.base.sha }}
-        # Status 5 means that no application that can run has changed.
-        run: >-
-          pytest -m bootstrap --target=throwaway ${BASE:+"--changed-since=$BASE"} --run-dir="$RUNNER_TEMP/runs"
-          || [ $? = 5 ]
+        # Status 5 means that no application that can run has changed. The summary says what was not tested.
+        run: pytest -m bootstrap --target=throwaway --upgrade-from="$BASE" --run-dir="$RUNNER_TEMP/runs" || [ $? = 5 ]
+      - name: Bootstrap the cluster from nothing
+        if: github.event_name != 'pull_request'
+        working-directory: ${{ env.SUITE }}
+        run: pytest -m bootstrap --target=throwaway --run-dir="$RUNNER_TEMP/runs"
       - uses: actions/upload-artifact@v6
         if: always()
         with: {name: bootstrap-report, path: "${{ runner.temp }}/runs/index.html", if-no-files-found: ignore}

@@ -5,11 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.cli import verifying
 from clusterspec.findings.ref import Ref
 from clusterspec.reports import console
 from clusterspec.reports.model import Cause, NotJudged
-from clusterspec.verify import _faults, _original_values, _progress, _relevance
+from clusterspec.verify import _faults, _original_values, _progress, _relevance, _report
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._record_updates import Outcome, update_records
 from clusterspec.verify._records import Series
@@ -286,8 +285,7 @@ def test_only_gaps_that_are_new_or_concern_the_change_are_shown_by_default():
     found = decide(comparison, replace(EMPTY, gaps=(internet, old, affected, new)))
     assert found.constant_gaps == (internet, old)
     brief, verbose = (
-        "\n".join(verifying._format_verification(found, console.Style(verbose=flag)))
-        for flag in (False, True)
+        "\n".join(_report.format_verification(found, console.Style(verbose=flag))) for flag in (False, True)
     )
     assert (
         brief.count("not checked:"),
@@ -302,7 +300,7 @@ def test_the_verdict_line_has_at_most_100_characters(command):
     verification = make_verification(
         colour="unknown", pending=("x",), failed_command=command, coverage=ONLY_READY
     )
-    line = verifying._format_verification(verification, console.Style())[-1]
+    line = _report.format_verification(verification, console.Style())[-1]
     assert line.startswith("unknown: ")
     assert len(line) <= 100
 

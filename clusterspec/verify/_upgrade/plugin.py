@@ -1,0 +1,274 @@
+"""The pytest plugin of ``--upgrade-from``, which `fixtures._throwaway` loads by name.
+
+The run bootstraps the earlier revision like any slice. Before pytest's first scenario, this plugin runs the user's
+scenarios unreported and applies the working tree. pytest then runs and reports them against the upgraded cluster.
+At the end, the verdict on the change replaces the run's own, as in ``clusterspec verify``.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Generator, Iterator
+from dataclasses import replace
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from clusterspec._throwaway import omissions, restrictions
+from clusterspec._throwaway.provider import ThrowawayProvider
+from clusterspec._throwaway.revisions import Revisions
+from clusterspec._throwaway.verdict import Verdict as ClusterVerdict
+from clusterspec.fixtures import _applications, _throwaway, events, target
+from clusterspec.fixtures._unreported import run_unreported
+from clusterspec.fixtures.controller import OWNER
+from clusterspec.fixtures.ordering import get_shared_state
+from clusterspec.fixtures.recording import Recording
+from clusterspec.inventory._throwaway import Throwaway
+from clusterspec.inventory.problem import UserError
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.provisioning.provider import ProviderOptions
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import codec, console
+from clusterspec.reports.model import NotJudged, Run, Scenario, Verdict
+from clusterspec.runner import expectations, layout, options, scenarios
+from clusterspec.runner.progress import print_progress, report_wait
+from clusterspec.runner.redactor import get_redactor
+from clusterspec.runner.verdicts import NOT_RUN
+from clusterspec.text import first_line, pluralize
+from clusterspec.verify import _report
+from clusterspec.verify._upgrade.judging import Judge
+from clusterspec.verify._upgrade.result import NOTHING_TO_TEST, Result
+from clusterspec.verify._upgrade.rollout import Evidence, Rollout
+
+SCENARIO = Scenario(
+    "upgrade-causes-no-problem",
+    "An upgrade keeps the applications working, and keeps their data",
+    "The upgrade causes no new problem",
+    chapter="bootstrap",
+    tags=("bootstrap",),
+)
+"""Holds the verdict in the run's record, so that `junit.xml` and `results.json` agree with it."""
+NOT_UP = "the earlier revision did not come up"
+_EXIT_STATUSES = {"green": 0, "red": 1, "unknown": 2, NOTHING_TO_TEST: 5}
+_VERDICTS = {"green": Verdict.PASS, "red": Verdict.FAIL, "unknown": Verdict.UNKNOWN}
+_NOT_UP_ADVICE = "To test the working tree alone, use --changed-since instead of --upgrade-from."
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Register the hooks of one run. The cluster is new, so every canary is too."""
+    config.option.create_canaries = True
+    config.pluginmanager.register(UpgradeRun(config))
+
+
+class UpgradeRun:
+    """The hooks of one run."""
+
+    def __init__(self, config: pytest.Config) -> None:
+        self._config = config
+        self._rollout: Rollout | None = None
+        self._evidence: Evidence | None = None
+        self._result: Result | None = None
+        self._failure = ""  # why the upgrade has no verdict
+        self._before: dict[str, Scenario] = {}
+        self._skipped: dict[str, str] = {}  # the scenarios of broken applications, by node
+
+    @property
+    def _revisions(self) -> Revisions | None:
+        return _throwaway.find_revisions(self._config)
+
+    @property
+    def _recording(self) -> Recording | None:
+        return getattr(self._config.pluginmanager.getplugin(OWNER), "recording", None)
+
+    @cached_property
+    def _judge(self) -> Judge:
+        if (revisions := self._revisions) is None:
+            raise RuntimeError("the upgrade has not been planned")
+        inventory = options.get_inventory(self._config)
+        return Judge(revisions, inventory.cluster.name, inventory.accepted)
+
+    @pytest.hookimpl(specname="pytest_runtestloop")
+    def pytest_before_scenarios(self, session: pytest.Session) -> None:
+        """Upgrade the cluster, which the controller has just bootstrapped."""
+        config, revisions, recording = self._config, self._revisions, self._recording
+        if not (revisions and revisions.later and recording and recording.recorder):
+            return
+        selection = _applications.export_selection(revisions.later.selection)
+        own = {
+            item: _applications.find_tested(item, selection)
+            for item in scenarios.filter_scenarios(session.items)
+            if (suite := layout.find_suite(config, item.path)) and suite.own
+        }
+        ids = {scenario.node: scenario.id for scenario in recording.recorder.run.scenarios}
+        self._judge.parts.scenarios = {
+            ids[item.nodeid]: names & {*self._judge.parts.names} for item, names in own.items()
+        }
+        if revisions.earlier is None:
+            return
+        self._failure = NOT_UP
+        if not (get_shared_state(config).broken() or _throwaway.find_blocker(config)):
+            with self._catch_errors(recording):
+                self._upgrade(revisions, own, recording.recorder.run)
+        for item in own if self._failure else ():
+            item.stash[NOT_RUN] = self._failure
+
+    def _upgrade(self, revisions: Revisions, own: dict[pytest.Item, set[str]], run: Run) -> None:
+        config, state = self._config, _throwaway.get_session(self._config)
+        provider = ThrowawayProvider(options.get_inventory(config), ProviderOptions(), state)
+
+        def show_wait(expected: str, observed: object, elapsed: float, within: float) -> None:
+            report_wait(config, "the upgrade", expected, str(observed), elapsed, within)
+
+        rollout = Rollout(provider, state, revisions, expectations.get_expectations(config), show_wait)
+        deployed = {*(revisions.earlier.selection.deployed if revisions.earlier else ())}
+        items = [item for item, names in own.items() if names <= deployed]
+        # Without a next item, pytest closes the browser and its sessions, so that the users sign in again.
+        for item, following in zip(items, (*items[1:], None), strict=False):
+            report = run_unreported(item, following)[1]
+            self._before[item.nodeid] = before = codec.from_json(Scenario, getattr(report, events.RECORD))
+            reason = first_line(get_redactor(config).text(before.reason))
+            print_progress(config, f"before the upgrade: {before.id}: {reason or before.verdict.value}")
+        print_progress(config, "watching whether the earlier revision stays up")
+        if not rollout.watch_earlier():
+            return
+        print_progress(config, "marking the volumes, and serving the working tree as the next commit")
+        passed = tuple(scenario for scenario in self._before.values() if scenario.verdict is Verdict.PASS)
+        workstation = target.get_target(config).vantages["workstation"]
+        evidence = rollout.upgrade(replace(run, scenarios=passed), workstation)
+        self._rollout, self._evidence, self._failure = rollout, evidence, ""
+        broken = [row.name for row in self._evaluate(evidence, run).rows if row.result in {"red", "unknown"}]
+        for item, names in own.items():
+            if name := min(names.intersection(broken), default=""):
+                item.stash[NOT_RUN] = self._skipped[item.nodeid] = f"the upgrade of {name} has not succeeded"
+        rollout.request_websites(evidence, workstation, broken)
+
+    @contextlib.contextmanager
+    def _catch_errors(self, recording: Recording) -> Generator[None]:
+        try:
+            yield
+        except (CannotObserve, UserError) as error:
+            self._failure = "the upgrade could not be observed"
+            recording.problem(str(error))
+
+    def _is_old_failure(self, scenario: Scenario) -> bool:
+        """Whether a scenario fails, but got no further before the upgrade."""
+        before = self._before.get(scenario.node)
+        if scenario.verdict is not Verdict.FAIL or not (before and before.verdict is Verdict.FAIL):
+            return False
+        then, now = (sum(step.verdict is Verdict.PASS for step in one.steps) for one in (before, scenario))
+        # A canary skips its creating steps, so compare the steps that remain.
+        return len(scenario.steps) - now <= len(before.steps) - then
+
+    def _evaluate(self, evidence: Evidence, run: Run, *, has_results: bool = False) -> Result:
+        workspace = _throwaway.get_session(self._config).workspace
+        self._judge.untested = {*restrictions.read(workspace).not_tested}
+        own = [scenario for scenario in run.scenarios if scenario.is_custom and has_results]
+        excluded = {
+            scenario.id: "it also fails at the earlier revision"
+            for scenario in own
+            if self._is_old_failure(scenario)
+        }
+        excluded |= {
+            scenario.id: self._skipped[scenario.node] for scenario in own if scenario.node in self._skipped
+        }
+        counted = tuple(scenario for scenario in own if scenario.id not in excluded)
+        result = self._judge.judge_upgrade(evidence, replace(run, scenarios=counted))
+        return replace(result, gaps=(*_group_by_reason(excluded), *result.gaps))
+
+    @pytest.hookimpl(wrapper=True, specname="pytest_runtestloop")
+    def pytest_around_scenarios(self, session: pytest.Session) -> Generator[None, Any, Any]:
+        """Gather the last evidence before the cluster is deleted, also if ``-x`` has ended the scenarios."""
+        try:
+            outcome = yield
+        except session.Failed:
+            self._conclude()
+            raise
+        self._conclude()
+        return outcome
+
+    def _conclude(self) -> None:
+        recording, revisions = self._recording, self._revisions
+        if not (recording and (recorder := recording.recorder) and revisions and revisions.later):
+            return
+        if self._rollout and self._evidence:
+            with self._catch_errors(recording):
+                self._result = self._finish_upgrade(self._rollout, self._evidence, recorder.redacted())
+        if self._result is None:
+            run = recorder.redacted()
+            self._result = self._judge.judge_bootstrap(replace(run, finished=run.started), self._failure)
+        result, verdict = self._result, _VERDICTS[self._result.colour]
+        reason = "" if verdict is Verdict.PASS else result.summary
+        causes = tuple(entry.cause for entry in result.problems)
+        recorder.scenario_finished(replace(SCENARIO, verdict=verdict, reason=reason, diagnosis=causes))
+        outcome, location = "failed" if reason else "passed", (SCENARIO.id, None, SCENARIO.name)
+        report = pytest.TestReport(
+            SCENARIO.id, location, {}, outcome, result.headline if reason else None, "call"
+        )
+        self._config.hook.pytest_runtest_logreport(report=report)
+
+    def _finish_upgrade(self, rollout: Rollout, evidence: Evidence, run: Run) -> Result:
+        state, settings = _throwaway.get_session(self._config), options.get_inventory(self._config).throwaway
+        rollout.check_markers(evidence)
+        known = ClusterVerdict(state.workspace, settings or Throwaway()).read_findings()
+        hidden = omissions.find_hidden_faults(state.final_plan, state.checkout) if state.final_plan else ()
+        evidence.findings += (finding for finding in hidden if finding not in known)
+        if (result := self._evaluate(evidence, run, has_results=True)).colour != "green":
+            return result
+        print_progress(self._config, "watching whether the upgraded applications stay up")
+        rollout.watch_later(evidence)
+        return self._evaluate(evidence, run, has_results=True)
+
+    @pytest.hookimpl(wrapper=True, trylast=True)
+    def pytest_sessionfinish(self, session: pytest.Session) -> Generator[None]:
+        """Replace the verdict of the report, of the terminal and of the exit status, once the cluster is deleted."""
+        yield
+        revisions, recording, redactor = self._revisions, self._recording, get_redactor(self._config)
+        if revisions and revisions.later is None:
+            self._result = self._judge.judge_files()
+        if (result := self._result) is None:
+            return
+        if recording and recording.recorder:
+            run = recording.recorder.run
+            flaws = tuple(dict.fromkeys((*result.flaws, *run.problems)))
+            notes = (*run.notes, *([_NOT_UP_ADVICE] if result.why == NOT_UP else ()))
+            colour = "unknown" if flaws and result.colour == "green" else result.colour
+            result = _redact(replace(result, flaws=flaws, notes=notes, colour=colour), redactor)
+            unwritten = _report.update_reports(result, recording.recorder.out, [run.id], redactor)
+            result = replace(result, notes=(*result.notes, *unwritten))
+            recording.format_verdict = partial(_report.format_verification, result)
+        else:
+            self._result = result = _redact(result, redactor)
+        session.exitstatus = _EXIT_STATUSES[result.colour]
+        if file := os.environ.get("GITHUB_STEP_SUMMARY"):
+            try:
+                with Path(file).open("a", encoding="utf-8") as summary:
+                    summary.write(redactor.text(result.format_markdown()))
+            except OSError as error:
+                print_progress(self._config, f"the summary was not written to {file}: {error.strerror}")
+
+    def pytest_terminal_summary(self, terminalreporter: Any) -> None:
+        """Print the verdict of a run without a cluster, which has no record."""
+        if (result := self._result) and self._revisions and self._revisions.later is None:
+            lines = _report.format_verification(result, console.Style(colours=terminalreporter.hasmarkup))
+            for line in lines[:-1] if result.colour == NOTHING_TO_TEST else lines:
+                terminalreporter.write_line(line)
+
+
+def _group_by_reason(reasons: dict[str, str]) -> Iterator[NotJudged]:
+    for why in dict.fromkeys(reasons.values()):
+        names = tuple(name for name, reason in reasons.items() if reason == why)
+        yield NotJudged(len(names), pluralize(len(names), "scenario"), why, names, is_about_objects=True)
+
+
+def _redact(result: Result, redactor: Redactor) -> Result:
+    problems, warnings, unobserved = (
+        tuple(
+            replace(entry, cause=codec.map_text(entry.cause, redactor.text, facts=redactor.data))
+            for entry in entries
+        )
+        for entries in (result.problems, result.warnings, result.unobserved)
+    )
+    return replace(result, problems=problems, warnings=warnings, unobserved=unobserved)
