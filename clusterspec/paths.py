@@ -40,6 +40,7 @@ def version() -> str:
     return "+".join(filter(None, (read_release(), commit())))
 
 
+@functools.cache
 def read_release() -> str:
     """Return the version without the commit. Unlike `version`, this never starts git."""
     if CHECKOUT:

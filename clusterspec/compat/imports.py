@@ -183,8 +183,11 @@ def _get_former_attribute(module: ModuleType, unprefixed_name: str, own_getattr:
             for key in (*vars(holder), *NAMES.get(holder.__name__.removeprefix(PREFIX), ()))
         )
     # "from package import module" tries this function first. For a real submodule it must fail, so Python imports it.
-    if not name.startswith("__") and not PathFinder.find_spec(name, vars(module).get("__path__", [])):
-        for former in (f"{unprefixed_name}.{name}", f"{stored(module.__name__)}.{name}"):
+    former_modules = (f"{unprefixed_name}.{name}", f"{stored(module.__name__)}.{name}")
+    may_be_former = unprefixed_name in SPLIT or not _FORMER_MODULES.isdisjoint(former_modules)
+    search_path = vars(module).get("__path__", [])
+    if may_be_former and not name.startswith("__") and not PathFinder.find_spec(name, search_path):
+        for former in former_modules:
             if former in _FORMER_MODULES:
                 return importlib.import_module(current(former))
         for successor in SPLIT.get(unprefixed_name, ()):

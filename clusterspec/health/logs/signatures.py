@@ -6,6 +6,7 @@ import re
 import tomllib
 from collections.abc import Iterable
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from clusterspec.findings.rule import Rule
@@ -63,11 +64,15 @@ def compile_pattern(what: Rule | str) -> re.Pattern[str]:
     )
 
 
-_FAILURES = [(signature, combine_patterns([signature])) for signature in SIGNATURES if signature.rule]
 PERMANENT_ERROR_PATTERN = combine_patterns(signature for signature in SIGNATURES if signature.incurable)
 UNRESOLVED_HOST_PATTERN = combine_patterns(signature for signature in SIGNATURES if signature.unresolved)
 
 
+@cache
+def _compile_failures() -> list[tuple[Signature, re.Pattern[str]]]:
+    return [(signature, combine_patterns([signature])) for signature in SIGNATURES if signature.rule]
+
+
 def match_failure(text: str) -> Signature | None:
     """Return the first failure signature that matches the text; None if none does."""
-    return next((signature for signature, pattern in _FAILURES if pattern.search(text)), None)
+    return next((signature for signature, pattern in _compile_failures() if pattern.search(text)), None)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
+from typing import TYPE_CHECKING
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
@@ -20,9 +21,11 @@ from clusterspec.kube.fields import name_of
 from clusterspec.kube.objects import Objects, ref_of, running_pods
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
-from clusterspec.probes.cluster.etcd import Status
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+
+if TYPE_CHECKING:
+    from clusterspec.probes.cluster.etcd import Status
 
 ETCD_NEARLY_FULL = Rule(
     "EtcdNearlyFull",
