@@ -127,7 +127,7 @@ def _is_host_field(path: tuple[str | int, ...]) -> bool:
 def read_deployment(copy: Copy, root: str | None) -> Deployment:
     """Render the copy, and select a Flux root or else Argo CD's. Raises UserError unless exactly one root matches."""
     repository = read.read(
-        copy.root, copy.root.parent, ("yaml", "rendered", "hcl"), (*copy.names, *copy.links)
+        copy.root, copy.root.parent, ("yaml", "rendered", "hcl"), (*copy.names, *copy.links), copy.outputs
     )
     selected_root = None if root is None else join_path("", root)
     clusters = {

@@ -102,7 +102,7 @@ class Viability:
             return not prerequisite.providers
         if target.kind == "StorageClass":
             return target.name in {KIND_STORAGE_CLASS, "-", *self._settings.storage_classes}
-        if target.name == placeholders.CA_NAME:
+        if target.name in {placeholders.CA_NAME, "kube-root-ca.crt"}:  # both are in every namespace
             return True
         if target.kind == "Secret" and not prerequisite.providers:
             names = {f"{target.namespace}/{target.name}", f"{placeholders.ANY_NAMESPACE}/{target.name}"}

@@ -20,6 +20,7 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import files, limits
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.repository.reading.paths import folder_of
+from clusterspec.repository.reading.programs import RenderOutput
 from clusterspec.repository.values import get, iter_mappings
 
 AGE_KEY = re.compile(r"AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}")
@@ -63,6 +64,7 @@ class Copy:
         names: The regular files, relative to `root`.
         links: The symbolic links, whose targets are all in the copy.
         omitted: The reason for each file that was not copied.
+        outputs: The results of Kustomize, because a plan renders the copy after each round of edits.
 
     """
 
@@ -70,6 +72,7 @@ class Copy:
     names: list[str] = field(default_factory=list[str])
     links: list[str] = field(default_factory=list[str])
     omitted: dict[str, str] = field(default_factory=dict[str, str])
+    outputs: dict[bytes, RenderOutput] = field(default_factory=dict[bytes, RenderOutput], repr=False)
 
     def iter_texts(self) -> Iterator[tuple[str, str]]:
         """Yield the name and content of each text file."""

@@ -21,7 +21,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.helm_template import ChartRenderer
 from clusterspec.repository.reading.kubernetes import parse_objects, read_crd_scopes
 from clusterspec.repository.reading.kustomizations import DATA_ENTRY, KustomizationIndex
-from clusterspec.repository.reading.kustomize import Renderer
+from clusterspec.repository.reading.kustomize import Renderer, RenderOutput
 from clusterspec.repository.reading.others import NonFluxReader
 from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, join_path
 from clusterspec.repository.reading.rendering import RenderTracker
@@ -31,12 +31,17 @@ from clusterspec.repository.values import KINDS, FileLocation, RenderedObject, U
 
 
 def read(
-    root: Path, temporary: Path | None = None, kinds: Collection[str] = KINDS, names: Iterable[str] = ()
+    root: Path,
+    temporary: Path | None = None,
+    kinds: Collection[str] = KINDS,
+    names: Iterable[str] = (),
+    outputs: dict[bytes, RenderOutput] | None = None,
 ) -> Repository:
     """Parse and render a repository, which takes seconds. Raises ``NotADirectoryError`` for an invalid root.
 
     Files are copied to ``temporary`` for rendering. Markdown is read only if ``kinds`` contains "markdown". ``names``
-    gives the file names if they are already known, as for an exported commit that is not a checkout.
+    gives the file names if they are already known, as for an exported commit that is not a checkout. Calls that
+    share ``outputs`` run Kustomize only for the folders that have changed.
     """
     started_at = time.perf_counter()
     repo_files = files.discover(root, names)
@@ -55,7 +60,7 @@ def read(
         objects, repo_files.folders, find_pushed_folders(repo_files, scripts.scripts, objects)
     )
     local_charts = charts.read_charts(documents)
-    with Renderer(repo_files, index, temporary) as renderer:
+    with Renderer(repo_files, index, temporary, outputs) as renderer:
         rendering = RenderTracker(renderer, index, objects, known_scopes)
         cluster_builder = ClusterBuilder(rendering, objects, sources)
         cluster_roots = roots.locate_roots(objects, documents, terraform.blocks, index, sources)

@@ -17,6 +17,7 @@ from __future__ import annotations
 import copy
 import hashlib
 import json
+import os
 import re
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping
@@ -117,10 +118,17 @@ class Renderer:
     """Renders folders in parallel and caches the results. Use as a context manager, which owns the staged copy."""
 
     def __init__(
-        self, files: CheckoutFiles, known: KustomizationIndex | Kustomizations, within: Path | None = None
+        self,
+        files: CheckoutFiles,
+        known: KustomizationIndex | Kustomizations,
+        within: Path | None = None,
+        outputs: dict[bytes, RenderOutput] | None = None,
     ) -> None:
-        """Create the staging folder inside ``within``, or by default in the system's temporary folder."""
-        self._files = files
+        """Create the staging folder inside ``within``, or by default in the system's temporary folder.
+
+        ``outputs`` keeps the results for later renderers, which then skip the folders whose inputs are unchanged.
+        """
+        self._files, self._outputs = files, outputs
         self.known = (
             known
             if isinstance(known, KustomizationIndex)
@@ -185,8 +193,23 @@ class Renderer:
             (wrapper_dir / KUSTOMIZATION_FILE_NAMES[0]).write_text(
                 wrapper_json, encoding="utf-8", errors="surrogateescape"
             )
-            self._renders[wrapper_json] = self.runner.submit(lambda: self._run(wrapper_dir))
+            self._renders[wrapper_json] = self.runner.submit(
+                lambda: self._reuse_or_run(wrapper_dir, inputs.files)
+            )
         return self._renders[wrapper_json]
+
+    def _reuse_or_run(self, wrapper_dir: Path, names: Iterable[str]) -> RenderOutput:
+        if self._outputs is None or self._files.copies:
+            return self._run(wrapper_dir)
+        # The wrapper's text includes a hash of the overrides.
+        digest = hashlib.sha256((wrapper_dir / KUSTOMIZATION_FILE_NAMES[0]).read_bytes())
+        for name in sorted(names):
+            with (self._root / name).open("rb") as file:
+                digest.update(os.fsencode(name) + hashlib.file_digest(file, "sha256").digest())
+        output = self._outputs.get(digest.digest()) or self._run(wrapper_dir)
+        if not output.error:
+            self._outputs[digest.digest()] = output
+        return output
 
     def _stage(self, name: str) -> None:
         """Symlink a file into the staged repository, or write a sanitized version if it is an unsafe kustomization."""
