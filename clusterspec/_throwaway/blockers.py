@@ -69,7 +69,11 @@ def _find_causes(state: State, snapshot: health.Snapshot) -> Iterator[Finding]:
         if causes := [cause for cause in objects.find_causes_behind(snapshot, subject) if not cause.suspect]:
             # The diagnosis only warns about a recent failure, but this run has shown that the failure persists.
             # In a new cluster, the preceding change is always the object's creation.
-            yield from (replace(cause, level="problem", change="") for cause in causes)
+            for cause in causes:
+                # Only the state has the errors of the objects for which Argo CD says that "tasks are not valid".
+                is_sync = cause.object == state.ref and state.reason == "SyncFailed"
+                message = shorten_error(state.message, _MAX_MESSAGE_LENGTH) if is_sync else cause.message
+                yield replace(cause, message=message, level="problem", change="")
             return
     # The diagnosis tolerates some failures, such as those of a Job that has attempts left.
     logs = (log for log in snapshot.logs if snapshot.derived(PodIndex).top(log.pod) == state.ref and log.text)

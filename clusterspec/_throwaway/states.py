@@ -269,7 +269,7 @@ def _explain_application(item: JsonObject) -> tuple[str, str, Blame]:
     failed_tasks = (
         f"{task.get('kind')} {task.get('name')}: {task.get('message')}"
         for task in get_list(application.result, "resources")
-        if task.get("hookPhase") in {"Failed", "Error"}
+        if task.get("status") == "SyncFailed" or task.get("hookPhase") in {"Failed", "Error"}
     )
     message = "; ".join(filter(None, (operation.get("message"), *failed_tasks)))
     errors = [entry for entry in list_conditions(item) if str(entry.get("type")).endswith("Error")]

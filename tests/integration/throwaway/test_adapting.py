@@ -9,6 +9,7 @@ from clusterspec._throwaway.substitute_ingress import choose_image
 from clusterspec._throwaway.substitutes import list_volume_folders
 from clusterspec.inventory._throwaway import ThrowawayPatch
 from clusterspec.repository.reading.clusters import decode_data
+from clusterspec.repository.reading.kustomize import Renderer
 from tests.integration.throwaway.repositories import (
     HTTPS,
     NFS,
@@ -341,3 +342,30 @@ def test_certificate_may_replace_its_key_only_if_that_is_generated(plan_files, r
     plan = plan_files(with_flux({"k8s/all.yaml": (VAULT, certificate, restoring)}))
     deployed = index_objects(plan.deployment)["Certificate apps/wildcard"]
     assert deployed.get("spec", "privateKey", "rotationPolicy") == policy
+
+
+def test_plan_renders_a_folder_again_only_if_an_edit_has_changed_it(plan_files, monkeypatch):
+    rendered, run = [], Renderer._run
+
+    def record(renderer, folder):
+        rendered.append((folder / "kustomization.yaml").read_text())
+        return run(renderer, folder)
+
+    monkeypatch.setattr(Renderer, "_run", record)
+    files = {"k8s/apps.yaml": (kustomization("wiki", "./wiki"), kustomization("media", "./media"))}
+    files |= {"wiki/a.yaml": workload("wiki"), "media/a.yaml": workload("media")}
+    files["media/a.yaml"]["spec"]["template"]["spec"]["volumes"] = [NFS]
+    plan = plan_files(with_flux(files))
+    assert [sum(f"/{name}/" in text for text in rendered) for name in ("wiki", "media")] == [1, 2]
+    assert index_objects(plan.deployment)["Deployment apps/media"].get(*POD, "volumes") == [
+        {"name": "media", "emptyDir": {}}
+    ]
+
+
+def test_the_ca_bundle_that_kubernetes_publishes_is_no_obstacle(plan_files):
+    wiki = workload("wiki")
+    wiki["spec"]["template"]["spec"]["volumes"] = [
+        {"name": name, "configMap": {"name": name}} for name in ("kube-root-ca.crt", "settings")
+    ]
+    (obstacle,) = plan_files(with_flux({"k8s/wiki.yaml": wiki})).selection.obstacles
+    assert obstacle.target.name == "settings"

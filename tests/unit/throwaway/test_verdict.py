@@ -328,3 +328,17 @@ def test_watch_waits_for_the_liveness_probe_of_coredns_only_if_the_repository_de
     verdict, cluster = create_verdict(lambda _: join(objects), min_uptime=1)
     assert verdict.watch_containers(cluster) == []
     assert (cluster.seconds >= 80) == is_awaited
+
+
+def test_failed_dry_run_of_argo_cd_is_reported_with_the_error_of_its_object():
+    task = {
+        "kind": "Middleware",
+        "name": "auth",
+        "status": "SyncFailed",
+        "message": "could not find traefik.io/Middleware",
+    }
+    operation = {"phase": "Failed", "message": "tasks are not valid", "syncResult": {"resources": [task]}}
+    status = {"sync": {"status": "OutOfSync"}, "health": {"status": "Missing"}, "operationState": operation}
+    application = build("Application", "argocd/wiki", api="argoproj.io/v1alpha1", **status)
+    (cause,) = explain(lambda _: join({"applications": [application]}))
+    assert cause.message == "tasks are not valid; Middleware auth: could not find traefik.io/Middleware"
