@@ -129,7 +129,7 @@ def follow_wrong_fix(
         ]
         # Of several new commits, one may have fixed the fault and another may have added one.
         known = problem.commits if comparison.has_snapshot_check(problem.scenarios) else ()
-        is_same_fault = all(overlaps) or (any(overlaps) and len({*entry.commits} - {*known}) == 1)
+        is_same_fault = all(overlaps) or (any(overlaps) and len({*entry.commits} - {*known}) <= 1)
     if not is_same_fault:
         return None
     if entry.cause.object == old.object and {*entry.scenarios} <= {*problem.scenarios}:

@@ -286,6 +286,8 @@ def _is_clear(run: Run, entry: DigestEntry) -> bool:
 
     def is_masked(results: Iterable[Scenario], cause: Cause) -> bool:
         failures = (failure for result in results for failure in unresolved.list_failures(result))
+        if entry.scenarios == (promises.STILL_SERVED,):  # Each URL is compared, unless its host is down.
+            failures = (replace(failure, hosts=()) for failure in failures)
         return any(unresolved.list_broken(failure) & unresolved.list_broken(cause) for failure in failures)
 
     results = [result for result in run.scenarios if _rules_out(result, entry)]

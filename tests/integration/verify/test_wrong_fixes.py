@@ -1,13 +1,14 @@
 """A fault stays one open problem through its wrong fixes, and edits that cannot have caused it are no candidates."""
 
 import os
+from dataclasses import replace
 
 import pytest
 import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterspec.reports.model import Cause, Scenario, Step, Verdict
+from clusterspec.reports.model import Cause, Observation, Scenario, Step, Verdict
 from clusterspec.websites.promises import HOSTS_RESPOND, STILL_SERVED
 from tests.apiserver.objects import READY, condition, waiting
 from tests.apiserver.site import Site, ago
@@ -243,6 +244,19 @@ def test_a_url_that_stays_lost_is_one_open_problem_whether_or_not_its_pods_run(i
     shop.commit("web", image=images[1])
     result = shop.push(build_result(STILL_SERVED, LOST_URL))
     assert (*summarize(result), result.mended) == ("1 problem still open", [(fault, False)], ())
+
+
+@pytest.mark.parametrize("is_down", [True, False])
+def test_an_earlier_edit_is_a_candidate_for_a_lost_url_only_if_the_host_was_down(is_down, shop):
+    other = replace(LOST_URL, object="Ingress shop/other", affects=(HOST,) * is_down)
+    served = build_result(STILL_SERVED, other)
+    seen = Step("Then", "", Verdict.FAIL, observations=(Observation(HOST, "HTTP 200"),))
+    earlier = shop.commit("web", port="good")
+    shop.push(replace(served, steps=(seen,)))
+    fault = shop.commit("web", image="good")
+    result = shop.push(build_result(STILL_SERVED, LOST_URL))
+    (problem,) = (entry for entry in result.problems if entry.cause.object == LOST_URL.object)
+    assert set(problem.commits) == ({earlier, fault} if is_down else {fault})
 
 
 STEPS = st.tuples(st.sampled_from(["break", "break", "fix", "harmless"]), st.sampled_from(PARTS))
