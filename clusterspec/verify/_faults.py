@@ -45,6 +45,11 @@ class AttributedEntry(DigestEntry):
         return set(self.original_values or ())
 
 
+def list_broken(cause: Cause) -> set[str]:
+    """Return the objects and hosts that fail because of a finding, including its own object."""
+    return {cause.object, *cause.effects, *cause.affects, *cause.hosts}
+
+
 def _is_unconfirmed(cause: Cause) -> bool:
     return cause.suspect or cause.blamed or not cause.object
 

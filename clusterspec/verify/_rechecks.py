@@ -15,7 +15,7 @@ from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.findings import get_finding_key, is_among
 from clusterspec.reports.model import Cause, Run
 from clusterspec.verify import _former_fixes, _resolution, _undoing, unresolved
-from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._faults import AttributedEntry, list_broken
 from clusterspec.verify._resolution import Recheck
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import get_cluster_uid, load_cluster_run
@@ -165,7 +165,7 @@ def report_closed(
     """Let the rechecks decide which stored problems are resolved. The baseline decides it for the other findings."""
     subjects = {get_finding_key(problem.cause)[0] for problem in stored}
     # In a repeated verification, the baseline still has the finding that a wrong fix has replaced.
-    broken = {name for problem in stored for name in unresolved.list_broken(problem.cause)}
+    broken = {name for problem in stored for name in list_broken(problem.cause)}
     untracked = (
         cause
         for cause in verification.mended

@@ -13,8 +13,7 @@ from clusterspec.changes import Checkout, Difference, FieldChange, Fingerprint, 
 from clusterspec.changes.suspect_fields import is_inert
 from clusterspec.findings import catalogue
 from clusterspec.findings.ref import Ref
-from clusterspec.verify import unresolved
-from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._faults import AttributedEntry, list_broken
 from clusterspec.verify._original_values import find_edit, has_original_values
 from clusterspec.verify._records import Edit, identify
 from clusterspec.verify._resolution import Recheck
@@ -109,10 +108,8 @@ def follow_wrong_fix(
         return None
     # A broken reference need have no effects, so its edited referrers count as failing too.
     rule = catalogue.find_rule(entry.cause.reason)
-    failing = unresolved.list_broken(entry.cause).union(
-        entry.objects if rule and rule.check == "references" else ()
-    )
-    broken = failing & (unresolved.list_broken(old) | list_blamed_objects(problem)) - {""}
+    failing = list_broken(entry.cause).union(entry.objects if rule and rule.check == "references" else ())
+    broken = failing & (list_broken(old) | list_blamed_objects(problem)) - {""}
     if not broken or is_reverted(problem, before, checkout) or _is_commit_reverted(problem, now, checkout):
         return None
     values, new_values = problem.original_values, entry.original_values or {}

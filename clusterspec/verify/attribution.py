@@ -22,7 +22,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
 from clusterspec.verify import _original_values, _undoing, unresolved
-from clusterspec.verify._faults import AttributedEntry
+from clusterspec.verify._faults import AttributedEntry, list_broken
 from clusterspec.verify._records import identify, is_derived
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
@@ -288,7 +288,7 @@ def _is_clear(run: Run, entry: DigestEntry) -> bool:
         failures = (failure for result in results for failure in unresolved.list_failures(result))
         if entry.scenarios == (promises.STILL_SERVED,):  # Each URL is compared, unless its host is down.
             failures = (replace(failure, hosts=()) for failure in failures)
-        return any(unresolved.list_broken(failure) & unresolved.list_broken(cause) for failure in failures)
+        return any(list_broken(failure) & list_broken(cause) for failure in failures)
 
     results = [result for result in run.scenarios if _rules_out(result, entry)]
     if not Comparison.has_snapshot_check(entry.scenarios):

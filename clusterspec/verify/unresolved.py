@@ -58,11 +58,6 @@ def list_failures(result: Scenario) -> tuple[Cause, ...]:
     return (*result.diagnosis, *result.accepted, *(cause for cause in regressions if cause.since))
 
 
-def list_broken(cause: Cause) -> set[str]:
-    """Return the objects and hosts that fail because of a finding, including its own object."""
-    return {cause.object, *cause.effects, *cause.affects, *cause.hosts}
-
-
 def is_in_run_scope(run: Run, cause: Cause) -> bool:
     """Whether a run covered a finding's object, given the namespace to which the run may have been limited."""
     subject = origin.parse_finding_object(cause.object)

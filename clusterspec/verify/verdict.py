@@ -403,7 +403,9 @@ def _find_resolved(
                 and not _resolution.is_hidden(cause, scenarios)
                 and _resolution.evaluate_absence(cause, result, last_result) == "resolved"
             )
-            if is_gone and is_covered and cause.reason != CHANGED_REASON:
+            # A check without subjects is unsupported, so its last failure may have ended before the baseline.
+            had_ended = comparison.has_snapshot_check([result.id]) and key not in comparison.baseline_causes
+            if is_gone and is_covered and not had_ended and cause.reason != CHANGED_REASON:
                 resolved.setdefault(key, cause)
     yield from resolved.values()
 

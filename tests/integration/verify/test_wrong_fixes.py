@@ -209,6 +209,14 @@ def test_a_fault_that_another_one_has_hidden_keeps_its_commit(shop):
     assert summarize(shop.push()) == ("1 new problem", [(hidden, True)])
 
 
+def test_a_resolved_problem_is_not_listed_again_when_its_check_next_fails(shop):
+    for source in ("bad", "good"):
+        shop.commit("web", source=source)
+        result = shop.push()
+    shop.commit("api", source="bad")
+    assert (len(result.mended), shop.push().mended) == (1, ())
+
+
 HOST = "shop.example.org"
 LOST_URL = Cause("Ingress shop/web", "NoLongerServed", hosts=(HOST,))
 HOST_DOWN = Cause("Service shop/api", "TargetPortNotFound", affects=(HOST,))
