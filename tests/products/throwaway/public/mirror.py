@@ -136,8 +136,10 @@ class Mirror:
             return self._build_index()
         if match := _ARCHIVE.fullmatch(path.rpartition("/")[2]):
             return self._read_chart(*match.groups())
-        if re.fullmatch(r"/fluxcd/flux2/releases/.*/install\.yaml", path):
-            return (self._work / "install.yaml").read_bytes()
+        if match := re.fullmatch(r"/fluxcd/flux2/releases/(?:download/v2\.(\d+))?.*/install\.yaml", path):
+            # The image's tag tells `Substitution` which defaults this release of Flux has.
+            text, tag = (self._work / "install.yaml").read_text(), f"kustomize-controller:v1.{match[1] or 9}."
+            return text.replace("kustomize-controller:v1.9.", tag).encode()
         return None
 
     def run_git(self, path: str, variables: dict[str, str], body: bytes) -> tuple[str, bytes] | None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import copy
 import json
+import re
 from collections import defaultdict
 from collections.abc import Callable
 from pathlib import Path
@@ -135,7 +136,7 @@ class Substitution:
             if volume.get("secret", {}).get("secretName", "").endswith("-admission"):
                 volume["secret"]["optional"] = True
 
-    def _use_product(self, container: dict, pod: dict, namespace: str) -> str:
+    def _use_product(self, container: dict, pod: dict, namespace: str) -> str:  # noqa: C901
         """Run the real program of a container, and return its name; "" if it is not available."""
         repository = container["image"].partition("@")[0].rsplit(":", 1)[0]
         name, arguments = repository.rpartition("/")[2], container.get("args") or []
@@ -143,6 +144,9 @@ class Substitution:
         image, version = name, self._versions.get("cert-manager" if name.startswith("cert-") else name)
         if name in _FLUX:
             container["args"] = [word for word in arguments if not word.startswith("--enable-leader")]
+            # Before release 1.9, a variable without a value was no error.
+            if name == "kustomize-controller" and re.search(r":v1\.[0-8]\.", container["image"]):
+                container["args"].append("--feature-gates=StrictPostBuildSubstitutions=false")
             self._trust_mirror(container, pod)
         elif name in _FLAGS and not {"webhook", "certcontroller"} & {*arguments}:
             kept, added = _FLAGS[name]
@@ -163,6 +167,17 @@ class Substitution:
                 pod,
                 [f"kubernetesgateway.statusaddress.service.{k}={v}" for k, v in service.items()],
             )
+        elif repository.endswith("ingress-nginx/controller"):
+            flags = dict(word.removeprefix("--").partition("=")[::2] for word in arguments)
+            image, version = "traefik", self._versions["traefik"]
+            options = ("controller-class", "ingress-class", "publish-service")
+            providers = [
+                f"kubernetesingressnginx.{key.replace('-', '')}={flags[key]}"
+                for key in options
+                if key in flags
+            ]
+            _run_traefik(container, pod, providers)
+            container.pop("lifecycle", None)
         elif name == "argocd" and (role := component.removeprefix("argocd-")) in _ARGO_CD:
             image, version = "argocd-with-helm", "v3.1.16"
             container.update(command=["argocd", *_ARGO_CD[role]], args=[])
