@@ -21,10 +21,13 @@ class Dangling(NamedTuple):
     entry: dict[str, Any]
 
 
-def list_dangling(deployment: Deployment, gone: Collection[str]) -> Iterator[Dangling]:
-    """Yield the references to the objects in `gone`, and to the workloads that their charts would create."""
+def list_dangling(deployment: Deployment, original: Deployment, gone: Collection[str]) -> Iterator[Dangling]:
+    """Yield the references to the objects in `gone`, and to the objects that their charts would create."""
     gone_releases = {name.rpartition("/")[2] for name in gone if name.startswith("HelmRelease ")}
     present = {*map(str, deployment.objects)} - {*gone}
+    without_charts = {release.object.renderer for release in original.releases} - {
+        release.object.renderer for release in deployment.releases if str(release.object) in present
+    }
     for obj in deployment.objects:
         if not obj.group.endswith("toolkit.fluxcd.io") or str(obj) not in present:
             continue
@@ -32,17 +35,18 @@ def list_dangling(deployment: Deployment, gone: Collection[str]) -> Iterator[Dan
             for entry in iter_mappings(obj.get("spec", key)):
                 kind, name = entry.get("kind", obj.kind), str(entry.get("name"))
                 names = {f"{kind} {entry.get('namespace', obj.namespace)}/{name}", f"{kind} {name}"}
-                is_chart_workload = (
-                    key == "healthChecks" and name in gone_releases and present.isdisjoint(names)
-                )
-                if is_chart_workload or any(name in gone for name in names):
+                has_lost_chart = name in gone_releases or f"{obj.namespace}/{obj.name}" in without_charts
+                is_from_chart = key == "healthChecks" and has_lost_chart and present.isdisjoint(names)
+                if is_from_chart or any(name in gone for name in names):
                     yield Dangling(obj, key, entry)
 
 
-def remove_dangling(deployment: Deployment, gone: Collection[str], editor: Editor) -> None:
+def remove_dangling(
+    deployment: Deployment, original: Deployment, gone: Collection[str], editor: Editor
+) -> None:
     """Remove each reference from its owner's manifest or, if a patch adds it, from the rendered owner."""
     by_owner = defaultdict[RenderedObject, list[Dangling]](list)
-    for reference in list_dangling(deployment, gone):
+    for reference in list_dangling(deployment, original, gone):
         by_owner[reference.owner].append(reference)
     for owner, references in by_owner.items():
         written = get(owner.source.body if owner.source else owner.body, "spec", default={})

@@ -157,7 +157,7 @@ def build_plan(rewriter: Rewriter, request: Request) -> Plan:
     changes = {*_list_changes(rewriter, deployment, secrets), *_list_selection_changes(selection)}
     obstacles = (
         *(() if selection.applications else [_explain_lack_of_applications(rewriter.layout)]),
-        *selection.obstacles,
+        *(_add_crd_step(obstacle, rewriter.original) for obstacle in selection.obstacles),
         *_list_deadlocks(Layout(rewriter.restrict(deployment), rewriter.layout), rewriter.original),
     )
     return Plan(
@@ -193,6 +193,14 @@ def _drop_undeployed(deployment: Deployment, gone: Collection[str]) -> Deploymen
         objects=tuple(obj for obj in deployment.objects if id(obj) in objects or str(obj) not in gone),
         releases=tuple(r for r in deployment.releases if id(r) in releases or name_release(r) not in gone),
     )
+
+
+def _add_crd_step(obstacle: Obstacle, original: Deployment) -> Obstacle:
+    """A release may have the CRDs that nothing creates, but skip them."""
+    group = obstacle.target.name if obstacle.target and obstacle.target.kind == CRD else ""
+    if step := group and advise_crd_step(original, group):
+        return replace(obstacle, advice=f"install them in your bootstrap, and {step}", late_crds=group)
+    return obstacle
 
 
 def _explain_lack_of_applications(layout: Layout) -> Obstacle:

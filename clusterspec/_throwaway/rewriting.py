@@ -236,7 +236,7 @@ class Rewriter:
 
     def _save(self, deployment: Deployment, editor: Editor) -> bool:
         """Write the edits, without the references to left-out objects. Return whether there were any."""
-        dependencies.remove_dangling(deployment, self.log.gone, editor)
+        dependencies.remove_dangling(deployment, self.original, self.log.gone, editor)
         return editor.save()
 
     def _replace_secrets(self, editor: Editor) -> None:
@@ -271,7 +271,7 @@ class Rewriter:
         restored |= {obj.name for obj in objects if obj.kind == "Secret" and obj.file in self.replaced_files}
         for obj in objects:
             is_restored = obj.kind == "Certificate" and obj.get("spec", "secretName") in restored
-            if is_restored and obj.get("spec", "privateKey") and not self.log.is_accepted(str(obj)):
+            if is_restored and not self.log.is_accepted(str(obj)):
                 editor.edit(
                     obj, partial(merge_fields, fields={"spec": {"privateKey": {"rotationPolicy": "Always"}}})
                 )
@@ -312,7 +312,7 @@ class Rewriter:
             is_new = (unread.renderer, unread.place.file) not in original_errors
             if is_applied and is_new and unread.cause and not unread.elsewhere:
                 yield f"{unread.place.file} does not render after the changes for a throwaway cluster: {unread.why}"
-        for owner, key, entry in dependencies.list_dangling(deployment, self.log.gone):
+        for owner, key, entry in dependencies.list_dangling(deployment, self.original, self.log.gone):
             yield f"{owner} waits for {entry.get('name')}, which is left out, and its {key} cannot be changed"
 
 

@@ -309,8 +309,9 @@ class Slice:
         is_plain = not _is_optional(member)
         return all(
             any(map(self._has, prerequisite.providers))
-            or (is_plain and not prerequisite.is_required)
+            or (is_plain and not prerequisite.is_required and prerequisite.target.kind != "Secret")
             or (not prerequisite.providers and prerequisite.target.kind in {"Namespace", "Operator"})
+            or (is_plain and not (prerequisite.is_required or prerequisite.providers))
             or (prerequisite.target.kind == "Namespace" and prerequisite.exists_before)
             for prerequisite in self._viability.list_for(member)
         )

@@ -19,6 +19,8 @@ _ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")  # capture
 _ASSIGNMENT = re.compile(rf"^([^=\n#]+?)( *= *){_ENCRYPTED.pattern}", re.MULTILINE)
 _METADATA_LINES = re.compile(r"^sops_\w+=.*\n?|^\[sops\]\n(?:[^\[\n].*\n?)*|^[#;] ?ENC\[.*\n?", re.MULTILINE)
 _SECRET_KIND = re.compile(r"kind[\"']?: *[\"']?Secret\b")
+_REFERENCE = re.compile(r"^(?:\{\{ *)?(?:ref\+\w+|op)://")
+"""A value that a bootstrap script fills in with vals or 1Password's CLI."""
 _SEALING_KEY_LABEL = "sealedsecrets.bitnami.com/sealed-secrets-key"
 _VALUES_BY_TYPE = {"int": 1, "float": 1.0, "bool": False}  # placeholders for types other than str
 
@@ -33,7 +35,7 @@ def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str
             replaced[name] = "its encrypted values are replaced by placeholders"
         elif (text := _replace_keys_in_secrets(name, text, placeholders)) != original:
             copy.write(name, text)
-            replaced[name] = "its decryption keys or kubeconfigs are replaced by placeholders"
+            replaced[name] = "its keys, kubeconfigs or secret references are replaced by placeholders"
     _inline_ksops_generators(copy)
     return replaced
 
@@ -49,9 +51,11 @@ def _replace_keys_in_secrets(name: str, text: str, placeholders: Placeholders) -
         values = {key: decode_base64(str(value)) for key, value in get(secret, "data", default={}).items()}
         values |= get(secret, "stringData", default={})
         is_pair = TLS_KEY in values or any("BEGIN CERTIFICATE" in str(value) for value in values.values())
+        written = {**get(secret, "data", default={}), **get(secret, "stringData", default={})}
+        references = {key for key, value in written.items() if _REFERENCE.search(str(value))}
         for key, value in values.items():
             access_kind = describe_access(str(value))
-            if is_sealing_key or access_kind not in {"", PRIVATE_KEY}:
+            if is_sealing_key or access_kind not in {"", PRIVATE_KEY} or key in references:
                 set_secret_values(secret, {key: placeholders.generate(key)})
                 is_changed = True
             elif access_kind and not is_pair:  # a key that must match its certificate stays

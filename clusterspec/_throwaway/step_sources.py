@@ -73,6 +73,8 @@ def find_installation(deployment: Deployment) -> list[str]:
         or list_files(repository.written)
         or [document.file for document in repository.documents if _references(document, pattern)]
     )
+    if not list_files(deployment.objects):
+        files = [file for file in files if _list_other_clusters(deployment).isdisjoint(file.split("/"))]
     if not files:
         return []
     # Each root of a repository may have its own version.
@@ -81,6 +83,12 @@ def find_installation(deployment: Deployment) -> list[str]:
     entry_points = (*KUSTOMIZATION_FILE_NAMES, "Chart.yaml")
     is_rendered_folder = any(join_path(folder, name) in repository.files for name in entry_points)
     return [folder or "."] if is_rendered_folder else [file]
+
+
+def _list_other_clusters(deployment: Deployment) -> set[str]:
+    """Return the folder names that only the roots of the other clusters have."""
+    roots = (cluster.name.split("/") for cluster in deployment.repository.clusters if not cluster.guessed)
+    return {part for root in roots for part in root} - {*deployment.root.split("/")}
 
 
 def _references(document: Document, pattern: re.Pattern[str]) -> bool:
@@ -106,8 +114,7 @@ def find_argo_chart(deployment: Deployment) -> FirstStep:
 def draft_steps(original: Deployment) -> tuple[ThrowawayStep, ...]:
     """Return an entry for each file or folder that declares steps for this cluster."""
     repository, installation = original.repository, find_installation(original)
-    roots = [{*cluster.name.split("/")} for cluster in repository.clusters if not cluster.guessed]
-    other_clusters = {part for root in roots for part in root} - {*original.root.split("/")}
+    other_clusters = _list_other_clusters(original)
     entries = (
         ThrowawayStep(**{step.kind: step.place.file})  # pyright: ignore[reportArgumentType]
         for step in list_first_steps(repository)
@@ -150,7 +157,9 @@ def _list_scripted_crds(original: Deployment) -> Iterator[tuple[str, FileLocatio
 
 def find_installer(original: Deployment, group: str) -> str:
     """Return the name of a release that has the CRDs of an API group; "" if none is known."""
-    releases = (release for release in original.releases if crds.installs_group(release, group))
+    releases = [release for release in original.releases if crds.installs_group(release, group)] or [
+        release for release in original.releases if group in _charts.list_api_groups(release)
+    ]
     # A chart with nothing but CRDs is the smallest.
     return next(map(name_release, sorted(releases, key=lambda release: "crd" not in release.chart)), "")
 
@@ -212,7 +221,9 @@ def expand_entry(original: Deployment, entry: ThrowawayStep) -> list[FirstStep]:
     files, path = original.repository.files, join_path("", entry.source)
     if entry.kind != "manifests" and " " in entry.source and path not in {*files.names, *files.folders}:
         for release in (release for release in original.releases if name_release(release) == entry.source):
-            return [replace(read_release(original.repository, release), kind=entry.kind)]
+            step = replace(read_release(original.repository, release), kind=entry.kind)
+            # The release may leave its CRDs to the bootstrap.
+            return [replace(step, values=(None, *crds.enable_crds(release))) if entry.crds else step]
         raise UserError(f"throwaway.steps: the repository deploys no {entry.source}", "correct the name")
     if entry.kind != "manifests" and path in files and not path.endswith(".tgz"):
         steps = [

@@ -334,7 +334,7 @@ def test_secret_with_variables_that_nothing_creates_is_an_obstacle(plan_files):
 
 @pytest.mark.parametrize(("restored", "policy"), [("wildcard", "Always"), ("other", None)])
 def test_certificate_may_replace_its_key_only_if_that_is_generated(plan_files, restored, policy):
-    spec = {"secretName": "wildcard", "privateKey": {"algorithm": "ECDSA"}}
+    spec = {"secretName": "wildcard"}
     certificate = manifest("Certificate", "wildcard", "cert-manager.io/v1", spec=spec)
     restoring = manifest(
         "ExternalSecret", restored, SECRETS, spec={"dataFrom": [{"extract": {"key": "tls"}}]}

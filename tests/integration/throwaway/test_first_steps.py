@@ -1,5 +1,6 @@
 """What a run installs before the controller, and the repository layouts that need more than Flux' own kinds."""
 
+import base64
 import subprocess
 from dataclasses import replace
 
@@ -15,9 +16,11 @@ from clusterspec.repository.rules._bootstrap.first_steps import list_first_steps
 from clusterspec.repository.rules._bootstrap.simulation import simulate_cluster
 from tests.integration.throwaway.repositories import (
     SOURCE,
+    SSH,
     URL,
     application,
     describe_changes,
+    git_repository,
     index_objects,
     kustomization,
     release,
@@ -516,3 +519,51 @@ def test_crds_from_a_script_become_a_step_if_their_url_is_literal_and_else_a_not
     assert [note.startswith("up.sh:2 installs the CRDs of meters.example") for note in notes] == [True] * (
         version != "v1"
     )
+
+
+@pytest.mark.parametrize(
+    ("spec", "values"),
+    [
+        ({"install": {"crds": "Skip"}}, (None,)),
+        ({"values": {"crds": {"enabled": False}}}, (None, {"crds": {"enabled": True}})),
+        ({"values": {"installCRDs": False}}, (None, {"installCRDs": True})),
+    ],
+)
+def test_crds_that_a_release_skips_can_be_taken_from_it(plan_files, spec, values):
+    plan = plan_files(with_flux({"k8s/apps.yaml": (release("kube-prometheus-stack", **spec), MONITOR)}))
+    (obstacle,) = plan.selection.obstacles
+    assert obstacle.what.endswith("which nothing creates")
+    assert (obstacle.late_crds, obstacle.advice.endswith(f'{{ crds = "{STACK}" }}')) == (
+        "monitoring.coreos.com",
+        True,
+    )
+    (step,) = step_sources.expand_entry(plan.original, ThrowawayStep(crds=STACK))
+    assert step.values == values
+
+
+def test_references_to_a_password_manager_get_generated_values_and_other_values_stay(prepare):
+    secret = manifest(
+        "Secret",
+        "access",
+        data={"token": "ref+op://Home/connect/token"},
+        stringData={"SECRET_DOMAIN": "op://Home/cluster/domain", "url": "https://wiki.example"},
+    )
+    plan, (action,) = prepare({"bootstrap/access.yaml": secret})
+    (applied,) = action.manifests
+    assert base64.b64decode(applied["data"]["token"]).decode() == plan.placeholders.password
+    assert applied["stringData"] == {"SECRET_DOMAIN": "throwaway.test", "url": "https://wiki.example"}
+
+
+def test_the_installation_of_another_cluster_is_not_chosen(plan_files):
+    files = {
+        f"clusters/{name}/flux-system/gotk-sync.yaml": (
+            git_repository("flux-system", SSH),
+            kustomization("flux-system", f"./clusters/{name}"),
+        )
+        for name in ("main", "edge")
+    }
+    files["setup/edge/gotk-components.yaml"] = controller("kustomize-controller")
+    assert [
+        step_sources.find_installation(plan_files(files, root=f"clusters/{name}").original)
+        for name in ("main", "edge")
+    ] == [[], ["setup/edge/gotk-components.yaml"]]

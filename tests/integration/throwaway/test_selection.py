@@ -493,3 +493,31 @@ def test_chart_in_the_base_of_an_application_brings_its_crds(plan_files):
     }
     plan = plan_files(files, applications=("wiki",))
     assert (sorted(plan.deployed_applications), plan.selection.obstacles) == (["platform", "wiki"], ())
+
+
+@pytest.mark.parametrize(("chart", "count"), [("multus", 0), ("meters", 1)])
+def test_health_check_on_an_object_of_a_chart_is_removed_only_with_that_chart(plan_files, chart, count):
+    check = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "name": "a.example"}
+    files = {
+        "k8s/layers.yaml": kustomization("network", "./network", healthChecks=[check]),
+        "network/all.yaml": (release(chart), manifest("ConfigMap", "settings")),
+    }
+    plan = plan_files(with_flux(files), skip=("HelmRelease */multus",) * (not count))
+    assert (
+        len(index_objects(plan.deployment)["Kustomization flux-system/network"].get("spec", "healthChecks"))
+        == count
+    )
+
+
+def test_shared_object_is_not_deployed_without_the_secret_that_it_reads(plan_files):
+    receiver = manifest(
+        "Receiver", "git", "notification.toolkit.fluxcd.io/v1", spec={"secretRef": {"name": "token"}}
+    )
+    files = {
+        "k8s/wiki/all.yaml": server("wiki"),
+        "k8s/shop/all.yaml": server("shop"),
+        "k8s/shared.yaml": (receiver, manifest("Secret", "token"), manifest("ConfigMap", "settings")),
+    }
+    deployed = index_objects(plan_files(with_flux(files), applications=("wiki",)).deployment)
+    assert ("Receiver apps/git" in deployed) == ("Secret apps/token" in deployed)
+    assert "ConfigMap apps/settings" in deployed

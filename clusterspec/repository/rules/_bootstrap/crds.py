@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from typing import Any
 
 from clusterspec.repository.reading import limits
 from clusterspec.repository.reading.helm import HelmRelease
@@ -86,6 +88,12 @@ def installs_group(release: HelmRelease, group: str) -> bool:
     is_product_chart = "controllers" not in release.values and release.object.name in group.split(".")[:-1]
     names = (chart, release.object.name) if is_product_chart else (chart,)
     return any(group in _charts.infer_api_groups(name, (group,)) for name in names)
+
+
+def enable_crds(release: HelmRelease) -> Iterator[dict[str, Any]]:
+    """Yield the values that undo each setting with which a release switches its CRDs off."""
+    for first, *rest in (path for path in _CRD_SWITCHES if get(release.values, *path) is False):
+        yield {first: dict.fromkeys(rest, True) or True}
 
 
 def list_installers(group: str) -> list[str]:
