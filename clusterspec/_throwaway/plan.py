@@ -32,7 +32,7 @@ from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.reading.sources import FLUX_SYSTEM, get_source_path
 from clusterspec.repository.rules._bootstrap.steps import CRD
-from clusterspec.repository.values import RenderedObject, get
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 from clusterspec.text import join_with_and
 
 ARGO_NAMESPACE = "argocd"
@@ -148,7 +148,8 @@ def build_plan(rewriter: Rewriter, request: Request) -> Plan:
     copy, placeholders = rewriter.copy, rewriter.placeholders
     rendered, viability, selection = rewriter.rewrite(request)
     if cluster := rendered.cluster:
-        roots = _build_flux_roots(cluster, rewriter.redirection)
+        source, root = _build_flux_roots(cluster, rewriter.redirection)
+        roots = (*_list_root_variables(root, rendered, rewriter), source, root)
         artifact_folder = (cluster.root.path or "").removesuffix(get_source_path(cluster.root.object))
     else:
         roots, artifact_folder = tuple(_list_argo_roots(rendered)), ""
@@ -247,7 +248,7 @@ def _list_selection_changes(selection: Selection) -> Iterator[Change]:
             )
 
 
-def _build_flux_roots(cluster: Cluster, redirection: Redirection) -> tuple[dict[str, Any], ...]:
+def _build_flux_roots(cluster: Cluster, redirection: Redirection) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return the GitRepository and the root Kustomization, as `flux bootstrap` or Flux Operator would create them."""
     written = cluster.root.object
     # A root that applies itself also has a rendered version, which is preferred.
@@ -258,6 +259,18 @@ def _build_flux_roots(cluster: Cluster, redirection: Redirection) -> tuple[dict[
     root["spec"] = {"interval": "10m", "prune": True, **root["spec"], "sourceRef": source_ref}
     source_namespace = source_ref.get("namespace") or root["metadata"]["namespace"]
     return redirection.build_source(source_namespace, source_ref["name"]), root
+
+
+def _list_root_variables(
+    root: dict[str, Any], rendered: Deployment, rewriter: Rewriter
+) -> Iterator[dict[str, Any]]:
+    """Yield the objects from which the root takes variables. It cannot start without them, even to apply them."""
+    objects = {str(obj): obj for obj in (*rewriter.original.objects, *rendered.objects)}
+    for entry in iter_mappings(get(root, "spec", "postBuild", "substituteFrom")):
+        name = f"{entry.get('kind')} {root['metadata']['namespace']}/{entry.get('name')}"
+        if name in objects and entry.get("optional") is not True:
+            rewriter.log.record(name, "applied before the root, which needs it")
+            yield to_builtin_types(objects[name].body)
 
 
 def _list_argo_roots(deployment: Deployment) -> Iterator[dict[str, Any]]:

@@ -567,3 +567,24 @@ def test_the_installation_of_another_cluster_is_not_chosen(plan_files):
         step_sources.find_installation(plan_files(files, root=f"clusters/{name}").original)
         for name in ("main", "edge")
     ] == [[], ["setup/edge/gotk-components.yaml"]]
+
+
+def test_only_the_variables_that_the_root_requires_are_applied_before_it(plan_files):
+    sources = [
+        {"kind": "ConfigMap", "name": "settings"},
+        {"kind": "ConfigMap", "name": "more", "optional": True},
+    ]
+    root = kustomization("flux-system", "./k8s", postBuild={"substituteFrom": sources})
+    files = {
+        "k8s/flux-system/gotk-sync.yaml": (git_repository("flux-system", SSH), root),
+        "k8s/settings.yaml": tuple(
+            manifest("ConfigMap", name, namespace="flux-system") for name in ("settings", "more")
+        ),
+        "k8s/wiki/all.yaml": workload("wiki"),
+    }
+    plan = plan_files(files, applications=("wiki",))
+    assert [item["metadata"]["name"] for item in plan.roots] == ["settings", "flux-system", "flux-system"]
+    assert (
+        describe_changes(plan, "ConfigMap flux-system/settings") == "applied before the root, which needs it"
+    )
+    assert plan.selection.obstacles == ()
