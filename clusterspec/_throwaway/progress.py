@@ -270,12 +270,13 @@ def _list_controller_attempts(observation: Observation) -> Iterator[tuple[Hashab
             yield states.get_ref("Pod", pod), event.get("count"), _MOUNT_BACKOFF_SECONDS
     for state in observation.pending:
         operation = get_mapping(state.item, "status", "operationState")
-        if operation.get("phase") == "Running" and operation.get("retryCount"):
-            yield (
-                state.ref,
-                operation["retryCount"],
-                math.inf,
-            )  # Argo CD ends the operation after the last retry
+        # Argo CD clears `finishedAt` when the next attempt starts, and ends the operation after the last one.
+        if (
+            operation.get("phase") == "Running"
+            and operation.get("retryCount")
+            and operation.get("finishedAt")
+        ):
+            yield state.ref, operation["retryCount"], math.inf
 
 
 def _get_startup_seconds(container: Container, workload: JsonObject) -> float:

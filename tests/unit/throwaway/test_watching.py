@@ -442,13 +442,14 @@ def test_failed_mount_gets_one_attempt_after_another_object_is_ready(retried_at,
     assert measure(script) == (False, seconds)
 
 
-def test_failed_sync_gets_one_retry_after_another_object_is_ready():
+@pytest.mark.parametrize(("finished", "end"), [({"finishedAt": "2026-01-01T00:00:00Z"}, 412), ({}, 72)])
+def test_failed_sync_gets_one_retry_after_another_object_is_ready_unless_it_already_runs(finished, end):
     def script(seconds):
-        operation = {"phase": "Running", "retryCount": 1 + (seconds >= 400)}
+        operation = {"phase": "Running", "retryCount": 1 + (seconds >= 400), **finished}
         item = build("Application", "argocd/shop", operationState=operation)
         return join({"applications": [item]}, becomes_ready("crds", seconds, 20))
 
-    assert measure(script) == (False, 412)
+    assert measure(script) == (False, end)
 
 
 @pytest.mark.parametrize(("synced_at", "expected"), [(255, (True, 264)), (1000, (False, 292))])
