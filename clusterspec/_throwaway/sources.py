@@ -144,8 +144,9 @@ class Redirection:
             rf"{re.escape(host)}(?::\d+)?[:/]{re.escape(path)}"
             for host, _, path in (address.partition("/") for address in sorted(addresses))
         )
+        # Without the first condition, a long word such as embedded binary data takes quadratic time.
         pattern = re.compile(
-            rf"(?i)(?:\w+://(?:[^\s/@]+@)?|\w+@)(?:{'|'.join(forms)})(?:\.git)?/?(?![\w./?-])"
+            rf"(?i)(?<!\w)(?:\w+://(?:[^\s/@]+@)?|\w+@)(?:{'|'.join(forms)})(?:\.git)?/?(?![\w./?-])"
         )
         for name, text in copy.iter_texts():
             if pattern.search(text):

@@ -165,3 +165,9 @@ def test_several_root_applications_are_suggested_together_unless_they_are_enviro
     with pytest.raises(SeveralRoots) as several:
         plan_files({**files, "web/web.yaml": workload("web")})
     assert several.value.choices[0] == first
+
+
+def test_url_is_replaced_in_a_file_that_also_has_a_very_long_word(plan_files):
+    files = {"root.yaml": application("wiki", path="wiki"), "wiki/a.yaml": workload("wiki")}
+    plan = plan_files(files | {"assets/data.txt": f"{'0f' * 2_000_000} {HTTPS}\n"})
+    assert plan.copy.read("assets/data.txt").split()[1] == URL
