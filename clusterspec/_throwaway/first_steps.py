@@ -30,7 +30,7 @@ from clusterspec._throwaway.step_sources import (
     list_entries,
     list_groups,
 )
-from clusterspec._throwaway.viability import Obstacle
+from clusterspec._throwaway.viability import KIND_STORAGE_CLASS, Obstacle
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayStep
 from clusterspec.inventory.problem import UserError
@@ -165,6 +165,12 @@ class _Preparer:
             return "the run applies the controller's root objects itself"
         if get(manifest, "metadata", "annotations", LEFT_OUT_ANNOTATION) or outside.explain_writer(manifest):
             return "it reaches the outside"
+        is_class = manifest.get("kind") == "StorageClass"
+        if is_class and get(manifest, "metadata", "name") in {
+            KIND_STORAGE_CLASS,
+            *self._plan.storage_classes,
+        }:
+            return "the run creates a substitute"
         return (
             "it needs a service outside the cluster" if secret_stores.describe_replacement(manifest) else ""
         )
@@ -207,8 +213,11 @@ class _Preparer:
                     f"only its CRDs are installed before the controller: for one of its objects, {why}",
                 )
             else:
+                # A step of kind "crds" has applied some of the chart's CRDs, which Helm would refuse to adopt.
+                adopts = not {*map(_name, definitions)}.isdisjoint(map(_name, self._definitions))
                 self._learn(manifests)
                 options = [
+                    *(["--take-ownership"] if adopts else []),
                     "--create-namespace",
                     f"--timeout={_CHART_TIMEOUT}",
                     *(["--wait"] if step.waits else []),

@@ -6,6 +6,7 @@ operator would apply by hand, the root objects and some Secrets, and lists how t
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -159,6 +160,7 @@ def build_plan(rewriter: Rewriter, request: Request) -> Plan:
     obstacles = (
         *(() if selection.applications else [_explain_lack_of_applications(rewriter.layout)]),
         *(_add_crd_step(obstacle, rewriter.original) for obstacle in selection.obstacles),
+        *_list_self_hosted_sources(deployment, rewriter),
         *_list_deadlocks(Layout(rewriter.restrict(deployment), rewriter.layout), rewriter.original),
     )
     return Plan(
@@ -194,6 +196,18 @@ def _drop_undeployed(deployment: Deployment, gone: Collection[str]) -> Deploymen
         objects=tuple(obj for obj in deployment.objects if id(obj) in objects or str(obj) not in gone),
         releases=tuple(r for r in deployment.releases if id(r) in releases or name_release(r) not in gone),
     )
+
+
+def _list_self_hosted_sources(deployment: Deployment, rewriter: Rewriter) -> Iterator[Obstacle]:
+    """The hostnames of the repository lead to the new cluster's ingress, where its registry is empty or absent."""
+    hosts = rewriter.original.list_hosts() - {*rewriter.settings.external_hosts}
+    sources = (obj for obj in deployment.objects if obj.group == "source.toolkit.fluxcd.io")
+    by_host = {re.sub(r"^\w+://([^/@]*@)?|[:/].*", "", str(obj.get("spec", "url"))): obj for obj in sources}
+    for host in sorted(hosts & by_host.keys()):
+        yield Obstacle(
+            f"{by_host[host]} downloads from {host}, which the cluster itself serves",
+            f"if the run may download from production, add to [throwaway]: external_hosts = [{json.dumps(host)}]",
+        )
 
 
 def _add_crd_step(obstacle: Obstacle, original: Deployment) -> Obstacle:

@@ -588,3 +588,21 @@ def test_only_the_variables_that_the_root_requires_are_applied_before_it(plan_fi
         describe_changes(plan, "ConfigMap flux-system/settings") == "applied before the root, which needs it"
     )
     assert plan.selection.obstacles == ()
+
+
+@pytest.mark.parametrize("has_crd_step", [True, False])
+def test_a_chart_adopts_its_crds_only_if_an_earlier_step_has_applied_them(prepare, has_crd_step):
+    steps = (
+        *[ThrowawayStep(crds="bootstrap/meters")] * has_crd_step,
+        ThrowawayStep(chart="bootstrap/meters"),
+    )
+    _, actions = prepare(CHART, steps=steps)
+    assert ("--take-ownership" in actions[-1].command) == has_crd_step
+
+
+def test_a_storage_class_of_a_step_is_applied_only_if_the_run_has_no_substitute(prepare):
+    classes = tuple(
+        manifest("StorageClass", name, "storage.k8s.io/v1", "") for name in ("standard", "bulk", "own")
+    )
+    _, (action,) = prepare({"bootstrap/classes.yaml": classes}, storage_classes=("bulk",))
+    assert [item["metadata"]["name"] for item in action.manifests] == ["own"]

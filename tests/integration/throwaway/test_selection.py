@@ -521,3 +521,31 @@ def test_shared_object_is_not_deployed_without_the_secret_that_it_reads(plan_fil
     deployed = index_objects(plan_files(with_flux(files), applications=("wiki",)).deployment)
     assert ("Receiver apps/git" in deployed) == ("Secret apps/token" in deployed)
     assert "ConfigMap apps/settings" in deployed
+
+
+def test_release_whose_values_are_one_manifest_provides_that_object(plan_files):
+    issuer = manifest("ClusterIssuer", "main", "cert-manager.io/v1", "", spec={"selfSigned": {}})
+    spec = {"secretName": "wiki", "issuerRef": {"kind": "ClusterIssuer", "name": "main"}}
+    files = {
+        "k8s/layers.yaml": tuple(
+            kustomization(name, f"./{name}") for name in ("wiki", "issuer", "cert-manager")
+        ),
+        "wiki/all.yaml": (*server("wiki"), manifest("Certificate", "wiki", "cert-manager.io/v1", spec=spec)),
+        "issuer/all.yaml": release("issuer", "resource", values=issuer),
+        "cert-manager/all.yaml": release("cert-manager"),
+    }
+    plan = plan_files(with_flux(files), applications=("wiki",))
+    assert ("issuer" in plan.deployed_applications, plan.selection.obstacles) == (True, ())
+
+
+@pytest.mark.parametrize(("external", "count"), [((), 1), (("registry.home.example",), 0)])
+def test_source_at_a_hostname_of_the_cluster_is_an_obstacle_unless_it_is_external(
+    plan_files, external, count
+):
+    spec = {"url": "oci://registry.home.example:443/charts/wiki"}
+    source = manifest("OCIRepository", "wiki", "source.toolkit.fluxcd.io/v1", spec=spec)
+    files = {"k8s/all.yaml": (*server("registry"), ingress("registry"), source)}
+    obstacles = plan_files(with_flux(files), external_hosts=external).selection.obstacles
+    assert [obstacle.advice.rpartition(": ")[2] for obstacle in obstacles] == count * [
+        'external_hosts = ["registry.home.example"]'
+    ]

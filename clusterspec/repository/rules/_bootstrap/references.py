@@ -268,7 +268,7 @@ def list_written_targets(obj: RenderedObject) -> Iterator[Target]:
 def list_embedded_targets(value: Any, namespace: str) -> Iterator[Target]:
     """Yield the objects whose manifests are part of Helm values or of another object."""
     for _, section in walk_values(value):
-        for manifest in iter_mappings(section):
+        for manifest in iter_mappings(section if isinstance(section, list) else [section]):
             if "apiVersion" in manifest and (name := get(manifest, "metadata", "name")):
                 kind = str(manifest.get("kind"))
                 manifest_namespace = str(get(manifest, "metadata", "namespace") or namespace)
