@@ -185,7 +185,7 @@ environment = "PRODUCTION_PASSWORD"
 [users.NAME]
 username = "alice"
 password_credential = "NAME"
-hosts = ["NAME.home.example"]
+hosts = ["http://NAME.home.example"]
 """
 
 KUSTOMIZATION = """\
