@@ -63,7 +63,7 @@ def test_the_commands_and_the_scenario_of_the_readme_exist():
     commands = re.findall(r"\? \| \[`([^`]+)`", README)
     commands += re.findall(r"\? \| \[`([^`]+)`", (paths.ROOT / "docs/commands.md").read_text("utf-8"))
     assert len(commands) > 10
-    assert {command.split()[0] for command in commands} <= parser().subcommands.keys()
+    assert {command.split()[0] for command in commands} <= {*parser().subcommands, "pytest"}
     # The README has the names that `init URL` gives to the user and the application.
     readme = README.replace('"tester"', '"alice"').replace("{extra.app.", "{extra.git.")
     scenarios = re.findall(r"```gherkin\n(.*?)```", readme, re.DOTALL)
