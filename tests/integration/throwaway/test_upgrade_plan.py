@@ -91,8 +91,8 @@ def test_later_commit_on_the_base_branch_is_not_taken_for_a_change(pull_request)
 
 
 def test_unknown_revision_is_a_usage_error(pull_request):
-    with pytest.raises(UserError, match="there is no commit 'mian'"):
-        pull_request.plan(base="mian")
+    with pytest.raises(UserError, match="there is no commit 'absent'"):
+        pull_request.plan(base="absent")
 
 
 def test_added_application_alone_is_only_bootstrapped(pull_request):
