@@ -271,7 +271,14 @@ def compare(
         digest for digest in digests if not any(entry in new_problems for entry in digest.problems)
     )
     flaws = tuple(flaw for digest in unexplained for flaw in digest.flaws if flaw not in old_flaws)
-    warnings = _deduplicate_entries(entry for digest in digests for entry in digest.warnings)
+    # The digest of a failed journey has the cluster's other problems as warnings.
+    reported = {(entry.cause.object, entry.cause.reason) for entry in new_problems}
+    warnings = _deduplicate_entries(
+        entry
+        for digest in digests
+        for entry in digest.warnings
+        if (entry.cause.object, entry.cause.reason) not in reported
+    )
     gaps = (
         *(gap for digest in digests for gap in digest.gaps),
         *(_convert_to_gap(entry) for entry in unobserved if entry not in undecided),

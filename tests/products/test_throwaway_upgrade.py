@@ -39,6 +39,7 @@ def test_harmful_changes_are_red_with_their_field_beside_a_green_one(engine, tmp
     for case in harmful:
         assert outcome.get_result(case.name).startswith("red"), outcome.log
         assert outcome.names_field(case), outcome.summary
+    assert "--reset-canary" not in outcome.log
     assert outcome.get_result(harmless.name).startswith("green"), outcome.log
 
 

@@ -54,7 +54,8 @@ def index_manifests(layout: Layout, names: Collection[str]) -> dict[str, Manifes
         objects: dict[str, Any] = {name: {} if argo.is_application(member.object) else member.object.body}
         for release in member.releases[:1]:
             spec = {**mapping_or_empty(objects[name], "spec"), "values": None}
-            objects[name] = {_CHART_VERSION: release.version, "values": release.values, "spec": spec}
+            version = (release.local or release).version
+            objects[name] = {_CHART_VERSION: version, "values": release.values, "spec": spec}
             objects |= {str(obj): obj.body for obj in release.rendered or ()}
         parts[part] |= {NAME_HASH.sub("", key): dict(_flatten("", body)) for key, body in objects.items()}
     for application in layout.applications:

@@ -1,9 +1,12 @@
 """The verdict on an upgrade, with scripted statuses. Those of HelmReleases follow the source of helm-controller."""
 
+from dataclasses import replace
+
 import pytest
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Cause, Scenario, Verdict
 from clusterspec.steps.vocabulary._throwaway_rules import MARKER_LOST
 from clusterspec.verify._upgrade import edits
 from clusterspec.verify._upgrade.judging import Judge
@@ -16,6 +19,7 @@ from tests.apiserver.site import Site, ended, said
 from tests.integration.throwaway.repositories import kustomization, release
 from tests.integration.throwaway.test_upgrade_plan import PullRequest, build_application
 from tests.unit.probes.test_waiting import FakeClock
+from tests.unit.throwaway.samples import workload
 from tests.unit.verify.story import recorded, taken
 
 ROLLED_BACK = "Helm rollback to previous release apps/chat.v1 with chart chat@1.0.0 succeeded"
@@ -29,7 +33,7 @@ def build_site(tag=1, **pods):
     return site
 
 
-def judge(revisions, before, after, *findings):
+def judge(revisions, before, after, *findings, journeys=()):
     snapshot, fingerprint = taken(before)
     earlier = BaselineRun(recorded(snapshot), fingerprint)
     watcher = SettleWatcher(
@@ -41,7 +45,8 @@ def judge(revisions, before, after, *findings):
         waits_for_all=True,
     )
     evidence = Evidence(watcher.settle(120), Markers(None), {}, [*findings], is_watched=True)
-    return Judge(revisions, "home", ()).judge_upgrade(evidence, recorded(taken(Site("none"))[0]))
+    run = recorded(taken(Site("none"))[0])
+    return Judge(revisions, "home", ()).judge_upgrade(evidence, replace(run, scenarios=journeys))
 
 
 @pytest.fixture(scope="module")
@@ -60,6 +65,21 @@ def test_crash_makes_only_its_application_red_and_names_the_changed_field(revisi
     (problem,) = result.problems
     assert problem.cause.change == "Deployment apps/wiki: containers[c0].image: wiki:1 → wiki:2"
     assert "| blog | blog:1 | blog:2 | green (ready) |" in result.format_markdown()
+
+
+@pytest.mark.parametrize(("wiki", "warned"), [(ended(), []), (READY, ["Deployment apps/wiki"])])
+def test_crash_that_a_failed_journey_has_seen_is_a_warning_unless_it_is_a_problem(revisions, wiki, warned):
+    crash = Cause("Deployment apps/wiki", "CrashLoopBackOff", "0 of 1 ready")
+    journey = Scenario(
+        "blog-answers",
+        "Blog",
+        "The blog answers",
+        verdict=Verdict.FAIL,
+        diagnosis=(Cause("Host blog.example", "CanaryCheckFailed", "observed HTTP 500"),),
+        also_broken=(crash,),
+    )
+    result = judge(revisions, build_site(), build_site(2, wiki=wiki), journeys=(journey,))
+    assert [entry.cause.object for entry in result.warnings] == warned
 
 
 def test_problem_of_the_earlier_revision_does_not_count(revisions):
@@ -103,6 +123,30 @@ def test_release_that_was_rolled_back_is_red_although_its_pods_are_ready(tmp_pat
 
     assert [row[:4] for row in result.rows] == [("chat", "chart 1.0.0", "chart 2.0.0", "red")]
     assert "chart version: 1.0.0 → 2.0.0" in result.problems[0].cause.change
+
+
+def test_version_of_a_chart_in_the_repository_is_a_changed_field(tmp_path):
+    def build_chart(version):
+        return {
+            "charts/chat/Chart.yaml": {"apiVersion": "v2", "name": "chat", "version": version},
+            "charts/chat/templates/all.yaml": workload("chat", f"chat:{version}"),
+        }
+
+    chart = {"chart": "./charts/chat", "sourceRef": {"kind": "GitRepository", "name": "flux-system"}}
+    chart["sourceRef"]["namespace"] = "flux-system"
+    pull_request = PullRequest(tmp_path)
+    pull_request.commit(
+        build_chart("1.0.0")
+        | {
+            "k8s/chat.yaml": kustomization("chat", "./chat"),
+            "chat/all.yaml": release("chat") | {"spec": {"chart": {"spec": chart}}},
+        }
+    )
+    parts = Judge(pull_request.plan(build_chart("2.0.0")), "home", ()).parts
+    assert [versions.split(", ")[0] for versions in parts.describe_versions("chat")] == [
+        "chart 1.0.0",
+        "chart 2.0.0",
+    ]
 
 
 @pytest.mark.parametrize(

@@ -98,7 +98,7 @@ HARMFUL = (
          {"{name: server}": "{name: postgresql}"}, _LIST, _EMPTY, "jfrog/charts#1436", "metadata.name"),
     Case("other-user", "flux", build_database("mariadb:10.11").replace("runAsUser: 999", "runAsUser: 0"),
          {"runAsUser: 0": "runAsUser: 1000"},
-         _LOGS, "Permission denied", "mariadb-operator/mariadb-operator#863", "runAsUser"),
+         _LOGS, "Permission denied|Operation not permitted", "mariadb-operator/mariadb-operator#863", "runAsUser"),
 )  # fmt: skip
 HARMLESS = (
     Case("gitea-patch", "flux", GITEA, {"v1.25.4": "v1.25.5"}, _README, feature=GITEA_FEATURE),
