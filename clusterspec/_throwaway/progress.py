@@ -20,7 +20,7 @@ from clusterspec._throwaway.states import Observation, State
 from clusterspec.durations import extract_seconds
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube import flux
+from clusterspec.kube import argocd, flux
 from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster.kubeapi import Api
@@ -269,14 +269,8 @@ def _list_controller_attempts(observation: Observation) -> Iterator[tuple[Hashab
         if event.get("reason") == "FailedMount" and (pod := mounting.get(event["involvedObject"].get("uid"))):
             yield states.get_ref("Pod", pod), event.get("count"), _MOUNT_BACKOFF_SECONDS
     for state in observation.pending:
-        operation = get_mapping(state.item, "status", "operationState")
-        # Argo CD clears `finishedAt` when the next attempt starts, and ends the operation after the last one.
-        if (
-            operation.get("phase") == "Running"
-            and operation.get("retryCount")
-            and operation.get("finishedAt")
-        ):
-            yield state.ref, operation["retryCount"], math.inf
+        if attempts := argocd.Application(state.item).failed_attempts:
+            yield state.ref, attempts, math.inf
 
 
 def _get_startup_seconds(container: Container, workload: JsonObject) -> float:

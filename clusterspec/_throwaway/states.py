@@ -274,11 +274,12 @@ def _explain_application(item: JsonObject) -> tuple[str, str, Blame]:
     message = "; ".join(filter(None, (operation.get("message"), *failed_tasks)))
     errors = [entry for entry in list_conditions(item) if str(entry.get("type")).endswith("Error")]
     # Argo CD does not sync a revision again once its retries are used up.
-    if stage == "failed" and all(error["type"] == "SyncError" for error in errors):
+    is_retried = operation.get("phase") == "Running" and operation.get("retryCount")
+    if stage == "failed" and not is_retried and all(error["type"] == "SyncError" for error in errors):
         return message or why, "SyncFailed", Blame.PERMANENT
     if errors:
         return str(errors[0].get("message")), str(errors[0]["type"]), Blame.FAILING
-    if stage == "syncing" and operation.get("retryCount"):
+    if is_retried:
         return message or why, "SyncFailed", Blame.FAILING
     detail = message if stage == "syncing" else why
     summary = ": ".join(filter(None, (f"it is {sync} and {health}", detail)))

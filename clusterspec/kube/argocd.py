@@ -24,6 +24,8 @@ APPLICATION_SET_KIND = "ApplicationSet"
 TRACKING_KEYS = (f"argocd.{GROUP}/instance", f"argocd.{GROUP}/tracking-id")
 """The label and the annotation by which an object names its Application."""
 DEFAULT_BRANCH = "HEAD"
+_PERSISTENT_ATTEMPTS = 4
+"""With the default back-off, these take 70 s. The retries may never end. operators.toml has the same number."""
 _SETTINGS_NUMBER_KEY = "clusterspecSettings"
 _TRUE_STRINGS = frozenset({"1", "t", "true"})
 
@@ -117,6 +119,14 @@ class Application:
         return mapping_or_empty(self.item, "status", "operationState")
 
     @property
+    def failed_attempts(self) -> int:
+        """How often the operation has failed, while it waits for its next attempt; else 0."""
+        # Argo CD clears `finishedAt` when the next attempt starts, and ends the operation after the last one.
+        is_waiting = self._phase == "Running" and self.operation.get("finishedAt")
+        count = self.operation.get("retryCount")
+        return count if is_waiting and isinstance(count, int) else 0
+
+    @property
     def resources(self) -> list[JsonObject]:
         """The objects that the Application manages, each with its sync status."""
         return filter_mappings(mapping_or_empty(self.item, "status").get("resources"))
@@ -204,7 +214,9 @@ class Application:
         if str(annotations.get(f"argocd.{GROUP}/skip-reconcile")).lower() in _TRUE_STRINGS:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
-            return "syncing", "it is syncing"
+            is_current = not lags and self._matches_comparison(self.result)
+            keeps_failing = is_current and self.failed_attempts >= _PERSISTENT_ATTEMPTS
+            return ("failed", "its sync keeps failing") if keeps_failing else ("syncing", "it is syncing")
         # An invalid spec prevents Argo CD from comparing any revision.
         if "InvalidSpecError" in errors:
             return "failed", "it fails with InvalidSpecError"

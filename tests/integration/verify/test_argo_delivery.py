@@ -128,6 +128,29 @@ def test_only_a_complete_successful_sync_counts_as_applied(phase, asked, stage, 
     assert pushed.stage(item) == (stage, True)
 
 
+@pytest.mark.parametrize(
+    ("retry", "stage"),
+    [
+        ({"retryCount": 3, "finishedAt": ago(5)}, "syncing"),
+        ({"retryCount": 4, "finishedAt": ago(5)}, "failed"),
+        ({"retryCount": 12, "finishedAt": ago(5)}, "failed"),
+        ({"retryCount": 4}, "syncing"),
+    ],
+)
+def test_sync_that_waits_for_its_fifth_attempt_has_failed(retry, stage, pushed):
+    operation = ended("Running", pushed.new) | retry | {"message": "spec.selector: field is immutable"}
+    item = application("wiki", pushed.new, "OutOfSync", synced=pushed.old, operationState=operation)
+    findings = health.list_confirmed_findings(health.snapshot_from_objects([item]))
+    assert pushed.stage(item) == (stage, True)
+    assert any("field is immutable" in finding.message for finding in findings) == (stage == "failed")
+
+
+def test_retries_of_an_earlier_revision_are_awaited(pushed):
+    operation = ended("Running", pushed.old) | {"retryCount": 4, "finishedAt": ago(5)}
+    item = application("wiki", pushed.new, "OutOfSync", synced=pushed.old, operationState=operation)
+    assert pushed.stage(item) == ("syncing", True)
+
+
 def test_a_failed_operation_is_ignored_once_another_revision_is_synced(pushed):
     def found(revision):
         item = application("wiki", pushed.new, operationState=ended("Failed", revision))
