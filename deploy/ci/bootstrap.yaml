@@ -4,7 +4,7 @@
 #   - Every week, and on demand: all applications of the inventory are deployed from nothing.
 #
 # 1. Copy this file to the cluster's repository as .github/workflows/bootstrap.yaml.
-# 2. Commit your suite (`clusterspec init --repository=.`) in a folder that is not deployed, and name it in SUITE.
+# 2. Run `clusterspec init --repository=. FOLDER` with a folder that is not deployed, commit it, and name it in SUITE.
 # 3. clusterspec is not on PyPI. Set the repository's variable CLUSTERSPEC (Settings > Secrets and variables > Actions)
 #    to `git+URL@COMMIT`, or to the URL or the path in the repository of a wheel from `pip wheel --no-deps .`.
 #

@@ -51,6 +51,8 @@ def test_added_and_removed_applications_are_green_with_the_suite_in_a_subfolder(
     (suite.checkout / "suite").mkdir()
     for name in ("inventory.toml", "conftest.py", "features", "steps"):
         shutil.move(suite.checkout / name, suite.checkout / "suite")
+    inventory = suite.checkout / "suite/inventory.toml"
+    inventory.write_text(inventory.read_text().replace('path = "."', 'path = ".."'))
     outcome = run_pytest(replace(suite, checkout=suite.checkout / "suite"), _UPGRADE)
     assert outcome.exit_status == 0, outcome.log
     assert outcome.get_result(kept.name) == "green (ready, answers, 1 volume kept)"
