@@ -12,7 +12,7 @@ from tests.products.throwaway.upgrades.manifests import GITEA, GITEA_FEATURE, WE
 _SEED = 109
 _LIST = "kubectl exec service/NAME -- notes list"
 _LOGS = "kubectl logs --selector=app=NAME --tail=50"
-_README = "kubectl exec service/NAME -- wget -O- http://127.0.0.1:8080/alice/notes/raw/branch/main/README.md"
+_README = "kubectl exec service/NAME -- wget -O- http://127.0.0.1:8080/api/v1/repos/alice/notes/raw/README.md"
 _PAGE = "kubectl exec service/NAME -- wget -O- http://127.0.0.1:8080/"
 _NO_ENVIRONMENT, _NO_INIT = "env: []", "initContainers: []"
 _POSTGRES = build_database("postgres:15")
