@@ -20,8 +20,9 @@ from clusterspec._throwaway.states import Observation, State
 from clusterspec.durations import extract_seconds
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube import argocd, flux
+from clusterspec.kube import flux
 from clusterspec.kube._pods import list_container_statuses
+from clusterspec.kube._status import count_failed_syncs
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -269,7 +270,7 @@ def _list_controller_attempts(observation: Observation) -> Iterator[tuple[Hashab
         if event.get("reason") == "FailedMount" and (pod := mounting.get(event["involvedObject"].get("uid"))):
             yield states.get_ref("Pod", pod), event.get("count"), _MOUNT_BACKOFF_SECONDS
     for state in observation.pending:
-        if attempts := argocd.Application(state.item).failed_attempts:
+        if attempts := count_failed_syncs(state.item):
             yield state.ref, attempts, math.inf
 
 

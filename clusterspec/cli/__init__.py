@@ -37,7 +37,8 @@ It answers four questions:
   Do my applications work?
       clusterspec init URL, then record and run
   What is broken?
-      clusterspec check; without a cluster, add --snapshot example
+      clusterspec check
+      without a cluster: clusterspec check --snapshot example
   Did my commit break anything?
       before the merge, an upgrade test:
           pytest -m bootstrap --target=throwaway --upgrade-from=origin/main

@@ -1,4 +1,4 @@
-"""Reads the conditions and timestamps of any object, and the count of an Event. See also `kube.conditions`."""
+"""Reads the conditions and timestamps of any object, and the counts of Events and syncs. See also `kube.conditions`."""
 
 from __future__ import annotations
 
@@ -32,3 +32,12 @@ def parse_timestamp(stamp: object) -> datetime | None:
 def count_occurrences(event: JsonObject) -> int:
     """Return how often an Event has occurred."""
     return mapping_or_empty(event, "series").get("count") or event.get("count") or 1
+
+
+def count_failed_syncs(application: JsonObject) -> int:
+    """Return how often an Argo CD operation has failed, while it waits for its next attempt; else 0."""
+    operation = mapping_or_empty(application, "status", "operationState")
+    # Argo CD clears `finishedAt` when the next attempt starts, and ends the operation after the last one.
+    is_waiting = operation.get("phase") == "Running" and operation.get("finishedAt")
+    count = operation.get("retryCount")
+    return count if is_waiting and isinstance(count, int) else 0

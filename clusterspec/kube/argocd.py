@@ -14,6 +14,7 @@ from itertools import zip_longest
 from typing import Any, cast
 
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.kube._status import count_failed_syncs
 from clusterspec.kube.conditions import get_condition, list_conditions
 from clusterspec.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage, commit_of
 
@@ -119,14 +120,6 @@ class Application:
         return mapping_or_empty(self.item, "status", "operationState")
 
     @property
-    def failed_attempts(self) -> int:
-        """How often the operation has failed, while it waits for its next attempt; else 0."""
-        # Argo CD clears `finishedAt` when the next attempt starts, and ends the operation after the last one.
-        is_waiting = self._phase == "Running" and self.operation.get("finishedAt")
-        count = self.operation.get("retryCount")
-        return count if is_waiting and isinstance(count, int) else 0
-
-    @property
     def resources(self) -> list[JsonObject]:
         """The objects that the Application manages, each with its sync status."""
         return filter_mappings(mapping_or_empty(self.item, "status").get("resources"))
@@ -215,7 +208,7 @@ class Application:
             return "held", "it has the annotation skip-reconcile"
         if self._is_syncing:
             is_current = not lags and self._matches_comparison(self.result)
-            keeps_failing = is_current and self.failed_attempts >= _PERSISTENT_ATTEMPTS
+            keeps_failing = is_current and count_failed_syncs(self.item) >= _PERSISTENT_ATTEMPTS
             return ("failed", "its sync keeps failing") if keeps_failing else ("syncing", "it is syncing")
         # An invalid spec prevents Argo CD from comparing any revision.
         if "InvalidSpecError" in errors:

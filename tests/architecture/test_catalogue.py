@@ -10,6 +10,7 @@ from tests.architecture.code import Module, modules
 COPYING = {
     "_throwaway/blockers.py": "saves causes for the bootstrap step, which gives them its rule",
     "_throwaway/omissions.py": "turns the violations of repository checks into such causes",
+    "_throwaway/revisions.py": "turns the violations of repository checks into the findings of an upgrade test",
     "_throwaway/verdict.py": "returns restarts to the step that gives them its rule",
     "reports/causes.py": "reads the cause in a record",
     "tracing/objects.py": "gives the finding at the end of a walk its path",
