@@ -119,6 +119,21 @@ def test_a_templated_release_takes_its_chart_from_the_helm_release_of_the_same_n
     ]
 
 
+@pytest.mark.parametrize("applied", [["release.yaml"], []], ids=["source", "source and release"])
+def test_a_templated_release_keeps_its_chart_if_the_controller_does_not_apply_its_files(plan_files, applied):
+    source = {"url": "oci://r.example/charts/meters", "ref": {"tag": "2.0.0"}}
+    twin = {"chartRef": {"kind": "OCIRepository", "name": "meters"}}
+    files = {
+        "k8s/meters/kustomization.yaml": {"resources": ["settings.yaml", *applied]},
+        "k8s/meters/settings.yaml": manifest("ConfigMap", "settings"),
+        "k8s/meters/source.yaml": manifest("OCIRepository", "meters", SOURCE, spec=source),
+        "k8s/meters/release.yaml": manifest("HelmRelease", "meters", "helm.toolkit.fluxcd.io/v2", spec=twin),
+        "bootstrap/helmfile.yaml": "releases: [{name: meters, namespace: apps, chart: '{{ readFile \"x\" }}'}]",
+    }
+    (step,) = list_first_steps(plan_files(with_flux(files)).original.repository)
+    assert (step.source, step.version) == ("oci://r.example/charts/meters", "2.0.0")
+
+
 def test_a_terraform_release_is_installed_with_its_values(prepare):
     terraform = """resource "helm_release" "meters" {
       name = "meters"

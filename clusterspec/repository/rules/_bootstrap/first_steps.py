@@ -247,6 +247,8 @@ def _add_twin(repo: Repository, step: FirstStep) -> FirstStep:
         if step.name in (release.release_name, release.object.name)
         and step.namespace in ("", release.namespace)
     ]
+    if not (twins or step.source):  # A template reads files, whether or not the controller applies them.
+        twins = [release for release in repo.unused_releases if release.object.name == step.name]
     if not twins:
         return step
     # With several clusters, the twin's path has most folder names in common with the step's.
@@ -262,12 +264,16 @@ def _add_twin(repo: Repository, step: FirstStep) -> FirstStep:
 
 def read_release(repo: Repository, release: HelmRelease) -> FirstStep:
     """Return the step that installs the chart of one of the controller's releases, with the same values."""
-    obj, chart, url = release.object, release.chart, ""
+    obj, chart, url, version = release.object, release.chart, "", release.version
     if reference := obj.get("spec", "chartRef") or obj.get("spec", "chart", "spec", "sourceRef"):
         wanted = get(reference, "kind"), get(reference, "name")
-        source = find_nearest_source(
-            (other for other in repo.objects if (other.kind, other.name) == wanted), reference, obj
+        applied, unused = (
+            [other for other in objects if (other.kind, other.name) == wanted]
+            for objects in (repo.objects, repo.unused)
         )
+        source = find_nearest_source(applied or unused, reference, obj)
+        if source and not applied and wanted[0] == "OCIRepository":
+            version = version or str(source.get("spec", "ref", "tag", default=""))
         url = str(source.get("spec", "url", default="")) if source else ""
         is_oci = bool(source and source.get("spec", "type") == "oci")
         chart, url = (url, "") if wanted[0] == "OCIRepository" else _locate(url, chart, is_oci=is_oci)
@@ -283,7 +289,7 @@ def read_release(repo: Repository, release: HelmRelease) -> FirstStep:
         name=release.release_name,
         namespace=release.namespace,
         repository="" if release.local else url,
-        version=release.version,
+        version=version,
         values=(None,),
         twin=release,
     )
