@@ -383,9 +383,16 @@ class Slice:
                 editor.leave_out_release(member.releases[0])
             elif is_shared or not editor.leave_out(obj):
                 continue
-            if obstacle := self._viability.blocked.get(member):
-                log.record_left_out(name_member(member), obstacle.what)
+            if why := self._explain_omission(member):
+                log.record_left_out(name_member(member), why)
             log.gone.add(name_member(member))
+
+    def _explain_omission(self, member: Member) -> str:
+        if obstacle := self._viability.blocked.get(member):
+            return obstacle.what
+        if (application := self._layout.get_application(member)) and application.name in self.applications:
+            return f"{application.name} is only a prerequisite; select it to test this object"
+        return ""
 
     def list_unselected(self, original: Layout) -> set[str]:
         """Return the names of the objects that belong to no deployed application, and that the copy does not deploy."""

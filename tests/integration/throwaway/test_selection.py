@@ -107,6 +107,7 @@ def test_application_comes_with_its_operators_store_issuer_database_and_ingress_
     objects = index_objects(plan.deployment)
     assert {"ClusterSecretStore safe", "ClusterIssuer acme", "Ingress apps/wiki"} <= objects.keys()
     assert objects.keys().isdisjoint({"Deployment apps/blog", "Ingress apps/login", "PodMonitor apps/db"})
+    assert "is only a prerequisite" in describe_changes(plan, "PodMonitor apps/db")
     reasons = plan.selection.reasons
     assert reasons["db"] == "Deployment apps/wiki needs Service apps/db-rw"
     assert reasons["ingress-nginx"] == "Ingress apps/wiki needs IngressClass nginx"
