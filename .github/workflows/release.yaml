@@ -1,5 +1,5 @@
-# On a tag such as v0.4.0: builds and checks the wheel, saves the lab's cache, and drafts a release with both.
-# It also publishes the image for amd64 and arm64 as ghcr.io/OWNER/REPOSITORY:0.4.0.
+# On a tag such as v0.5.0: builds and checks the wheel, saves the lab's cache, and drafts a release with both.
+# It also publishes the image for amd64 and arm64 as ghcr.io/OWNER/REPOSITORY:0.5.0.
 name: release
 on:
   push:
