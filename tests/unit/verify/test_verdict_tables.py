@@ -135,7 +135,7 @@ def test_coverage_counts_new_failures_and_advises_to_fix_them_first(monkeypatch)
 
 
 def test_a_problem_and_a_regression_warning_name_the_change():
-    regression = entry(replace(CRASH, warning=True), STILL_SERVED)
+    regression = entry(replace(CRASH, reason="EventRepeats", warning=True), STILL_SERVED)
     found = decide(compare_with(now=fingerprint([SETTINGS])), replace(CRASHING, warnings=(regression,)))
     assert [SETTINGS in each.cause.change for each in (*found.problems, *found.warnings)] == [True, True]
 
