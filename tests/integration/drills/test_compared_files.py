@@ -35,7 +35,8 @@ class Case:
     scope: ComparisonScope = field(default_factory=ComparisonScope)
 
 
-NO_PHOTOS = f"{WHOLE}; rm -r copy/photos"
+NO_PHOTOS = f"{WHOLE}; rm -r copy/photos; touch -r original copy"
+"""A restore keeps the time of a folder, which `rm` would change if a new second has begun."""
 TWINS = f"""mkdir -p original/git/a/refs original/git/b/refs; echo 1 >original/git/a/refs/main
 echo 2 >original/git/b/refs/main; touch -r original/git/a/refs/main original/git/b/refs/main; {WHOLE}"""
 """Two files of one name, size and time."""
