@@ -49,7 +49,8 @@ def explain_pending(
     for state in origins[:_MAX_TRACED]:
         count = sum(state.ref in _list_reachable(awaits, ref) for ref in awaits)
         for cause in _find_causes(state, snapshot):
-            blocked[_explain_late_object(cause, state, pending, owners)] += count
+            finding, is_symptom = _explain_late_object(cause, state, pending, owners)
+            blocked[finding] += 0 if is_symptom else count
     return [finding for finding, _ in blocked.most_common()]
 
 
@@ -95,15 +96,17 @@ def _list_reachable(awaits: Mapping[Ref, Sequence[Ref]], start: Ref) -> list[Ref
 
 def _explain_late_object(
     finding: Finding, blocked: State, pending: Sequence[State], owners: Mapping[str, str]
-) -> Finding:
-    """Correct the advice for a missing object that the repository defines."""
+) -> tuple[Finding, bool]:
+    """Correct the advice for a missing object that the repository defines, and say whether it is only a symptom."""
     owner = next((state for state in pending if state.ref == owners.get(finding.object)), None)
     if finding.reason != "NotFound" or owner is None or owner.reason != "DependencyNotReady":
-        return finding
+        return finding, False
     is_cycle = blocked.ref in _list_reachable({state.ref: state.awaits for state in pending}, owner.ref)
-    obstacle = f"waits for {blocked.ref}: a dependency cycle" if is_cycle else f"its {owner.message}"
-    return replace(
-        finding,
-        message=f"{finding.message}; {owner.ref} would create it, but {obstacle}",
-        remediation=f"Change dependsOn so that {owner.ref} is applied before what needs {finding.object}.",
-    )
+    if is_cycle:
+        obstacle = f"waits for {blocked.ref}: a dependency cycle"
+        advice = f"Change dependsOn so that {owner.ref} is applied before what needs {finding.object}."
+    else:
+        # The owner would stay blocked in any order.
+        obstacle, advice = f"its {owner.message}", f"Fix that dependency of {owner.ref} first."
+    message = f"{finding.message}; {owner.ref} would create it, but {obstacle}"
+    return replace(finding, message=message, remediation=advice), not is_cycle

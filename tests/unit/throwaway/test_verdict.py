@@ -107,26 +107,38 @@ def test_missing_service_is_the_cause_of_the_container_that_waits_for_it():
     ]
 
 
-@pytest.mark.parametrize(
-    ("secrets", "ending"),
-    [
-        (
-            dependent("secrets", "app"),
-            "would create it, but waits for Deployment shop/web: a dependency cycle",
-        ),
-        (dependent("secrets", "other"), "would create it, but its dependency 'other' is not ready"),
-        (checking("secrets"), ""),
-        (dependent("unrelated", "app"), ""),
-    ],
-)
-def test_object_of_a_waiting_kustomization_gets_advice_to_change_depends_on(secrets, ending):
+def explain_missing_secret(secrets):
     web = workload(NO_SECRET, owner="Kustomization flux-system/app", **NEEDS_SECRET)
-    (cause,) = explain(lambda _: join(web, {"kustomizations": [checking("app", wait=True), secrets]}))
-    advice = (
-        f"Change dependsOn so that {OWNERS[cause.object]} is applied before what needs Secret shop/store."
+    return explain(lambda _: join(web, {"kustomizations": [checking("app", wait=True), secrets]}))
+
+
+def test_object_whose_kustomization_waits_for_its_consumer_gets_advice_to_change_depends_on():
+    (cause,) = explain_missing_secret(dependent("secrets", "app"))
+    assert cause.message.endswith("would create it, but waits for Deployment shop/web: a dependency cycle")
+    assert cause.remediation == (
+        "Change dependsOn so that Kustomization flux-system/secrets is applied before what needs Secret shop/store."
     )
-    assert cause.message.partition("; Kustomization flux-system/secrets ")[2] == ending
-    assert (cause.remediation == advice) is bool(ending)
+
+
+def test_object_whose_kustomization_waits_for_another_one_gets_no_advice_to_reorder():
+    (cause,) = explain_missing_secret(dependent("secrets", "other"))
+    assert cause.message.endswith("would create it, but its dependency 'other' is not ready")
+    assert cause.remediation == "Fix that dependency of Kustomization flux-system/secrets first."
+
+
+def test_dependency_that_does_not_exist_is_listed_before_the_object_that_it_holds_up():
+    message, entries = "dependency 'flux-system/vault' not found", [{"name": "vault"}]
+    causes = explain_missing_secret(
+        kustomization("secrets", "False", "DependencyNotReady", message, dependsOn=entries)
+    )
+    assert "vault" in causes[0].object + causes[0].message
+    assert [cause.object for cause in causes][1:] == ["Secret shop/store"]
+
+
+@pytest.mark.parametrize("secrets", [checking("secrets"), dependent("unrelated", "app")])
+def test_object_whose_kustomization_does_not_wait_keeps_its_own_advice(secrets):
+    (cause,) = explain_missing_secret(secrets)
+    assert "Kustomization flux-system/secrets" not in cause.message + cause.remediation
 
 
 def test_object_that_the_diagnosis_cannot_explain_is_reported_with_its_own_message():
