@@ -8,6 +8,7 @@ from types import ModuleType
 
 import pytest
 from _pytest import pytester
+from pytest_bdd.feature import features
 
 from clusterspec.provisioning.lab.artifacts import tools
 from clusterspec.redaction import _excerpts
@@ -102,3 +103,9 @@ def _keep_excerpts_independent():
     """The secrets of earlier tests are known to this process, but must not change the messages of later tests."""
     with _excerpts.use_replacer(str):
         yield
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _forget_parsed_features():
+    """pytest-bdd keeps each feature for the whole process, with the rows of the inventory that first asked for it."""
+    features.clear()
