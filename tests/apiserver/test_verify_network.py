@@ -6,6 +6,7 @@ The test stands in for Flux: it applies each commit, and writes the status.
 import contextlib
 import json
 import os
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -38,6 +39,7 @@ class Home:
         self.port = world.workstation.ports["127.0.0.1", 443]
         (folder / "git").mkdir()
         self.repository = Repository(folder / "git")
+        self._pushed_at = 0.0
         k3s_node(server)
         site.define(server, "HTTPRoute")
         schema = server.request(
@@ -97,9 +99,12 @@ class Home:
         ]
         files = {f"apps/{item['kind']}-{item['metadata']['name']}.yaml": json.dumps(item) for item in items}
         commit = self.repository.commit(files, title)
+        # Without a key, only the write time shows that a hidden value has changed, and the API has whole seconds.
+        time.sleep(max(0, int(self._pushed_at) + 1 - time.time()))
         for item in items:
             item["metadata"]["labels"] = APPLIED_BY
             self._apply(PLACES[item["kind"]], item)
+        self._pushed_at = time.time()
         revision, ready = f"main@sha1:{commit}", {"conditions": [condition("Ready", "True")]}
         source = {"url": "ssh://git/x", "ref": {"branch": "main"}}
         self._of_flux(
