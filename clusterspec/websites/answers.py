@@ -223,7 +223,7 @@ def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResu
     elif pod and not pod_response and _has_status(page, HTTPStatus.BAD_GATEWAY):
         message = f"the Service's pods are ready but do not respond to HTTP on targetPort {pod.endpoint.port}"
         yield attach_request_path(Finding.of(TARGET_PORT_CLOSED, pod.service, message, *evidence), failure)
-    elif suspects := list(_evaluate_suspects(snapshot, failure, pod_answers=pod_response is not None)):
+    elif suspects := list(_evaluate_suspects(snapshot, failure, pod_response)):
         yield from (attach_request_path(cause.with_evidence(*evidence), failure) for cause in suspects)
     else:
         message = f"{failure.url} returns {failure.seen}"
@@ -240,12 +240,19 @@ def _explain_error(survey: WebsiteSurvey, failure: FailedRequest, page: PageResu
         yield attach_request_path(cause, failure)
 
 
-def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answers: bool) -> Iterator[Finding]:
+def _evaluate_suspects(
+    snapshot: Snapshot, failure: FailedRequest, pod_response: Response | None
+) -> Iterator[Finding]:
     """Yield possible causes of a failed request. A direct pod response confirms some and rules out others."""
-    path = failure.path
+    path, pod_answers = failure.path, pod_response is not None
     guards = {guard.object for guard in path.logins if guard.object != path.route}
+    # The pod's page proves nothing if the proxy asks for another path, times out, or calls a login service itself.
+    is_comparable = failure.symptom == "http" and not (path.rewrites or path.logins)
+    pod_serves_page = is_comparable and pod_response is not None and pod_response.status == HTTPStatus.OK
     for cause in requests.find_possible_causes(snapshot, failure):
         behind = [link.subject for link in cause.path[:-1]]
+        if pod_serves_page and _is_called_by_backend(cause, path):
+            continue
         # Any workload may log errors. Only those of a workload that handles the request count, and if the backend
         # responds to a direct request, only those of the login service.
         if cause.rule and CONTAINER_LOGS in cause.rule.needs and cause.object.kind in WORKLOAD_KINDS:
@@ -259,6 +266,12 @@ def _evaluate_suspects(snapshot: Snapshot, failure: FailedRequest, *, pod_answer
         # A missing Service is only inferred from the proxy's settings, where any word may look like a Service name.
         elif not (pod_answers and cause.rule is NOT_FOUND and cause.object.kind == "Service"):
             yield replace(cause, suspect=True)
+
+
+def _is_called_by_backend(cause: Finding, path: Path) -> bool:
+    """Whether a cause is at or behind another Service that a path's backend calls."""
+    services = [link.subject for link in cause.path if link.subject.kind == "Service"]
+    return len(services) > 1 and any(backend.service == services[0] for backend in path.backends)
 
 
 def _has_status(page: PageResult, status: int) -> bool:

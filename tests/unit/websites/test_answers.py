@@ -199,6 +199,38 @@ def test_a_missing_service_named_in_a_setting_is_not_blamed_if_the_pod_responds(
     assert (found.object, "listens on all addresses" in found.remediation) == (cause, bool(pod))
 
 
+@pytest.mark.parametrize(
+    ("proxy", "pod", "cause"),
+    [
+        (always(500), wiki, "HTTPRoute shop/wiki"),
+        (always(503), always(500), "Deployment shop/api"),
+        (always(500), always(302, Location="/login"), "Deployment shop/api"),
+        (always(500), None, "Deployment shop/api"),
+        (always(504), wiki, "Deployment shop/api"),
+    ],
+    ids=["proxy error", "pod error", "pod redirect", "no direct request", "timeout"],
+)
+def test_a_broken_dependency_is_a_suspect_unless_the_pod_serves_the_page_without_it(world, proxy, pod, cause):
+    world.proxy(proxy)
+    if pod:
+        world.pod(pod)
+    objects = backend()
+    objects[1]["spec"]["template"]["spec"]["containers"][0]["args"] = ["--peer=http://api"]
+    (found,) = world.outcome(ANSWER, gateway(), route(), *objects, *backend("api", replicas=0)).findings
+    assert (found.object, found.suspect) == (cause, cause == "Deployment shop/api")
+
+
+def test_a_broken_dependency_that_also_guards_the_route_is_blamed_although_the_pod_responds(world):
+    world.proxy(always(500))
+    world.pod(wiki)
+    objects = [*backend(), *backend("api", replicas=0)]
+    objects[1]["spec"]["template"]["spec"]["containers"][0]["args"] = ["--peer=http://api"]
+    login = middleware("door", forwardAuth={"address": "http://api.shop.svc.cluster.local/"})
+    guarded = route("wiki", rule(filters=through("door")))
+    (found,) = world.outcome(ANSWER, gateway(), guarded, login, *objects).findings
+    assert (found.object, found.suspect) == ("Deployment shop/api", False)
+
+
 def test_auth_server_without_pods_is_reported_as_the_cause(world):
     world.proxy(always(500))
     login = middleware("door", forwardAuth={"address": "http://door.shop.svc/"})
