@@ -25,12 +25,14 @@ class AttributedEntry(DigestEntry):
         commits: The ids of the commits that may have made the changes.
         is_on_path: Whether the failing object is known to depend on the changes.
         is_carried: Whether the problem is from before the current change.
+        is_reverted: Whether the changes have been undone, so that they no longer explain the problem.
     """
 
     original_values: OriginalValues | None = None
     commits: tuple[str, ...] = ()
     is_on_path: bool = False
     is_carried: bool = False
+    is_reverted: bool = False
 
     @classmethod
     def of(cls, entry: DigestEntry) -> AttributedEntry:
@@ -58,6 +60,8 @@ def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
     """Whether one change explains both problems, judging by the changed objects and commits behind each."""
     if VOLUME_DELETED.reason in {first.reason, other.reason}:  # data loss is always reported separately
         return False
+    if other.is_reverted and any(hop.name == other.cause.object for hop in first.cause.path[:-1]):
+        return True  # Its own cause has gone, and its requests now fail further along their path.
     if first.objects.isdisjoint(other.objects):
         # A commit can be known without its objects, as when it changes a Secret's value.
         return (
@@ -76,9 +80,10 @@ def _has_same_fault(first: AttributedEntry, other: AttributedEntry) -> bool:
 
 
 def _rank(entry: AttributedEntry) -> tuple[bool, ...]:
-    """Sort first the entry that should head its group: confirmed, traced to an object, carried over, an outage."""
+    """Sort first the entry that should head its group: confirmed, traced, not reverted, carried over, an outage."""
     cause = entry.cause
-    return cause.suspect, not cause.object, cause.blamed, not entry.is_carried, not cause.affects
+    doubts = cause.suspect, not cause.object, cause.blamed, entry.is_reverted
+    return *doubts, not entry.is_carried, not cause.affects
 
 
 def merge_by_fault(
@@ -92,7 +97,7 @@ def merge_by_fault(
         else:
             groups.append([entry])
     groups.sort(key=lambda group: min(map(problems.index, group)))
-    merged = [replace(group[0], is_carried=any(entry.is_carried for entry in group)) for group in groups]
+    merged = [replace(group[0], is_carried=_is_carried(group)) for group in groups]
     separate_warnings: list[AttributedEntry] = []
     for warning in warnings:
         # A warning about data has no scenario, and its advice must stay visible.
@@ -101,6 +106,11 @@ def merge_by_fault(
     entries = (_add_effects(first, group[1:]) for first, group in zip(merged, groups, strict=True))
     separate_warnings = [_omit_repeated_change(warning, merged) for warning in separate_warnings]
     return sorted(entries, key=lambda entry: entry.is_carried), separate_warnings
+
+
+def _is_carried(group: Sequence[AttributedEntry]) -> bool:
+    """Whether a fault predates the current change. The leftover of a reverted fault does not make another one old."""
+    return any(entry.is_carried for entry in group if group[0].is_reverted or not entry.is_reverted)
 
 
 def _add_effects(primary: AttributedEntry, others: Sequence[AttributedEntry]) -> AttributedEntry:

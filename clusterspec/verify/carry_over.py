@@ -323,7 +323,7 @@ class CarryOver:
         """Return an observed problem with the change, commit and revert command stored for its open problem."""
         comparison, original_cause = self.observation.comparison, open_problem.cause
         is_same_change = open_problem.baseline == self._baseline_id
-        change, revert = original_cause.change, original_cause.revert
+        change, revert, is_reverted = original_cause.change, original_cause.revert, False
         # The problem predates this change: say so, and drop a revert command that no longer applies.
         if not is_same_change or (open_problem.is_older and not change.startswith(_EDITED)):
             is_reverted = self._is_reverted(open_problem)
@@ -343,6 +343,7 @@ class CarryOver:
             commits=open_problem.commits or tuple(filter(None, [original_cause.commit])),
             is_on_path=open_problem.is_on_path,
             is_carried=open_problem.is_older or not is_same_change,
+            is_reverted=is_reverted,
         )
 
     def _has_further_edits(self, problem: OpenProblem) -> bool:

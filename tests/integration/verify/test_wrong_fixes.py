@@ -8,7 +8,7 @@ import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterspec.reports.model import Cause, Observation, Scenario, Step, Verdict
+from clusterspec.reports.model import Cause, Hop, Observation, Scenario, Step, Verdict
 from clusterspec.websites.promises import HOSTS_RESPOND, STILL_SERVED
 from tests.apiserver.objects import READY, condition, waiting
 from tests.apiserver.site import Site, ago
@@ -265,6 +265,24 @@ def test_an_earlier_edit_is_a_candidate_for_a_lost_url_only_if_the_host_was_down
     result = shop.push(build_result(STILL_SERVED, LOST_URL))
     (problem,) = (entry for entry in result.problems if entry.cause.object == LOST_URL.object)
     assert set(problem.commits) == ({earlier, fault} if is_down else {fault})
+
+
+@pytest.mark.parametrize("is_one_push", [True, False])
+@pytest.mark.parametrize(("route", "count"), [("Ingress shop/web", 1), ("Ingress shop/api", 2)])
+def test_a_url_that_stays_lost_after_a_revert_is_an_effect_of_a_fault_behind_its_route(
+    route, count, is_one_push, shop
+):
+    shop.commit("web", backend="bad")
+    shop.push(build_result(STILL_SERVED, LOST_URL))
+    fault = shop.commit("web", image="bad")
+    if not is_one_push:
+        shop.push(build_result(STILL_SERVED, LOST_URL))
+    shop.commit("web", backend="good-0")
+    path = (Hop(route, "ok"), Hop("Deployment shop/web", "broken"))
+    failed_request = Cause("Deployment shop/web", "ImagePullBackOff", path=path)
+    result = shop.push(build_result(HOSTS_RESPOND, failed_request), build_result(STILL_SERVED, LOST_URL))
+    (problem,) = (entry for entry in result.problems if entry.cause.commit == fault)
+    assert (len(result.problems), problem.is_carried) == (count, not is_one_push)
 
 
 STEPS = st.tuples(st.sampled_from(["break", "break", "fix", "harmless"]), st.sampled_from(PARTS))
