@@ -90,8 +90,8 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
         clearTimeout(lateScan);
         lateScan = setTimer(scan, 500);
     };
-    const observer = new MutationObserver(records => {
-        state.changedAt = now();
+    const noteChanges = records => {
+        if (records.length) state.changedAt = now();
         for (const {type, target, addedNodes} of records) {
             changedRoots.add(target.getRootNode());
             if (type !== "attributes") state.restructuredAt = state.changedAt;
@@ -102,8 +102,8 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             }
         }
         for (const root of changedRoots) if (!root.querySelectorAll) changedRoots.delete(root);
-        schedule();
-    });
+    };
+    const observer = new MutationObserver(records => { noteChanges(records); schedule(); });
     const observe = root => {
         observer.observe(root, {subtree: true, childList: true, attributes: true, characterData: true});
         changedRoots.add(root);
@@ -114,7 +114,9 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
     const attachShadow = Element.prototype.attachShadow;
     Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)); };
     addEventListener("DOMContentLoaded", () => { listRoots().forEach(observe); scan(); });
-    addEventListener("pagehide", scan);
+    // A navigation does not wait for the timer, and loses what "pagehide" reports. A removed frame has only that.
+    for (const type of ["beforeunload", "pagehide"])
+        addEventListener(type, () => { noteChanges(observer.takeRecords()); scan(); });
     for (const type of ["pointerdown", "keydown", "input"])
         addEventListener(type, () => { lastInput = type; }, true);
     for (const type of ["input", "copy", "scroll", "toggle", "play", "pause", "hashchange", "focusin"])

@@ -54,6 +54,8 @@ PAGES = {
             host.shadowRoot.innerHTML = "<div role=alert>SMTP said <b>451</b></div>";
             show("Idle");
         })</script>""",
+    "/leaving": """<button onclick="out.innerHTML = '<b role=alert>Quota reached</b>';
+        location = '/inert'">Go</button>""",
     "/framed": """<iframe srcdoc="<button onclick=&quot;alert('Quota reached');
         fetch('/graphql', {method: 'POST'}).then(r => r.json()).then(() => innerText = 'Idle')&quot;>Go</button>">
         </iframe>""",
@@ -135,6 +137,7 @@ SCENARIOS = {
     "wrong-selector": '/inert; she clicks the element "a["',
     "wrong-key": '/inert; she presses "Ctrl+Enter"',
     "toast": '/mail; she clicks "Send"; she sees "Idle"; she opens "/mail"; she sees "Sent"',
+    "toast-at-navigation": '/leaving; she clicks "Go"; she sees "Help" within 60 seconds; she sees "Sent"',
     "frame": """/framed; she sees "Go" within 60 seconds; she clicks "Go"; she sees "Idle";
         the client sends GET to "/broken"; the response status is 200""",
     "leftover": """/inert; afterwards, she clicks "Delete {unique}"; afterwards, she sees "Deleted";
@@ -165,6 +168,7 @@ FAILURES = {
     "wrong-selector": "'a[' is not a valid CSS selector",
     "wrong-key": "'Ctrl+Enter' is not a key",
     "toast": "the page reads 'Draft Send Badge Compose Contacts'",
+    "toast-at-navigation": "the message “Quota reached”",
     "frame": "HTTP 500: “Storage is read-only”",
 }
 
