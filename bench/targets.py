@@ -4,8 +4,8 @@
     python -m bench.targets ../earlier run test
 
 `run` and `test` are timed with a warm cache, `cold` is `make run` with an empty one. Run it as root on an idle machine.
-`quickstart` compares `make quickstart` with the other checkout's `make run`. `first-quickstart` and `first-test` run in
-fresh clones with empty caches, and include the set-up.
+`quickstart` compares `make quickstart` with the other checkout's `make run`. `first-quickstart` and `first-test` run
+the same target in fresh clones of both, with empty caches, and include the set-up.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ PARTS = {"run": ("artifacts", "run"), "cold": ("setup", "run"), "test": ("setup-
 """The target that prepares a part, and the one that is timed."""
 COMPARISONS = {
     "quickstart": ("quickstart", "run"),
-    "first-quickstart": ("quickstart", "run"),
+    "first-quickstart": ("quickstart", "quickstart"),
     "first-test": ("test", "test"),
 }
 """Further parts: the target of this checkout, and the target of the other one."""
