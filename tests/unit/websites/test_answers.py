@@ -220,6 +220,16 @@ def test_a_broken_dependency_is_a_suspect_unless_the_pod_serves_the_page_without
     assert (found.object, found.suspect) == (cause, cause == "Deployment shop/api")
 
 
+def test_a_broken_dependency_stays_a_suspect_if_the_route_rewrites_the_path(world):
+    world.proxy(always(500))
+    world.pod(wiki)
+    objects = [*backend(), *backend("api", replicas=0)]
+    objects[1]["spec"]["template"]["spec"]["containers"][0]["args"] = ["--peer=http://api"]
+    rewriting = route("wiki", rule(filters=[{"type": "URLRewrite"}]))
+    (found,) = world.outcome(ANSWER, gateway(), rewriting, *objects).findings
+    assert (found.object, found.suspect) == ("Deployment shop/api", True)
+
+
 def test_a_broken_dependency_that_also_guards_the_route_is_blamed_although_the_pod_responds(world):
     world.proxy(always(500))
     world.pod(wiki)
