@@ -307,8 +307,25 @@ class TestK8up:
             table = "create table if not exists orders (id integer primary key, item text)"
             row = "insert into orders values (1, 'a blue teapot') on conflict do nothing"
             in_pod(cls.NAME, "database", f'psql -c "{table}; {row}"')
+            cls.create_repository()
             cls.back_up()
             yield
+
+    @classmethod
+    def create_repository(cls):
+        """Both Jobs of a first backup would run `restic init`, which can damage the key (k8up-io/k8up#1055)."""
+        (plan,) = items("schedules.k8up.io", namespace=cls.NAME)
+        check = {"apiVersion": "k8up.io/v1", "kind": "Check", "metadata": {"name": "first"}}
+        text = json.dumps({**check, "spec": {"backend": plan["spec"]["backend"]}})
+        kubectl("create", "--filename=-", stdin=text, namespace=cls.NAME)
+        cls.expect_success("checks.k8up.io/first")
+        kubectl("delete", "checks.k8up.io/first", "--cascade=foreground", namespace=cls.NAME)
+        assert len(list((BUCKETS / cls.NAME / "keys").iterdir())) == 1
+
+    @classmethod
+    def expect_success(cls, run):
+        path = '--output=jsonpath={.status.conditions[?(@.type=="Completed")].reason}'
+        wait(lambda: kubectl("get", run, path, namespace=cls.NAME), "Succeeded")
 
     @classmethod
     def back_up(cls):
@@ -318,8 +335,7 @@ class TestK8up:
         owner = {key: plan[key] for key in ("apiVersion", "kind")}
         owner |= {key: plan["metadata"][key] for key in ("name", "uid")}
         run = create("K8up", cls.NAME, {"backend": plan["spec"]["backend"]}, ownerReferences=[owner])
-        path = '--output=jsonpath={.status.conditions[?(@.type=="Completed")].reason}'
-        wait(lambda: kubectl("get", run, path, namespace=cls.NAME), "Succeeded")
+        cls.expect_success(run)
 
     def test_k8up_restore_test_of_files_passes(self, suite):
         kinds = "deployments,replicasets,pods,pvc,jobs,schedules.k8up.io,backups.k8up.io,snapshots.k8up.io"
