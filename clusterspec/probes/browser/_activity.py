@@ -102,8 +102,9 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
             }
         }
         for (const root of changedRoots) if (!root.querySelectorAll) changedRoots.delete(root);
+        schedule();
     };
-    const observer = new MutationObserver(records => { noteChanges(records); schedule(); });
+    const observer = new MutationObserver(noteChanges);
     const observe = root => {
         observer.observe(root, {subtree: true, childList: true, attributes: true, characterData: true});
         changedRoots.add(root);
@@ -114,7 +115,7 @@ _OBSERVER_SCRIPT = build_script(r"""() => {
     const attachShadow = Element.prototype.attachShadow;
     Element.prototype.attachShadow = function (options) { return observe(attachShadow.call(this, options)); };
     addEventListener("DOMContentLoaded", () => { listRoots().forEach(observe); scan(); });
-    // A navigation does not wait for the timer, and loses what "pagehide" reports. A removed frame has only that.
+    // During a navigation, Chromium drops console messages from "pagehide". A removed frame gets no "beforeunload".
     for (const type of ["beforeunload", "pagehide"])
         addEventListener(type, () => { noteChanges(observer.takeRecords()); scan(); });
     for (const type of ["pointerdown", "keydown", "input"])
