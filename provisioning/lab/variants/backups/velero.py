@@ -32,6 +32,7 @@ _OPTIONS = (
     ),
 )
 _FAILED = ("PartiallyFailed", "Failed", "FailedValidation")
+_QUOTED_ERRORS = 3
 
 
 def _run_velero(lab: Lab, *arguments: str, stdin: str = "") -> None:
@@ -88,8 +89,18 @@ def read_backup_phase(lab: Lab) -> str | None:
     return None if backup is None else get_mapping(backup, "status").get("phase", "New")
 
 
-def _failure_reason(backup_phase: str | None) -> str | None:
-    return f"the Backup is {backup_phase}" if backup_phase in _FAILED else None
+def _describe_backup(lab: Lab) -> str | None:
+    """Return the phase of the first Backup, and the server's errors if it has failed: its status only counts them."""
+    phase = read_backup_phase(lab)
+    if phase not in _FAILED:
+        return phase
+    log = lab.kubectl("logs", f"--namespace={NAMESPACE}", "deployment/velero", check=False).stdout
+    errors = [line for line in log.splitlines() if "level=error" in line and FIRST_BACKUP in line]
+    return "\n".join((phase, *errors[:_QUOTED_ERRORS]))
+
+
+def _failure_reason(description: str | None) -> str | None:
+    return f"the Backup is {description}" if description and description.startswith(_FAILED) else None
 
 
 UNITS: tuple[Unit[Lab], ...] = (
@@ -111,7 +122,7 @@ UNITS: tuple[Unit[Lab], ...] = (
         needs=("velero", PHOTOS),
         start=schedule_backups,
         gate=Gate(
-            observe=read_backup_phase,
+            observe=_describe_backup,
             until=lambda backup_phase: backup_phase == "Completed",
             expected="Velero's first Backup is completed",
             timeouts="backup",
