@@ -78,9 +78,7 @@ def _score_incident(
     incident: Incident, injected: Sequence[Incident], reports: Sequence[ReportedFinding]
 ) -> Result:
     def score(*chosen: ReportedFinding) -> scoring.Score:
-        causes = [_as_cause(report.finding) for report in chosen]
-        scenario = {"id": "", "verdict": "fail", "reason": "", "expected": "", "diagnosis": causes}
-        return scoring.score(incident, injected, [{"scenarios": [scenario]}])
+        return scoring.score(incident, injected, [report.finding for report in chosen])
 
     overall = score(*reports)
     if overall.cause != "right":
@@ -88,7 +86,3 @@ def _score_incident(
     right = [report for report in reports if score(report).cause == "right"]
     outcome = "problem" if any(report.is_problem for report in right) else "warning"
     return Result(incident, outcome, frozenset(report.rule for report in right), overall.said)
-
-
-def _as_cause(finding: Finding) -> scoring.Document:
-    return {key: getattr(finding, key) for key in ("object", "reason", "message", "evidence", "suspect")}

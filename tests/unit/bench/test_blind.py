@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 import pytest
 
 from bench.blind import incidents, scoring
+from clusterspec.findings.finding import Finding
 from clusterspec.inventory.problem import UserError
 
 
@@ -21,13 +23,8 @@ BYSTANDER = incidents.BYSTANDER.bind("zilo", "example.org")
 PLANTED = [SEALED, CORDONED, MEMORY, BYSTANDER]
 
 
-def cause(about, message, **more):
-    return {"object": about, "reason": "Broken", "message": message, "suspect": False, **more}
-
-
-def run(*causes, reason="", verdict="fail"):
-    scenario = {"id": "one", "verdict": verdict, "reason": reason, "expected": "", "diagnosis": causes}
-    return {"scenarios": [scenario]}
+def cause(about, message, reason="Broken", **more):
+    return Finding(about, reason, message, **more)
 
 
 RIGHT = cause("SealedSecret kavu/kavu-key", "not unsealed", evidence=["No key could decrypt secret (key)"])
@@ -36,45 +33,34 @@ CRASH = cause("Pod zilo/zilo", "exit code 3 on worker0")
 
 
 @pytest.mark.parametrize(
-    ("runs", "red", "expected"),
+    ("causes", "is_reported", "expected"),
     [
-        ([run(RIGHT, CRASH)], True, "right"),
-        ([run(SYMPTOM), run(RIGHT)], True, "right"),
-        ([run(RIGHT), run({**RIGHT, "suspect": True})], True, "right"),
-        ([run(SYMPTOM), run({**SYMPTOM, "suspect": True})], True, "wrong"),
-        ([run(SYMPTOM)], True, "wrong"),
-        ([run({**SYMPTOM, "message": "no key could decrypt"})], True, "wrong"),
-        ([run({**SYMPTOM, "suspect": True})], True, "none"),
-        ([run({**RIGHT, "suspect": True})], True, "none"),
-        ([run({**SYMPTOM, "blamed": True})], True, "none"),
-        ([run(cause("Host vps", "no answer", blamed=True), reason="kavu answers 503")], True, "none"),
-        ([run({**RIGHT, "evidence": [], "remediation": "no key could decrypt"})], True, "none"),
-        ([run(cause("", "the VPS lacks the host"), reason="kavu answers 503")], True, "wrong"),
-        ([run(reason="kavu answers 503")], True, "none"),
-        ([run(RIGHT), run(CRASH, reason="kavu answers 503")], True, "wrong"),
-        ([run({**CRASH, "affects": ["kavu.example.org"]})], True, "wrong"),
-        ([run(CRASH, reason="kavu and zilo are down")], True, "none"),
-        ([run(CRASH)], False, "none"),
-        ([run(cause("Node worker1", "no room", reason="NoSpareCapacity", evidence=["kavu"]))], False, "none"),
-        ([run(RIGHT, verdict="pass")], False, "none"),
-        ([run(reason="kavu could not be read", verdict="unknown")], False, "none"),
+        ([RIGHT, CRASH], True, "right"),
+        ([SYMPTOM, RIGHT], True, "right"),
+        ([RIGHT, replace(RIGHT, suspect=True)], True, "right"),
+        ([SYMPTOM, replace(SYMPTOM, suspect=True)], True, "wrong"),
+        ([SYMPTOM], True, "wrong"),
+        ([replace(SYMPTOM, message="no key could decrypt")], True, "wrong"),
+        ([replace(SYMPTOM, suspect=True)], True, "none"),
+        ([replace(RIGHT, suspect=True)], True, "none"),
+        ([replace(RIGHT, evidence=(), remediation="no key could decrypt")], True, "none"),
+        ([CRASH], False, "none"),
+        ([cause("Node worker1", "no room", reason="NoSpareCapacity", evidence=["kavu"])], False, "none"),
     ],
 )
-def test_a_cause_is_scored_as_right_only_if_object_and_reason_match(runs, red, expected):
-    score = scoring.score(SEALED, PLANTED, runs)
-    assert (bool(score.red), score.cause) == (red, expected)
+def test_a_cause_is_scored_as_right_only_if_object_and_reason_match(causes, is_reported, expected):
+    score = scoring.score(SEALED, PLANTED, causes)
+    assert (bool(score.said), score.cause) == (is_reported, expected)
 
 
 @pytest.mark.parametrize("about", ["Deployment rosa/rosa", "Pod rosa/rosa-5d-x2"])
 def test_a_pod_and_its_owner_are_scored_as_the_same_object(about):
-    assert scoring.score(MEMORY, PLANTED, [run(cause(about, "OOMKilled"))]).cause == "right"
+    assert scoring.score(MEMORY, PLANTED, [cause(about, "OOMKilled")]).cause == "right"
 
 
 def test_cause_in_a_shared_component_is_scored_without_an_application_name():
-    assert (
-        scoring.score(CORDONED, PLANTED, [run(cause("Node worker0", "is cordoned"), CRASH)]).cause == "right"
-    )
-    assert not scoring.score(CORDONED, PLANTED, [run(CRASH)]).red
+    assert scoring.score(CORDONED, PLANTED, [cause("Node worker0", "is cordoned"), CRASH]).cause == "right"
+    assert not scoring.score(CORDONED, PLANTED, [CRASH]).said
 
 
 def test_incidents_share_no_source():
