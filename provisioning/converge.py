@@ -120,7 +120,9 @@ class ProvisioningFailed(UserError):
     def __str__(self) -> str:
         lines = self.cause.splitlines() or [""]
         if len(lines) > _MAX_CAUSE_LINES:
-            lines = [*lines[:_MAX_CAUSE_LINES], f"... and {len(lines) - _MAX_CAUSE_LINES} more lines"]
+            # A program usually prints its error last.
+            half = _MAX_CAUSE_LINES // 2
+            lines = [*lines[:half], f"... {len(lines) - _MAX_CAUSE_LINES} more lines", *lines[-half:]]
         text = [f"{self.says}:", *(f"  {line[:200]}" for line in lines)]
         if self.log is not None:
             text.append(f"log: {self.log}")

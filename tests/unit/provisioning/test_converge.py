@@ -265,7 +265,7 @@ def test_unit_threads_left_by_an_interrupt_can_be_awaited(monkeypatch: pytest.Mo
     assert world.happened == ["written"]
 
 
-def test_long_error_is_truncated_to_one_screen() -> None:
+def test_long_error_is_truncated_to_one_screen_and_keeps_its_end() -> None:
     def start(_world: World) -> None:
         raise OSError("\n".join(f"line {number} {'x' * 300}" for number in range(100)))
 
@@ -274,7 +274,8 @@ def test_long_error_is_truncated_to_one_screen() -> None:
     lines = str(failed.value).splitlines()
     assert len(lines) <= 24
     assert max(map(len, lines)) <= 210
-    assert "  ... and 84 more lines" in lines
+    assert "  ... 84 more lines" in lines
+    assert lines[-1].startswith("  line 99 ")
 
 
 def test_dead_process_ends_the_wait_before_its_timeout() -> None:
