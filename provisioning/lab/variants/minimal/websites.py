@@ -65,6 +65,8 @@ def _order_certificate(lab: Lab) -> None:
     lab.run(
         [
             *("nsenter", f"--target={pids[node]}", "--all", "lego", "--accept-tos", "--dns=rfc2136"),
+            # The CA uses the public resolver, which would cache the NXDOMAIN of lego's first lookups.
+            f"--dns.resolvers={lab.inventory.vips.dns}",
             f"--path=/{_LEGO_FOLDER}",
             f"--server={lab.acme.chosen.directory}",
             f"--email=hostmaster@{domain}",
