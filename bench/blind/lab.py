@@ -7,15 +7,16 @@ import json
 import os
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 from bench.blind.incidents import Incident
 from clusterspec import inventory
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.provisioning.lab import network
 from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
@@ -25,6 +26,31 @@ _STEPS = Path(__file__).with_name("steps.sh")
 
 class Failed(Exception):
     """A script has failed; the message is the end of its output."""
+
+
+def run(command: Sequence[str], stdin_text: str = "", **options: Any) -> str:
+    """Return what a command prints. Raises `Failed`."""
+    process = subprocess.run(
+        command, input=stdin_text, capture_output=True, text=True, check=False, **options
+    )
+    if process.returncode:
+        raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
+    return process.stdout
+
+
+def poll_until_clear(describe_error: Callable[[], str], timeouts: Timeouts) -> str:
+    """Poll until `describe_error` returns no error. Return the last error on timeout, otherwise ""."""
+    errors = [""]
+
+    def poll() -> str:
+        errors.append(describe_error())
+        return errors[-1]
+
+    try:
+        eventually(poll, lambda last: not last, expected="no objection", timeouts=timeouts)
+    except NeverHappened:
+        return next(filter(None, reversed(errors)))
+    return ""
 
 
 class RunningLab:
@@ -40,17 +66,18 @@ class RunningLab:
         self.workstation = ("nsenter", f"--net=/run/netns/{network.netns_name(name, 'workstation')}")
         self._journal = self.folder / "blind"
         self._patience = patience
-        lab_inventory = inventory.load(self.inventory)
-        self.domain = str(lab_inventory.cluster.domain)
+        self.settings = inventory.load(self.inventory)
+        self.domain = str(self.settings.cluster.domain)
         programs = json.loads((self.folder / "artifacts.json").read_text(encoding="utf-8"))["bin"]
+        self.kubectl = f"{programs}/kubectl"
         self._environment = {
             **os.environ,
             "KUBECONFIG": str(self.kubeconfig),
-            "KUBECTL": f"{programs}/kubectl",
+            "KUBECTL": self.kubectl,
             "LAB": str(self.folder),
             "DOMAIN": self.domain,
-            "INGRESS": str(lab_inventory.vips.ingress),
-            "RESOLVER": str(lab_inventory.node.resolvers[0]),
+            "INGRESS": str(self.settings.vips.ingress),
+            "RESOLVER": str(self.settings.node.resolvers[0]),
             "PATIENCE": str(patience),
             "no_proxy": "*",
         }
@@ -59,18 +86,8 @@ class RunningLab:
     def _run(self, app: str, script: str) -> str:
         environment = {**self._environment, "APP": app, "NAMESPACE": app, "HOST": f"{app}.{self.domain}"}
         with tempfile.TemporaryDirectory(prefix="clusterspec-blind-") as folder:
-            process = subprocess.run(
-                [*self.workstation, "bash", "-ec", f'. "$0"\n{script}', _STEPS],
-                cwd=folder,
-                env=environment,
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                text=True,
-                check=False,
-            )
-        if process.returncode:
-            raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
-        return process.stdout
+            command = [*self.workstation, "bash", "-ec", f'. "$0"\n{script}', str(_STEPS)]
+            return run(command, cwd=folder, env=environment)
 
     @contextmanager
     def lock(self) -> Iterator[None]:
@@ -112,20 +129,15 @@ class RunningLab:
         return ""
 
     def _retry_script(self, app: str, script: str) -> None:
-        errors: list[str] = []
-
-        def succeeds() -> bool:
+        def describe_error() -> str:
             try:
                 self._run(app, script)
             except Failed as failed:
-                errors.append(str(failed))
-                return False
-            return True
+                return str(failed)
+            return ""
 
-        try:
-            eventually(succeeds, bool, expected=script, timeouts=Timeouts(self._patience, every=10))
-        except AssertionError:
-            raise Failed(errors[-1]) from None
+        if error := poll_until_clear(describe_error, Timeouts(self._patience, every=10)):
+            raise Failed(error)
 
     def remove(self) -> None:
         """Remove every incident in the journal, including those of a killed run."""

@@ -18,8 +18,9 @@ from string import Template
 
 import tomli_w
 
-from bench.commits.cases import DEPOT, HERE, PLATFORM, SHOP, Edit
-from bench.commits.workstation import Workstation, poll_until_clear, run
+from bench.blind.lab import poll_until_clear, run
+from bench.commits.cases import DEPOT, HARMFUL, HERE, PLATFORM, SHOP, Case, Edit
+from bench.commits.workstation import Workstation
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.resources import baseline
@@ -110,6 +111,22 @@ class Repository(ABC):
         self.git("add", "--all")
         self.git("commit", "--quiet", "--message", title)
         return self.git("rev-parse", "HEAD")
+
+    def commit_case(self, case: Case) -> str:
+        """Commit a case and return its hash. A harmful one goes between the two `NEIGHBOURS`."""
+        if case.kind != HARMFUL:
+            return self.commit(case.name, case.edits)
+        earlier, later = NEIGHBOURS[self.name]
+        self.commit("name an owner", [earlier])
+        commit = self.commit(case.name, case.edits)
+        self.commit("describe it", [later])
+        return commit
+
+    def commit_revert(self, case: Case, before: str) -> None:
+        """Commit the files of the commit `before` on top of the server's branch."""
+        self.pull()
+        self.git("read-tree", "--reset", "-u", before)
+        self.commit(f"revert {case.name}")
 
     def pull(self) -> str:
         """Reset to the server's branch, which scenarios also push to, and return its commit."""

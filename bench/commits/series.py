@@ -16,12 +16,11 @@ from typing import Any
 
 import yaml
 
-from bench.blind.lab import Failed
+from bench.blind.lab import Failed, poll_until_clear, run
 from bench.commits.cases import HARMFUL, HARMLESS, HERE, Edit
 from bench.commits.repositories import Repository
 from bench.commits.results import NETWORK, Result
 from bench.commits.trials import Options, Trials
-from bench.commits.workstation import poll_until_clear, run
 from clusterspec.probes.waiting import Timeouts
 
 FILES = {"1": "series", "2": "series-2", "3": "series-3"}

@@ -19,11 +19,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from bench.blind.lab import Failed
+from bench.blind.lab import Failed, poll_until_clear, run
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, PLATFORM, Case
-from bench.commits.repositories import JOURNEYS, NEIGHBOURS, Repository
+from bench.commits.repositories import JOURNEYS, Repository
 from bench.commits.results import INVENTORY, NETWORK, Result, Verdict
-from bench.commits.workstation import poll_until_clear, run
 from clusterspec import paths
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import Timeouts
@@ -93,9 +92,7 @@ class Trials:
         if repository.name == DEPOT:
             self._reset(case)
             return
-        repository.pull()
-        repository.git("read-tree", "--reset", "-u", before)
-        repository.commit(f"revert {case.name}")
+        repository.commit_revert(case, before)
         result = self._push_and_verify(
             Result(f"revert {case.name}", HARMLESS), scenarios=self._options.scenarios == "all"
         )
@@ -105,13 +102,8 @@ class Trials:
 
     def _push_harmful(self, case: Case) -> Result:
         """Push the harmful commit between two harmless ones, so that `verify` must pick the right one of three."""
-        repository = self._repository
         prior_failure = poll_until_clear(lambda: self._run_journeys([case.witness]), Timeouts(10, every=3))
-        earlier, later = NEIGHBOURS[repository.name]
-        repository.commit("name an owner", [earlier])
-        commit = repository.commit(case.name, case.edits)
-        repository.commit("describe it", [later])
-        result = Result(case.name, HARMFUL, commit, ready=case.ready)
+        result = Result(case.name, HARMFUL, self._repository.commit_case(case), ready=case.ready)
         result = self._push_and_verify(result, scenarios=self._options.scenarios != "none")
         if prior_failure:
             return _with_error(result, f"before the commit, {prior_failure}")
@@ -123,7 +115,7 @@ class Trials:
         return _with_error(result, error)
 
     def _push_change(self, case: Case) -> Result:
-        self._repository.commit(case.name, case.edits)
+        self._repository.commit_case(case)
         scenarios = {"all": True, "sample": case.scenarios, "none": False}[self._options.scenarios]
         result = self._push_and_verify(
             Result(case.name, case.kind), scenarios=scenarios, also_told=case.also_told

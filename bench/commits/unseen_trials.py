@@ -16,12 +16,11 @@ from pathlib import Path
 
 import tomli_w
 
-from bench.blind.lab import Failed
-from bench.commits.cases import HARMFUL, PLATFORM, Case
-from bench.commits.repositories import NEIGHBOURS, Repository
+from bench.blind.lab import Failed, poll_until_clear, run
+from bench.commits.cases import HARMFUL, Case
+from bench.commits.repositories import Repository
 from bench.commits.results import INVENTORY, MODES, NETWORK, REFERENCE, Result, Verdict
 from bench.commits.trials import Options, Trials
-from bench.commits.workstation import poll_until_clear, run
 from clusterspec import paths, suites
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.resources import baseline
@@ -86,7 +85,7 @@ class UnseenTrials(Trials):
             print(f"error: '{case.name}' was not pushed: {failure}", file=sys.stderr)  # noqa: T201
             return
         modes = self._prepare_modes(case)
-        result = Result(case.name, case.kind, self._commit_case(case))
+        result = Result(case.name, case.kind, repository.commit_case(case))
         head = repository.push()
         # The first mode starts during the rollout; the others start when the cluster has settled.
         verdicts = {mode: self._verify(mode, head) for mode in modes[:1]}
@@ -120,15 +119,6 @@ class UnseenTrials(Trials):
         self._timed_modes.reverse()
         return [NETWORK, *self._timed_modes]
 
-    def _commit_case(self, case: Case) -> str:
-        if case.kind != HARMFUL:
-            return self._repository.commit(case.name, case.edits)
-        earlier, later = NEIGHBOURS[PLATFORM]
-        self._repository.commit("name an owner", [earlier])
-        commit = self._repository.commit(case.name, case.edits)
-        self._repository.commit("describe it", [later])
-        return commit
-
     def _confirm_effect(self, case: Case, result: Result) -> Result:
         if case.kind != HARMFUL:
             return replace(result, error=self._wait_until_working(case.witness))
@@ -143,9 +133,7 @@ class UnseenTrials(Trials):
 
     def _revert(self, case: Case, before: str) -> str:
         """Restore the files of the commit `before`. Return why the lab is still broken, or ""."""
-        self._repository.pull()
-        self._repository.git("read-tree", "--reset", "-u", before)
-        self._repository.commit(f"revert {case.name}")
+        self._repository.commit_revert(case, before)
         self._repository.push()
         error = self._wait_until_ready()
         return error or (self._wait_until_working(case.witness) if case.kind == HARMFUL else "")

@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import json
 import os
-import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from bench.blind.lab import Failed, RunningLab
+from bench.blind.lab import Failed, RunningLab, poll_until_clear, run
 from bench.commits.cases import HERE
-from clusterspec import inventory
-from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
+from clusterspec.probes.waiting import Timeouts
 
 JOURNEYS = HERE / "journeys.sh"
 BROKEN = "legacy"
@@ -22,31 +20,6 @@ BROKEN = "legacy"
 # The workstation is only a network namespace, so it has the resolver of the host.
 _WITH_RESOLVER = ("unshare", "--mount", "sh", "-ec", 'mount --bind "$0" /etc/resolv.conf; exec "$@"')
 _WATCHED = "kustomizations,helmreleases,deployments,statefulsets,daemonsets"
-
-
-def run(command: Sequence[str], stdin_text: str = "", **options: Any) -> str:
-    """Return what a command prints. Raises `Failed`."""
-    process = subprocess.run(
-        command, input=stdin_text, capture_output=True, text=True, check=False, **options
-    )
-    if process.returncode:
-        raise Failed(process.stderr.strip()[-400:] or f"exit status {process.returncode}")
-    return process.stdout
-
-
-def poll_until_clear(describe_error: Callable[[], str], timeouts: Timeouts) -> str:
-    """Poll until `describe_error` returns no error. Return the last error on timeout, otherwise ""."""
-    errors = [""]
-
-    def poll() -> str:
-        errors.append(describe_error())
-        return errors[-1]
-
-    try:
-        eventually(poll, lambda last: not last, expected="no objection", timeouts=timeouts)
-    except NeverHappened:
-        return next(filter(None, reversed(errors)))
-    return ""
 
 
 def find_unsettled(
@@ -84,8 +57,7 @@ class Workstation:
     """Runs commands on the lab workstation. `folder` is a private directory for this run."""
 
     def __init__(self, lab: RunningLab, folder: Path) -> None:
-        self.lab, self.folder, self.lab_inventory = lab, folder, inventory.load(lab.inventory)
-        self._kubectl = f"{json.loads((lab.folder / 'artifacts.json').read_text())['bin']}/kubectl"
+        self.lab, self.folder, self.lab_inventory = lab, folder, lab.settings
         (folder / "resolv.conf").write_text(f"nameserver {self.lab_inventory.node.resolvers[0]}\n")
         self.enter = (*lab.workstation, *_WITH_RESOLVER, str(folder / "resolv.conf"))
         self.environment = {
@@ -94,7 +66,7 @@ class Workstation:
 
     def kubectl(self, *arguments: str, stdin_text: str = "") -> str:
         """Run kubectl. Raises `Failed`."""
-        command = [*self.lab.workstation, self._kubectl, f"--kubeconfig={self.lab.kubeconfig}", *arguments]
+        command = [*self.lab.workstation, self.lab.kubectl, f"--kubeconfig={self.lab.kubeconfig}", *arguments]
         return run(command, stdin_text, env=self.environment)
 
     def run_journey(self, journey: str, namespace: str = "") -> str:
@@ -106,7 +78,7 @@ class Workstation:
                 "HOME": home,
                 "KUBECACHEDIR": str(self.folder / "kubectl"),
                 "KUBECONFIG": str(self.lab.kubeconfig),
-                "KUBECTL": self._kubectl,
+                "KUBECTL": self.lab.kubectl,
                 "NAME_SERVER": str(self.lab_inventory.vips.dns),
                 "NAMESPACE": namespace,
                 "ROOTS": str(self.lab_inventory.public_roots),
