@@ -1,1 +1,1 @@
-"""Benchmarks of clusterspec's accuracy and speed, and of lab builds. README.md describes them."""
+"""Benchmarks of lab builds, logins, repository checks, zone transfers and websites."""

@@ -1,7 +1,9 @@
 """``python -m bench [PART]``: prints the medians of several measurements.
 
-builds (the default) builds and removes labs, and measures the API outage after a power cut. deadlocks needs
---repository, and journey --baseline-python. check starts an API server of its own; snapshot and watch need none.
+builds (the default) builds and removes labs, and measures the API outage after a power cut; transfers needs PowerDNS;
+decisions and deadlocks need --repository; logins, observability and websites need the --inventory of a running lab.
+first-login builds a lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API
+server of its own; snapshot and watch need none.
 """
 
 from __future__ import annotations
@@ -15,7 +17,20 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from bench import builds, check, deadlocks, journey, snapshot, watch
+from bench import (
+    builds,
+    check,
+    deadlocks,
+    decisions,
+    fleet,
+    journey,
+    logins,
+    observability,
+    snapshot,
+    transfers,
+    watch,
+    websites,
+)
 from clusterspec.inventory import InventoryErrors
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import tools
@@ -25,8 +40,15 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
     "check": check.measure,
     "snapshot": snapshot.measure,
     "deadlocks": deadlocks.measure,
+    "decisions": decisions.measure,
+    "fleet": fleet.measure,
+    "first-login": logins.first,
     "journey": journey.measure,
+    "logins": logins.measure,
+    "observability": observability.measure,
+    "transfers": transfers.measure,
     "watch": watch.measure,
+    "websites": websites.measure,
 }
 
 
@@ -35,11 +57,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m bench", description=__doc__)
     parser.add_argument("part", nargs="?", choices=PARTS, default="builds")
     parser.add_argument("--runs", type=int, default=3, help="number of measurements (3)")
-    parser.add_argument("--inventory", type=Path, help="inventory of a running lab, for journey")
-    parser.add_argument("--repository", type=Path, help="the clones for deadlocks")
+    parser.add_argument("--inventory", type=Path, help="inventory of a running lab")
+    parser.add_argument("--repository", type=Path, help="a checkout for decisions; the clones for deadlocks")
     parser.add_argument(
         "--baseline-python", type=Path, help="a Python with pytest-bdd and pytest-playwright, for journey"
     )
+    parser.add_argument("--recorded", type=Path, help="recorded run for fleet (default: the newest)")
+    parser.add_argument("--clusters", type=int, default=1000, help="clusters to simulate (default: 1000)")
+    parser.add_argument("--nights", type=int, default=90, help="nightly runs to simulate (default: 90)")
     parser.add_argument("--json", type=Path, help="also write the figures to this file")
     parser.add_argument(
         "--skip",
