@@ -22,6 +22,7 @@ LAB_ENV_VARIABLE = "CLUSTERSPEC_LAB"
 """The environment variable with the lab's name, which every process of a lab has."""
 _MAX_FILES = 100
 _MAX_SHOWN = 10
+_KINDS = ("processes", "namespaces", "mounts", "cgroups", "links", "rules", "files", "unreadable")
 _OCTAL = re.compile(r"\\([0-7]{3})")
 
 
@@ -67,23 +68,13 @@ class Leftovers:
     @property
     def nothing(self) -> bool:
         """Nothing is left, and everything could be read."""
-        return not (
-            self.processes
-            or self.namespaces
-            or self.mounts
-            or self.cgroups
-            or self.links
-            or self.rules
-            or self.files
-            or self.unreadable
-        )
+        return not any(getattr(self, kind) for kind in _KINDS)
 
     def __str__(self) -> str:
         if self.nothing:
             return f"nothing is left of {self.lab}"
-        kinds = ("processes", "namespaces", "mounts", "cgroups", "links", "rules", "files", "unreadable")
         lines = [f"left of {self.lab}:"]
-        for kind in kinds:
+        for kind in _KINDS:
             entries: tuple[object, ...] = getattr(self, kind)
             if entries:
                 more = " and more" if kind == "files" and self.more_files else ""

@@ -232,51 +232,40 @@ def run(
     `vantage` and `called` are the location and the command to show in messages; `called` defaults to `argv`. Raises
     CannotObserve if the program cannot start, times out, or prints more than a nonzero `max_bytes`.
     """
-    with memory.use_private_pipes(argv) as private_argv:
-        return _run(vantage, private_argv, timeout, stdin, tuple(called or argv), max_bytes=max_bytes)
-
-
-def _run(
-    vantage: str,
-    argv: Sequence[str],
-    timeout: float,
-    stdin: bytes | None,
-    display_argv: tuple[str, ...],
-    *,
-    max_bytes: int,
-) -> Completed:
-    started_at = time.monotonic()
+    display_argv = tuple(called or argv)
     what = relay.format_command(display_argv)
-    try:
-        process = subprocess.Popen(
-            argv,
-            stdin=subprocess.DEVNULL if stdin is None else subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.PIPE,
-            env=os.environ | {"LC_ALL": "C"},
-            start_new_session=True,
-        )
-    except OSError as error:
-        raise CannotObserve(what, vantage, str(error)) from error
-    with process:
+    with memory.use_private_pipes(argv) as private_argv:
+        started_at = time.monotonic()
         try:
-            out, err = _collect_output(process, stdin, timeout, max_bytes)
-        except BaseException as error:
-            _kill_process_group(process)
-            if isinstance(error, subprocess.TimeoutExpired):
-                reason = f"it timed out after {timeout:g} s"
-                raise CannotObserve(what, vantage, reason) from error
-            raise
-        if 0 < max_bytes < len(out) + len(err):
-            _kill_process_group(process)
-            raise CannotObserve(what, vantage, _framing.describe_output_limit(max_bytes))
-    return Completed(
-        display_argv,
-        process.returncode,
-        _decode_output(out),
-        _decode_output(err),
-        time.monotonic() - started_at,
-    )
+            process = subprocess.Popen(
+                private_argv,
+                stdin=subprocess.DEVNULL if stdin is None else subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                env=os.environ | {"LC_ALL": "C"},
+                start_new_session=True,
+            )
+        except OSError as error:
+            raise CannotObserve(what, vantage, str(error)) from error
+        with process:
+            try:
+                out, err = _collect_output(process, stdin, timeout, max_bytes)
+            except BaseException as error:
+                _kill_process_group(process)
+                if isinstance(error, subprocess.TimeoutExpired):
+                    reason = f"it timed out after {timeout:g} s"
+                    raise CannotObserve(what, vantage, reason) from error
+                raise
+            if 0 < max_bytes < len(out) + len(err):
+                _kill_process_group(process)
+                raise CannotObserve(what, vantage, _framing.describe_output_limit(max_bytes))
+        return Completed(
+            display_argv,
+            process.returncode,
+            _decode_output(out),
+            _decode_output(err),
+            time.monotonic() - started_at,
+        )
 
 
 def _collect_output(

@@ -113,7 +113,9 @@ class _ShellBackend(BaseBackend):
 
     def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
         vantage, timeout = self._run_settings
-        return _run(self, vantage, self.get_command(command, *args), timeout)
+        command = self.get_command(command, *args)
+        process = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
+        return self.result(process.returncode, command.encode(), process.stdout, process.stderr)
 
 
 def pod_host(
@@ -277,11 +279,6 @@ def _create_host(backend: BaseBackend) -> Host:
     host = Host(backend)
     backend.set_host(host)
     return host
-
-
-def _run(backend: BaseBackend, vantage: Vantage, command: str, timeout: float) -> CommandResult:
-    process = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
-    return backend.result(process.returncode, command.encode(), process.stdout, process.stderr)
 
 
 def _describe_host(host: Host) -> str:

@@ -141,11 +141,7 @@ def check_alert_path(prometheus: Server, server: Server, name: str) -> Iterable[
 def find_unrouted(prometheus: Server, server: Server) -> Iterator[Finding]:
     """Yield a finding for each receiver that gets critical alerts but has no integration."""
     routes, alerts_by_receiver = get_config(server), dict[str, set[str]]()
-    critical = [
-        rule
-        for rule in rules.list_alerting_rules(prometheus)
-        if rule.labels.get("severity") == rules.CRITICAL
-    ]
+    critical = rules.list_by_severity(prometheus, rules.CRITICAL)
     if not critical:
         yield rules.report_no_critical_rule(prometheus)
     for rule in critical:

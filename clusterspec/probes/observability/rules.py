@@ -169,7 +169,7 @@ def check_critical_alerts(server: Server) -> Iterator[Finding]:
             yield Finding.of(
                 ALERT_FIRING, alert.object, alert.says or "this critical alert fires", reason=alert.name
             )
-    if not any(rule.labels.get("severity") == CRITICAL for rule in list_alerting_rules(server)):
+    if not list_by_severity(server, CRITICAL):
         yield report_no_critical_rule(server)
 
 

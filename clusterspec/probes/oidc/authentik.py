@@ -14,6 +14,7 @@ from urllib.parse import quote, urljoin, urlsplit
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.oidc.pages import extract_text
+from clusterspec.probes.oidc.relying_party import UNAUTHORIZED, match_reason
 from clusterspec.probes.oidc.signin import (
     REASON_CREDENTIALS,
     REASON_DISABLED,
@@ -34,7 +35,6 @@ _IDENTIFICATION, _PASSWORD = "ak-stage-identification", "ak-stage-password"
 _REDIRECT, _DENIED = "xak-flow-redirect", "ak-stage-access-denied"
 _CSRF_COOKIE, _CSRF_HEADER = "authentik_csrf", "X-authentik-CSRF"
 _MESSAGE_ELEMENTS = ("pf-c-login__main-body", "pf-c-form", "title")
-_DENIED_STATUS = frozenset({401, 403})
 _REASONS_BY_MESSAGE: Mapping[str, str] = {
     "redirect_uri": REASON_REDIRECT_URI,
     "redirection uri": REASON_REDIRECT_URI,
@@ -83,9 +83,9 @@ def submit(walker: LoginSession, page: Page, username: str, password: str) -> Pa
 def refusal(page: Page) -> Denied:
     """Parse an error page into the reason why the login was denied."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS)
-    is_forbidden = page.status in _DENIED_STATUS and not is_csrf_message(page.status, page.text)
+    is_forbidden = page.status in UNAUTHORIZED and not is_csrf_message(page.status, page.text)
     return Denied(
-        _classify_error(message) or (REASON_FORBIDDEN if is_forbidden else ""),
+        match_reason(message, _REASONS_BY_MESSAGE) or (REASON_FORBIDDEN if is_forbidden else ""),
         page.status,
         message,
     )
@@ -145,11 +145,7 @@ def _parse_denial(challenge: JsonObject) -> Denied:
     error_messages = [str(error.get("string", "")) for name in errors for error in get_list(errors, name)]
     component = str(challenge.get("component", ""))
     message = "; ".join(error_messages) or str(challenge.get("error_message") or f"it asks for {component}")
-    reason = _classify_error(message) or (
+    reason = match_reason(message, _REASONS_BY_MESSAGE) or (
         REASON_FORBIDDEN if component == _DENIED else REASON_CREDENTIALS if error_messages else ""
     )
     return Denied(reason, 200, message)
-
-
-def _classify_error(message: str) -> str:
-    return next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")

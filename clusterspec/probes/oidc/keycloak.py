@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc.pages import extract_text, find_form
+from clusterspec.probes.oidc.relying_party import UNAUTHORIZED, match_reason
 from clusterspec.probes.oidc.signin import (
     REASON_CREDENTIALS,
     REASON_DISABLED,
@@ -31,7 +32,6 @@ _MESSAGE_ELEMENTS = (
     "kc-feedback-text",
 )
 _TITLES = ("pf-v5-c-alert__title", "alert-error", "kc-page-title", "title")
-_DENIED = frozenset({401, 403})
 _REASONS_BY_MESSAGE: Mapping[str, str] = {
     "invalid username or password": REASON_CREDENTIALS,
     "account is disabled": REASON_DISABLED,
@@ -57,6 +57,6 @@ def submit(walker: LoginSession, page: Page, username: str, password: str) -> Pa
 def refusal(page: Page) -> Denied:
     """Parse why a login was denied. A user with a correct password but no permission gets HTTP 401 or 403."""
     message = extract_text(page.text, *_MESSAGE_ELEMENTS, *_TITLES)
-    reason = next((reason for words, reason in _REASONS_BY_MESSAGE.items() if words in message.lower()), "")
-    is_forbidden = page.status in _DENIED and not is_csrf_message(page.status, page.text)
+    reason = match_reason(message, _REASONS_BY_MESSAGE)
+    is_forbidden = page.status in UNAUTHORIZED and not is_csrf_message(page.status, page.text)
     return Denied(reason or (REASON_FORBIDDEN if is_forbidden else ""), page.status, message)

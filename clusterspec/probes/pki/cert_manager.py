@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import parse_timestamp, read_readiness
+from clusterspec.kube.fields import namespace_and_name
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates
@@ -163,7 +164,9 @@ def list_certificates(api: Api, namespace: str = "", selector: str = "") -> tupl
 
 def list_issuance_steps(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
     """Return the CertificateRequests, Orders and Challenges, in that order, in one namespace or, for "", in all."""
-    return (*_list_requests(api, namespace), *_list_orders(api, namespace), *list_challenges(api, namespace))
+    requests = api.list("the requests", _path(_GROUP, namespace, "certificaterequests"))
+    orders = api.list("the orders", _path(_ACME, namespace, "orders"))
+    return (*map(_parse_request, requests), *map(_parse_order, orders), *list_challenges(api, namespace))
 
 
 def list_challenges(api: Api, namespace: str = "") -> tuple[IssuanceStep, ...]:
@@ -272,43 +275,25 @@ def _parse_certificate(item: JsonObject) -> CertificateResource:
     )
 
 
-def _list_requests(api: Api, namespace: str) -> list[IssuanceStep]:
-    steps: list[IssuanceStep] = []
-    for item in api.list("the requests", _path(_GROUP, namespace, "certificaterequests")):
-        metadata = get_mapping(item, "metadata")
-        ready, reason = read_readiness(item)
-        certificate = get_mapping(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
-        state = "Ready" if ready else "not Ready"
-        steps.append(
-            IssuanceStep(
-                "CertificateRequest", metadata["namespace"], metadata["name"], certificate, state, reason
-            )
-        )
-    return steps
+def _parse_request(item: JsonObject) -> IssuanceStep:
+    ready, reason = read_readiness(item)
+    certificate = get_mapping(item, "metadata", "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
+    state = "Ready" if ready else "not Ready"
+    return IssuanceStep("CertificateRequest", *namespace_and_name(item), certificate, state, reason)
 
 
-def _list_orders(api: Api, namespace: str) -> list[IssuanceStep]:
-    steps: list[IssuanceStep] = []
-    for item in api.list("the orders", _path(_ACME, namespace, "orders")):
-        metadata, status = get_mapping(item, "metadata"), get_mapping(item, "status")
-        certificate = get_mapping(metadata, "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
-        state, reason = status.get("state", ""), status.get("reason", "")
-        steps.append(
-            IssuanceStep("Order", metadata["namespace"], metadata["name"], certificate, state, reason)
-        )
-    return steps
+def _parse_order(item: JsonObject) -> IssuanceStep:
+    certificate = get_mapping(item, "metadata", "annotations").get(_CERTIFICATE_NAME_ANNOTATION, "")
+    return _build_acme_step("Order", item, certificate)
 
 
 def _parse_challenge(item: JsonObject) -> IssuanceStep:
-    metadata = get_mapping(item, "metadata")
     spec = get_mapping(item, "spec")
-    status = get_mapping(item, "status")
     name = f"*.{spec.get('dnsName', '')}" if spec.get("wildcard") else spec.get("dnsName", "")
-    return IssuanceStep(
-        kind=spec.get("type", ""),
-        namespace=metadata["namespace"],
-        name=metadata["name"],
-        of=name,
-        state=status.get("state", ""),
-        reason=status.get("reason", ""),
-    )
+    return _build_acme_step(spec.get("type", ""), item, name)
+
+
+def _build_acme_step(kind: str, item: JsonObject, subject: str) -> IssuanceStep:
+    status = get_mapping(item, "status")
+    state, reason = status.get("state", ""), status.get("reason", "")
+    return IssuanceStep(kind, *namespace_and_name(item), subject, state, reason)

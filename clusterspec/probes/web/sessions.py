@@ -80,21 +80,17 @@ class Session:
 
     def announce(self, size: int) -> Announced | NetworkFailure:
         """Send only the headers of a POST with a `size`-byte body, and return the first response."""
-        self.secure.settimeout(deadlines.scale_timeout(_RESPONSE_SECONDS))
-        try:
-            self.secure.sendall(
-                _build_request("POST", self.host, f"Content-Length: {size}", "Expect: 100-continue")
-            )
-            status = _read_status(self.secure)
-        except (OSError, EOFError) as error:
-            return _classify_or_raise(error, _RESPONSE_SECONDS)
+        status = self._send("POST", _RESPONSE_SECONDS, f"Content-Length: {size}", "Expect: 100-continue")
         return status if isinstance(status, NetworkFailure) else Announced(status)
 
     def status(self, timeout: float = 10.0) -> int | NetworkFailure:
         """Send a GET for "/" on this connection, and return the response status."""
+        return self._send("GET", timeout, "Connection: close")
+
+    def _send(self, method: str, timeout: float, *headers: str) -> int | NetworkFailure:
         self.secure.settimeout(deadlines.scale_timeout(timeout))
         try:
-            self.secure.sendall(_build_request("GET", self.host, "Connection: close"))
+            self.secure.sendall(_build_request(method, self.host, *headers))
             return _read_status(self.secure)
         except (OSError, EOFError) as error:
             return _classify_or_raise(error, timeout)
