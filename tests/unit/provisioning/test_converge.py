@@ -275,7 +275,7 @@ def test_long_error_is_truncated_to_one_screen_and_keeps_its_end() -> None:
     assert len(lines) <= 24
     assert max(map(len, lines)) <= 210
     assert "  ... 84 more lines" in lines
-    assert lines[-1].startswith("  line 99 ")
+    assert lines[-2].startswith("  line 99 ")
 
 
 def test_dead_process_ends_the_wait_before_its_timeout() -> None:
