@@ -8,6 +8,7 @@ from pathlib import Path
 from clusterspec.faults.catalogue import storage
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes, process
+from clusterspec.faults.kinds._builders import add_to_namespace
 from clusterspec.faults.kinds.together import Together
 from clusterspec.provisioning.target import Target
 
@@ -65,27 +66,21 @@ SECRET_NOT_FROM_VAULT = Fault(
     slug="secret_not_from_vault",
     kind=Together(
         (
-            kubernetes.ObjectAdded(
-                "/apis/generators.external-secrets.io/v1alpha1/namespaces/ledger/passwords",
-                {
-                    "apiVersion": "generators.external-secrets.io/v1alpha1",
-                    "kind": "Password",
-                    "metadata": {"name": "generated"},
-                    "spec": {"length": 32, "noUpper": False, "allowRepeat": True},
-                },
+            add_to_namespace(
+                "ledger",
+                "generators.external-secrets.io/v1alpha1",
+                "Password",
+                "generated",
+                spec={"length": 32, "noUpper": False, "allowRepeat": True},
             ),
-            kubernetes.ObjectAdded(
-                "/apis/external-secrets.io/v1beta1/namespaces/ledger/externalsecrets",
-                {
-                    "apiVersion": "external-secrets.io/v1beta1",
-                    "kind": "ExternalSecret",
-                    "metadata": {"name": "generated"},
-                    "spec": {
-                        "refreshInterval": "8760h",
-                        "dataFrom": [
-                            {"sourceRef": {"generatorRef": {"kind": "Password", "name": "generated"}}}
-                        ],
-                    },
+            add_to_namespace(
+                "ledger",
+                "external-secrets.io/v1beta1",
+                "ExternalSecret",
+                "generated",
+                spec={
+                    "refreshInterval": "8760h",
+                    "dataFrom": [{"sourceRef": {"generatorRef": {"kind": "Password", "name": "generated"}}}],
                 },
             ),
         )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds._builders import change_arguments
 from clusterspec.faults.kinds.canaries import (
     CanaryRequired,
     DnsRecordDeleted,
@@ -11,7 +12,7 @@ from clusterspec.faults.kinds.canaries import (
     VaultSecretDeleted,
 )
 from clusterspec.faults.kinds.kubernetes import ObjectChanged, collection_path, workload_path
-from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
+from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
 _CAUSE = "CanaryCheckFailed"
@@ -28,10 +29,9 @@ def _extend_configured_path(service: str, deployment: str, file: str, setting: s
 
 
 def _move_data_argument(scenario: str, namespace: str, deployment: str) -> Together:
-    containers = {EACH_ELEMENT: {"args": TextReplaced((("=/data$", "=/data/moved"),))}}
-    patch = {"spec": {"template": {"spec": {"containers": containers}}}}
+    arguments = TextReplaced((("=/data$", "=/data/moved"),))
     path = f"/apis/apps/v1/namespaces/{namespace}/deployments/{deployment}"
-    return Together((CanaryRequired(scenario), ObjectChanged(path, patch, settles=True)))
+    return Together((CanaryRequired(scenario), change_arguments(path, arguments)))
 
 
 GITEA_REPOSITORY_ROOT_MOVED = Fault(

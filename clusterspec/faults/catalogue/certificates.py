@@ -6,10 +6,9 @@ from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES, NEW_WEBSITE_SCENARIO
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, kubernetes, process, zones
+from clusterspec.faults.kinds._builders import add_to_cluster, add_to_namespace
 from clusterspec.faults.kinds.together import Together
 
-_CERT_MANAGER_API = "/apis/cert-manager.io/v1"
-_CERTIFICATES_PATH = kubernetes.collection_path("test-app", "cert-manager.io/v1 certificates")
 _WEBSITE_CHAIN_OF_ENVIRONMENT_SCENARIO = "website-chain-of-environment"
 _CERTIFICATES_ISSUED_SCENARIO = "certificates-issued"
 _WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
@@ -75,17 +74,15 @@ TLS_SECRET_MISSING = Fault(
 )
 ISSUER_UNKNOWN = Fault(
     slug="issuer_unknown",
-    kind=kubernetes.ObjectAdded(
-        _CERTIFICATES_PATH,
-        {
-            "apiVersion": "cert-manager.io/v1",
-            "kind": "Certificate",
-            "metadata": {"name": "no-issuer"},
-            "spec": {
-                "secretName": "no-issuer",
-                "dnsNames": ["no-issuer.cluster.local"],
-                "issuerRef": {"name": "clusterspec-absent", "kind": "ClusterIssuer"},
-            },
+    kind=add_to_namespace(
+        "{services.test-app.namespace}",
+        "cert-manager.io/v1",
+        "Certificate",
+        "no-issuer",
+        spec={
+            "secretName": "no-issuer",
+            "dnsNames": ["no-issuer.cluster.local"],
+            "issuerRef": {"name": "clusterspec-absent", "kind": "ClusterIssuer"},
         },
     ),
     says="a Certificate names an issuer that does not exist",
@@ -97,19 +94,16 @@ ISSUER_UNKNOWN = Fault(
 )
 PROVEN_BY_HTTP = Fault(
     slug="proven_by_http",
-    kind=kubernetes.ObjectAdded(
-        f"{_CERT_MANAGER_API}/clusterissuers",
-        {
-            "apiVersion": "cert-manager.io/v1",
-            "kind": "ClusterIssuer",
-            "metadata": {"name": "letsencrypt-http"},
-            "spec": {
-                "acme": {
-                    "server": "https://acme.invalid/dir",
-                    "privateKeySecretRef": {"name": "letsencrypt-http-key"},
-                    "solvers": [{"http01": {"ingress": {"class": "{ingress.class_name}"}}}],
-                }
-            },
+    kind=add_to_cluster(
+        "cert-manager.io/v1",
+        "ClusterIssuer",
+        "letsencrypt-http",
+        spec={
+            "acme": {
+                "server": "https://acme.invalid/dir",
+                "privateKeySecretRef": {"name": "letsencrypt-http-key"},
+                "solvers": [{"http01": {"ingress": {"class": "{ingress.class_name}"}}}],
+            }
         },
     ),
     says="an issuer has an HTTP-01 solver, whose port the VPS does not forward",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import cilium, kubernetes, network
+from clusterspec.faults.kinds._builders import add_to_namespace
 from clusterspec.faults.kinds.together import Together
 
 _WORKLOADS = f"/apis/apps/v1/namespaces/{cilium.NAMESPACE}"
@@ -90,16 +91,14 @@ CILIUM_ENDPOINT_DELETED = Fault(
                 policyName=_POD_NAME,
                 validationActions=["Deny"],
             ),
-            kubernetes.ObjectAdded(
-                "/api/v1/namespaces/{probe.namespace}/pods",
-                {
-                    "apiVersion": "v1",
-                    "kind": "Pod",
-                    "metadata": {"name": _POD_NAME},
-                    "spec": {
-                        "terminationGracePeriodSeconds": 0,
-                        "containers": [{"name": "idle", "image": "{image}", "command": ["sleep", "86400"]}],
-                    },
+            add_to_namespace(
+                "{probe.namespace}",
+                "v1",
+                "Pod",
+                _POD_NAME,
+                spec={
+                    "terminationGracePeriodSeconds": 0,
+                    "containers": [{"name": "idle", "image": "{image}", "command": ["sleep", "86400"]}],
                 },
             ),
             cilium.EndpointRemoved("{probe.namespace}", _POD_NAME),

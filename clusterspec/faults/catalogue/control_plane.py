@@ -5,6 +5,7 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, etcd, files, kubernetes, process
+from clusterspec.faults.kinds._builders import add_to_cluster
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 from clusterspec.probes.cluster.etcd import ETCD_PORT
@@ -180,17 +181,12 @@ NODE_RESTRICTION_OFF = Fault(
 )
 SECRETS_READABLE_BY_ALL = Fault(
     slug="secrets_readable_by_all",
-    kind=kubernetes.ObjectAdded(
-        f"{_RBAC}/clusterrolebindings",
-        {
-            "apiVersion": "rbac.authorization.k8s.io/v1",
-            "kind": "ClusterRoleBinding",
-            "metadata": {"name": "clusterspec-fault-all-edit"},
-            "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"},
-            "subjects": [
-                {"apiGroup": "rbac.authorization.k8s.io", "kind": "Group", "name": "system:authenticated"}
-            ],
-        },
+    kind=add_to_cluster(
+        "rbac.authorization.k8s.io/v1",
+        "ClusterRoleBinding",
+        "clusterspec-fault-all-edit",
+        roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"},
+        subjects=[{"apiGroup": "rbac.authorization.k8s.io", "kind": "Group", "name": "system:authenticated"}],
     ),
     says="every ServiceAccount can read every Secret",
     cause="secrets-readable-by-all",

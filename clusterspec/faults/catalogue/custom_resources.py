@@ -2,47 +2,27 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds.kubernetes import ObjectAdded
+from clusterspec.faults.kinds.samples import add_custom_resource
 from clusterspec.faults.kinds.together import Together
 
-_GROUP, _VERSION = "infra.contrib.fluxcd.io", "v1alpha2"
-_OPEN_SCHEMA = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-_CRD = {
-    "apiVersion": "apiextensions.k8s.io/v1",
-    "kind": "CustomResourceDefinition",
-    "metadata": {"name": f"terraforms.{_GROUP}"},
-    "spec": {
-        "group": _GROUP,
-        "scope": "Namespaced",
-        "names": {"kind": "Terraform", "plural": "terraforms"},
-        "versions": [{"name": _VERSION, "served": True, "storage": True, "schema": _OPEN_SCHEMA}],
-    },
-}
+_API_VERSION = "infra.contrib.fluxcd.io/v1alpha2"
 _FAILED_CONDITION = {
     "type": "Ready",
     "status": "False",
     "reason": "TFExecPlanFailed",
     "message": "403 Forbidden",
 }
+_ADD_CRD, _ADD_TERRAFORM = add_custom_resource(
+    _API_VERSION, "Terraform", "refused", status={"conditions": [_FAILED_CONDITION]}
+)
+_TERRAFORMS = f"/apis/{_API_VERSION}/namespaces/{{gitops.namespace}}/terraforms"
 
 TERRAFORM_FAILED = Fault(
     slug="terraform_failed",
-    kind=Together(
-        (
-            ObjectAdded("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", _CRD),
-            ObjectAdded(
-                f"/apis/{_GROUP}/{_VERSION}/namespaces/{{gitops.namespace}}/terraforms",
-                {
-                    "apiVersion": f"{_GROUP}/{_VERSION}",
-                    "kind": "Terraform",
-                    "metadata": {"name": "refused"},
-                    "status": {"conditions": [_FAILED_CONDITION]},
-                },
-                new_kind=True,
-            ),
-        )
-    ),
+    kind=Together((_ADD_CRD, replace(_ADD_TERRAFORM, collection=_TERRAFORMS))),
     says="a tofu-controller Terraform resource reports a failed plan",
     cause="TFExecPlanFailed",
     object="Terraform {gitops.namespace}/refused",

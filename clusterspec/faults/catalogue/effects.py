@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from clusterspec.faults import target_access
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
+from clusterspec.faults.kinds._builders import add_to_cluster
 from clusterspec.faults.kinds.kubernetes import ObjectAdded
 from clusterspec.faults.kinds.monitoring import Reconfigured, detect_finding
 from clusterspec.faults.kinds.patches import TextReplaced
@@ -220,9 +221,7 @@ LOG_FLOODED = Fault(
     slug="log_flooded",
     kind=Together(
         (
-            ObjectAdded(
-                _CORE_API, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "talkative"}}
-            ),
+            add_to_cluster("v1", "Namespace", "talkative"),
             ObjectAdded(
                 f"{_APPS_API}/talkative/deployments",
                 kubernetes.build_deployment("floods", _NOISY_CONTAINER, replicas=1),

@@ -5,31 +5,20 @@ from __future__ import annotations
 from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds._builders import change_arguments, limit_body_size
 from clusterspec.faults.kinds.files import FileChanged
-from clusterspec.faults.kinds.kubernetes import ObjectChanged
 from clusterspec.faults.kinds.network import NetworkChanged
-from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also
+from clusterspec.faults.kinds.patches import Also
 from clusterspec.faults.kinds.products import VaultPolicyExtended
 from clusterspec.faults.kinds.together import Together
 from clusterspec.faults.kinds.zones import ZoneChanged
 
 _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _REJECT_ENCODED_HASH_FLAG = "--entrypoints.websecure.http.encodedcharacters.allowencodedhash=false"
-_NGINX_ANNOTATION_PREFIX = "nginx.ingress.kubernetes.io"
 
 ENCODED_HASH_REFUSED = Fault(
     slug="encoded_hash_refused",
-    kind=ObjectChanged(
-        kubernetes.workload_path("ingress"),
-        {
-            "spec": {
-                "template": {
-                    "spec": {"containers": {EACH_ELEMENT: {"args": Also((_REJECT_ENCODED_HASH_FLAG,))}}}
-                }
-            }
-        },
-        settles=True,
-    ),
+    kind=change_arguments(kubernetes.workload_path("ingress"), Also((_REJECT_ENCODED_HASH_FLAG,))),
     says="the ingress controller rejects %23 in paths, which every Matrix room alias contains",
     cause="RequestRefused",
     object="Application *",
@@ -38,17 +27,7 @@ ENCODED_HASH_REFUSED = Fault(
 )
 CHAT_UPLOADS_LIMITED = Fault(
     slug="chat_uploads_limited",
-    kind=ObjectChanged(
-        kubernetes.collection_path("matrix", "networking.k8s.io/v1 ingresses/*"),
-        {
-            "metadata": {
-                "annotations": {
-                    f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": "1m",
-                    f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
-                }
-            }
-        },
-    ),
+    kind=limit_body_size("matrix", "1m"),
     says="the Matrix Ingress limits requests to 1 MB",
     cause="RequestRefused",
     object="Application matrix",

@@ -12,6 +12,7 @@ from typing import Any
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import monitoring
+from clusterspec.faults.kinds._builders import add_to_namespace, change_arguments
 from clusterspec.faults.kinds.hosted_zone import RecordChanged
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
@@ -30,26 +31,20 @@ _PREVIOUS_ADDRESS = "2001:db8:113::99"
 _LOGIN_FEATURES = ("identity/any_provider", "identity/any_account")
 
 
-def _build_api_path(version: str, plural: str, namespace: str, name: str = "") -> str:
+def _build_api_path(version: str, plural: str, namespace: str, name: str) -> str:
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
-    return f"{root}/namespaces/{namespace}/{plural}/{name}".removesuffix("/")
+    return f"{root}/namespaces/{namespace}/{plural}/{name}"
 
 
 def _patch_route(namespace: str, name: str, **spec: object) -> ObjectChanged:
     return ObjectChanged(_build_api_path(_GATEWAY_API, "httproutes", namespace, name), {"spec": spec})
 
 
-def _add_object(version: str, kind: str, namespace: str, name: str, **spec: object) -> ObjectAdded:
-    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": spec}
-    return ObjectAdded(_build_api_path(version, f"{kind.lower()}s", namespace), manifest)
-
-
 def _add_public_route(name: str, host: str) -> ObjectAdded:
     listener = {"name": "public", "namespace": "edge", "sectionName": "https"}
     rule = {"backendRefs": [{"name": "homepage", "port": 80}]}
-    return _add_object(
-        _GATEWAY_API, "HTTPRoute", "home", name, parentRefs=[listener], hostnames=[host], rules=[rule]
-    )
+    spec = {"parentRefs": [listener], "hostnames": [host], "rules": [rule]}
+    return add_to_namespace("home", _GATEWAY_API, "HTTPRoute", name, spec=spec)
 
 
 def _build_middleware_filter(name: str) -> Mapping[str, Any]:
@@ -58,8 +53,7 @@ def _build_middleware_filter(name: str) -> Mapping[str, Any]:
 
 
 def _change_arguments(namespace: str, name: str, arguments: Also | TextReplaced) -> ObjectChanged:
-    patch = {"spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"args": arguments}}}}}}
-    return ObjectChanged(_build_api_path("apps/v1", "deployments", namespace, name), patch, settles=True)
+    return change_arguments(_build_api_path("apps/v1", "deployments", namespace, name), arguments)
 
 
 def _edit_config(program: str, workload: str, *changes: tuple[str, str]) -> monitoring.Reconfigured:
@@ -205,8 +199,12 @@ MIDDLEWARE_LIMITS_UPLOADS = Fault(
     slug="middleware_limits_uploads",
     kind=Together(
         (
-            _add_object(
-                _TRAEFIK, "Middleware", "home", "buffered", buffering={"maxRequestBodyBytes": 1_000_000}
+            add_to_namespace(
+                "home",
+                _TRAEFIK,
+                "Middleware",
+                "buffered",
+                spec={"buffering": {"maxRequestBodyBytes": 1_000_000}},
             ),
             _patch_route(
                 "home", "homepage", rules={EACH_ELEMENT: {"filters": [_build_middleware_filter("buffered")]}}

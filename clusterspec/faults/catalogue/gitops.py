@@ -6,6 +6,7 @@ from typing import Any
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
+from clusterspec.faults.kinds._builders import add_to_namespace
 from clusterspec.faults.kinds.git import BranchPushed
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.secrets import SecretOverwritten
@@ -44,14 +45,12 @@ def _add_branch_source(branch: str, **spec: Any) -> ObjectAdded:
 def _add_kustomization(name: str, source: str = "{gitops.source}", **spec: Any) -> ObjectAdded:
     """Add a Kustomization. The default path does not exist, so nothing is applied."""
     defaults = {"path": f"./clusterspec/{name}", "prune": False, "interval": "1h", "retryInterval": "10s"}
-    return ObjectAdded(
-        _KUSTOMIZATIONS,
-        {
-            "apiVersion": "kustomize.toolkit.fluxcd.io/v1",
-            "kind": "Kustomization",
-            "metadata": {"name": name},
-            "spec": {**defaults, "sourceRef": {"kind": "GitRepository", "name": source}, **spec},
-        },
+    return add_to_namespace(
+        "{gitops.namespace}",
+        "kustomize.toolkit.fluxcd.io/v1",
+        "Kustomization",
+        name,
+        spec={**defaults, "sourceRef": {"kind": "GitRepository", "name": source}, **spec},
     )
 
 
@@ -371,25 +370,21 @@ ALERT_UNDELIVERED = Fault(
     slug="alert_undelivered",
     kind=Together(
         (
-            ObjectAdded(
-                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_NAMESPACE_PATH}/providers",
-                {
-                    "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
-                    "kind": "Provider",
-                    "metadata": {"name": "of-nowhere"},
-                    "spec": {"type": "generic", "address": "http://alerts.invalid/"},
-                },
+            add_to_namespace(
+                "{gitops.namespace}",
+                "notification.toolkit.fluxcd.io/v1beta3",
+                "Provider",
+                "of-nowhere",
+                spec={"type": "generic", "address": "http://alerts.invalid/"},
             ),
-            ObjectAdded(
-                f"/apis/notification.toolkit.fluxcd.io/v1beta3/{_NAMESPACE_PATH}/alerts",
-                {
-                    "apiVersion": "notification.toolkit.fluxcd.io/v1beta3",
-                    "kind": "Alert",
-                    "metadata": {"name": "unheard"},
-                    "spec": {
-                        "providerRef": {"name": "of-nowhere"},
-                        "eventSources": [{"kind": "Kustomization", "name": "*"}],
-                    },
+            add_to_namespace(
+                "{gitops.namespace}",
+                "notification.toolkit.fluxcd.io/v1beta3",
+                "Alert",
+                "unheard",
+                spec={
+                    "providerRef": {"name": "of-nowhere"},
+                    "eventSources": [{"kind": "Kustomization", "name": "*"}],
                 },
             ),
             _add_kustomization("unheard"),

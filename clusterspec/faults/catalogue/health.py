@@ -7,6 +7,7 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds._builders import add_to_cluster, add_to_namespace
 from clusterspec.faults.kinds.together import Together
 
 _BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
@@ -14,17 +15,10 @@ _NAMESPACE = "{services.test-app.namespace}"
 _RBAC = "rbac.authorization.k8s.io"
 
 
-def _add_object(version: str, kind: str, name: str, **body: Any) -> kubernetes.ObjectAdded:
-    manifest = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **body}
-    return kubernetes.ObjectAdded(
-        kubernetes.collection_path("test-app", f"{version} {kind.lower()}s"), manifest
-    )
-
-
 SELECTOR_MISSPELT = Fault(
     slug="selector_misspelt",
-    kind=_add_object(
-        "v1", "Service", "misspelt", spec={"selector": {"app": "nobody"}, "ports": [{"port": 80}]}
+    kind=add_to_namespace(
+        _NAMESPACE, "v1", "Service", "misspelt", spec={"selector": {"app": "nobody"}, "ports": [{"port": 80}]}
     ),
     says="a Service selects no pod",
     cause="SelectorMatchesNoPod",
@@ -34,7 +28,8 @@ SELECTOR_MISSPELT = Fault(
 )
 BOUND_ROLE_ABSENT = Fault(
     slug="bound_role_absent",
-    kind=_add_object(
+    kind=add_to_namespace(
+        _NAMESPACE,
         f"{_RBAC}/v1",
         "RoleBinding",
         "dangling",
@@ -49,7 +44,8 @@ BOUND_ROLE_ABSENT = Fault(
 JOB_OVERDUE = Fault(
     slug="job_overdue",
     # The pod is deleted at the Job's deadline, so nothing is left behind.
-    kind=_add_object(
+    kind=add_to_namespace(
+        _NAMESPACE,
         "batch/v1",
         "Job",
         "overdue",
@@ -72,14 +68,11 @@ JOB_OVERDUE = Fault(
 )
 FLOW_SCHEMA_DANGLING = Fault(
     slug="flow_schema_dangling",
-    kind=kubernetes.ObjectAdded(
-        "/apis/flowcontrol.apiserver.k8s.io/v1/flowschemas",
-        {
-            "apiVersion": "flowcontrol.apiserver.k8s.io/v1",
-            "kind": "FlowSchema",
-            "metadata": {"name": "dangling"},
-            "spec": {"priorityLevelConfiguration": {"name": "absent"}},
-        },
+    kind=add_to_cluster(
+        "flowcontrol.apiserver.k8s.io/v1",
+        "FlowSchema",
+        "dangling",
+        spec={"priorityLevelConfiguration": {"name": "absent"}},
     ),
     says="a FlowSchema, which no other scenario reads, reports a failure condition",
     cause="NotFound",
@@ -119,20 +112,18 @@ VOLUME_DELETED_IN_USE = Fault(
     slug="volume_deleted_in_use",
     kind=Together(
         (
-            kubernetes.ObjectAdded(
-                _VOLUMES,
-                {
-                    "apiVersion": "v1",
-                    "kind": "PersistentVolume",
-                    "metadata": {"name": "deleted"},
-                    "spec": {
-                        **_STATIC_VOLUME_SPEC,
-                        "capacity": {"storage": "1Mi"},
-                        "hostPath": {"path": "/var/lib"},
-                    },
+            add_to_cluster(
+                "v1",
+                "PersistentVolume",
+                "deleted",
+                spec={
+                    **_STATIC_VOLUME_SPEC,
+                    "capacity": {"storage": "1Mi"},
+                    "hostPath": {"path": "/var/lib"},
                 },
             ),
-            _add_object(
+            add_to_namespace(
+                _NAMESPACE,
                 "v1",
                 "PersistentVolumeClaim",
                 "deleted",
@@ -171,8 +162,12 @@ LISTENS_ON_LOOPBACK = Fault(
                 _build_deployment("inward", {"command": ["httpd", "-f", "-p", "127.0.0.1:8080"]}),
                 then={"metadata": {"annotations": {"clusterspec/started": "true"}}},
             ),
-            _add_object(
-                "v1", "Service", "inward", spec={"selector": {"app": "inward"}, "ports": [{"port": 8080}]}
+            add_to_namespace(
+                _NAMESPACE,
+                "v1",
+                "Service",
+                "inward",
+                spec={"selector": {"app": "inward"}, "ports": [{"port": 8080}]},
             ),
         )
     ),

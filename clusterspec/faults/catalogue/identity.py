@@ -5,7 +5,8 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, identity, kubernetes
-from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
+from clusterspec.faults.kinds._builders import edit_service_config
+from clusterspec.faults.kinds.patches import EACH_ELEMENT
 from clusterspec.faults.kinds.together import Together
 
 _KEYCLOAK = kubernetes.workload_path("identity")
@@ -318,14 +319,8 @@ OUTSIDERS_LET_IN = Fault(
 )
 ADMIN_GROUP_FORGOTTEN = Fault(
     slug="admin_group_forgotten",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.collection_path("gitea", "v1 configmaps/*"),
-        {
-            "data": {
-                "configure.sh": TextReplaced((('--admin-group "[^"]*"', '--admin-group "an-empty-group"'),))
-            }
-        },
-        rolls=_GITEA,
+    kind=edit_service_config(
+        "gitea", "configure.sh", '--admin-group "[^"]*"', '--admin-group "an-empty-group"'
     ),
     says="Gitea's admin group is set to a group without members",
     cause="admin-group-forgotten",

@@ -5,7 +5,8 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, interception, kubernetes, network, process, zones
-from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
+from clusterspec.faults.kinds._builders import edit_service_config
+from clusterspec.faults.kinds.patches import EACH_ELEMENT
 from clusterspec.faults.kinds.together import Together
 
 _POWERDNS = kubernetes.workload_path("powerdns")
@@ -39,14 +40,6 @@ PUBLIC_HOST_FEATURES = (
     VAULT_UI_SCENARIO,
 )
 """Features that need DNS or that use an application through its public hostname."""
-
-
-def _edit_powerdns_config(pattern: str, replacement: str) -> kubernetes.ObjectChanged:
-    return kubernetes.ObjectChanged(
-        kubernetes.collection_path("powerdns", "v1 configmaps/*"),
-        {"data": {"pdns.conf": TextReplaced(((pattern, replacement),))}},
-        rolls=_POWERDNS,
-    )
 
 
 PRIMARY_ABSENT = Fault(
@@ -151,7 +144,7 @@ TRANSFERS_INTERCEPTED = Fault(
 )
 TRANSFERS_REFUSED = Fault(
     slug="transfers_refused",
-    kind=_edit_powerdns_config(r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
+    kind=edit_service_config("powerdns", "pdns.conf", r"^allow-axfr-ips=.*$", "allow-axfr-ips=127.0.0.0/8"),
     says="PowerDNS allows no zone transfer",
     cause="pdns-chart-config-ignored",
     object="Deployment {services.powerdns.namespace}/{services.powerdns.workload}",
@@ -166,11 +159,7 @@ TRANSFERS_REFUSED = Fault(
 )
 FORWARD_TO_RETIRED_VIP = Fault(
     slug="forward_to_retired_vip",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.collection_path("coredns", "v1 configmaps/*"),
-        {"data": {"Corefile": TextReplaced(((r"forward \. {vips.dns}\b", "forward . 10.2.3.3"),))}},
-        rolls=kubernetes.workload_path("coredns"),
-    ),
+    kind=edit_service_config("coredns", "Corefile", r"forward \. {vips.dns}\b", "forward . 10.2.3.3"),
     says="the cluster DNS still forwards the domain to the old DNS VIP after a renumbering",
     cause="forward-wrong-vip-after-renumber",
     object="ConfigMap {services.coredns.namespace}/coredns",
@@ -179,11 +168,7 @@ FORWARD_TO_RETIRED_VIP = Fault(
 )
 FORWARD_MISSING = Fault(
     slug="forward_missing",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.collection_path("coredns", "v1 configmaps/*"),
-        {"data": {"Corefile": TextReplaced(((r"(?ms)^{cluster.domain}:53 .*?^\S$\n?", ""),))}},
-        rolls=kubernetes.workload_path("coredns"),
-    ),
+    kind=edit_service_config("coredns", "Corefile", r"(?ms)^{cluster.domain}:53 .*?^\S$\n?", ""),
     says="the cluster DNS does not forward the domain: pods resolve it through a public resolver",
     cause="forward-missing",
     object="ConfigMap {services.coredns.namespace}/coredns",
@@ -194,7 +179,7 @@ NOTIFY_SENT = Fault(
     slug="notify_sent",
     kind=Together(
         (
-            _edit_powerdns_config(r"\Alaunch=", "primary=yes\nlaunch="),
+            edit_service_config("powerdns", "pdns.conf", r"\Alaunch=", "primary=yes\nlaunch="),
             zones.ZoneChanged(zones.ZONE_KIND, ("primary",), restarts="{vps.name_server}"),
         )
     ),

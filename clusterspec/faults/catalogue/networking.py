@@ -10,7 +10,7 @@ from clusterspec.faults.catalogue.names import (
 )
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, network
-from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.faults.kinds._builders import edit_service_config
 from clusterspec.faults.kinds.together import Together
 
 _POD_TO_SERVICE_SCENARIO = "pod-to-service"
@@ -188,11 +188,7 @@ OPEN_TO_THE_WORLD = Fault(
 )
 CLUSTER_DNS_ASKS_ITSELF = Fault(
     slug="cluster_dns_asks_itself",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.collection_path("coredns", "v1 configmaps/*"),
-        {"data": {"Corefile": TextReplaced(((r"forward \. /etc/resolv.conf", "forward . 127.0.0.1"),))}},
-        rolls=kubernetes.workload_path("coredns"),
-    ),
+    kind=edit_service_config("coredns", "Corefile", r"forward \. /etc/resolv.conf", "forward . 127.0.0.1"),
     says="the cluster DNS forwards queries for public hostnames to itself",
     cause="dns-forward-loop",
     object="ConfigMap {services.coredns.namespace}/coredns",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples
+from clusterspec.faults.kinds._builders import add_pod_webhook, add_to_namespace
 from clusterspec.faults.kinds.samples import SAMPLE_NAMESPACE
 from clusterspec.faults.kinds.together import Together
 
@@ -72,18 +73,14 @@ BACKUP_RUNNING = Fault(
 )
 API_SERVER_BEHIND = Fault(
     slug="api_server_behind",
-    kind=kubernetes.ObjectAdded(
-        kubernetes.collection_path("coredns", "v1 pods"),
-        {
-            "apiVersion": "v1",
-            "kind": "Pod",
-            "metadata": {"name": "kube-apiserver-behind"},
-            "spec": {
-                "schedulingGates": [{"name": "clusterspec.invalid/never"}],
-                "containers": [
-                    {"name": "kube-apiserver", "image": "clusterspec.invalid/kube-apiserver:v1.20.0"}
-                ],
-            },
+    kind=add_to_namespace(
+        "{services.coredns.namespace}",
+        "v1",
+        "Pod",
+        "kube-apiserver-behind",
+        spec={
+            "schedulingGates": [{"name": "clusterspec.invalid/never"}],
+            "containers": [{"name": "kube-apiserver", "image": "clusterspec.invalid/kube-apiserver:v1.20.0"}],
         },
     ),
     says="an API server pod has an older version than the kubelets",
@@ -94,31 +91,8 @@ API_SERVER_BEHIND = Fault(
 )
 WEBHOOK_WITHOUT_POD = Fault(
     slug="webhook_without_pod",
-    kind=samples.add_object(
-        "admissionregistration.k8s.io/v1",
-        "ValidatingWebhookConfiguration",
-        "without-pod",
-        namespaced=False,
-        webhooks=[
-            {
-                "name": "without-pod.clusterspec.invalid",
-                "admissionReviewVersions": ["v1"],
-                "sideEffects": "None",
-                "timeoutSeconds": 1,
-                "clientConfig": {"service": {"namespace": SAMPLE_NAMESPACE, "name": "uninstalled"}},
-                "namespaceSelector": {
-                    "matchLabels": {"kubernetes.io/metadata.name": "{services.matrix.namespace}"}
-                },
-                "rules": [
-                    {
-                        "apiGroups": [""],
-                        "apiVersions": ["v1"],
-                        "resources": ["pods"],
-                        "operations": ["CREATE"],
-                    }
-                ],
-            }
-        ],
+    kind=add_pod_webhook(
+        "without-pod", {"namespace": SAMPLE_NAMESPACE, "name": "uninstalled"}, "{services.matrix.namespace}"
     ),
     says="the backend of an admission webhook for Matrix pods has been uninstalled",
     cause="NotFound",

@@ -9,9 +9,10 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, monitoring
+from clusterspec.faults.kinds._builders import add_to_cluster, add_to_namespace, change_arguments
 from clusterspec.faults.kinds.kubernetes import ObjectAdded, ObjectChanged
 from clusterspec.faults.kinds.monitoring import Reconfigured, Silenced, detect_finding, detect_firing_alert
-from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced
+from clusterspec.faults.kinds.patches import Also, TextReplaced
 from clusterspec.faults.kinds.process import ProgramInterrupted
 from clusterspec.faults.kinds.together import Together
 from clusterspec.findings.finding import Finding
@@ -27,11 +28,6 @@ _COLLECTOR = f"{_APPS_API}/{{of logs}}/daemonsets/log-collector"
 _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _LOG_DELIVERY_SCENARIOS = ("lines-found", "long-lines-found", "burst-found")
 _NAME_LABEL = "app.kubernetes.io/name"
-
-
-def _change_arguments(workload: str, change: TextReplaced | Also) -> ObjectChanged:
-    patch = {"spec": {"template": {"spec": {"containers": {EACH_ELEMENT: {"args": change}}}}}}
-    return ObjectChanged(workload, patch, settles=True)
 
 
 def _replace_text(*pairs: tuple[str, str]) -> TextReplaced:
@@ -88,7 +84,7 @@ PROMETHEUS_ABSENT = Fault(
 )
 TARGET_DOWN = Fault(
     slug="target_down",
-    kind=_change_arguments(
+    kind=change_arguments(
         f"{_APPS_API}/{{of metrics}}/daemonsets/node-exporter", _replace_text((":9100", ":9101"))
     ),
     says="node-exporter listens on a different port than Prometheus scrapes",
@@ -141,7 +137,7 @@ PROMETHEUS_MISCONFIGURED = Fault(
 )
 METRICS_RETENTION_SHORT = Fault(
     slug="metrics_retention_short",
-    kind=_change_arguments(_PROMETHEUS, _replace_text((r"retention\.time=.*", "retention.time=3d"))),
+    kind=change_arguments(_PROMETHEUS, _replace_text((r"retention\.time=.*", "retention.time=3d"))),
     says="Prometheus keeps its samples for three days",
     cause="RetentionShort",
     object="Service {metrics.service}",
@@ -151,7 +147,7 @@ METRICS_RETENTION_SHORT = Fault(
 )
 METRICS_LIMIT_SMALL = Fault(
     slug="metrics_limit_small",
-    kind=_change_arguments(_PROMETHEUS, _replace_text((r"retention\.size=.*", "retention.size=32MB"))),
+    kind=change_arguments(_PROMETHEUS, _replace_text((r"retention\.size=.*", "retention.size=32MB"))),
     says="the Prometheus size limit deletes samples long before the retention period ends",
     cause="NoRoom",
     object="Service {metrics.service}",
@@ -234,7 +230,7 @@ SILENCE_FORGOTTEN = Fault(
 LOG_STORE_FULL = Fault(
     slug="log_store_full",
     # Raise the free-space threshold instead of filling the volume, because lab volumes share the host's disk.
-    kind=_change_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
+    kind=change_arguments(_LOGS, Also(("-storage.minFreeDiskSpaceBytes=1000TB",))),
     says="the log store is low on disk space and rejects new logs",
     cause="StoreFull",
     object="* {logs.service}*",
@@ -245,7 +241,7 @@ LOG_STORE_FULL = Fault(
 )
 LOGS_RETENTION_SHORT = Fault(
     slug="logs_retention_short",
-    kind=_change_arguments(_LOGS, _replace_text(("retentionPeriod=.*", "retentionPeriod=3d"))),
+    kind=change_arguments(_LOGS, _replace_text(("retentionPeriod=.*", "retentionPeriod=3d"))),
     says="the log store retains logs for only three days",
     cause="RetentionShort",
     object="Service {logs.service}",
@@ -276,7 +272,7 @@ COLLECTOR_MISSING = Fault(
 )
 LOGS_RATE_LIMITED = Fault(
     slug="logs_rate_limited",
-    kind=_change_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
+    kind=change_arguments(_COLLECTOR, Also(("-remoteWrite.rateLimit=1",))),
     says="a rate limit in the log collectors delays log lines",
     cause="RateLimited",
     object="DaemonSet {logs.collector}",
@@ -299,12 +295,10 @@ NAMESPACE_NOT_COLLECTED = Fault(
     slug="namespace_not_collected",
     kind=Together(
         (
-            _change_arguments(
+            change_arguments(
                 _COLLECTOR, Also(("-kubernetesCollector.excludeFilter=kubernetes.pod_namespace:=unlogged",))
             ),
-            ObjectAdded(
-                _CORE_API, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "unlogged"}}
-            ),
+            add_to_cluster("v1", "Namespace", "unlogged"),
             ObjectAdded(
                 f"{_APPS_API}/unlogged/deployments",
                 kubernetes.build_deployment("prints", _LOGGING_CONTAINER, replicas=1),
@@ -387,16 +381,12 @@ MONITOR_MISSPELT = Fault(
 )
 RULE_UNSELECTED = Fault(
     slug="rule_unselected",
-    kind=ObjectAdded(
-        "/apis/monitoring.coreos.com/v1/namespaces/{of metrics}/prometheusrules",
-        {
-            "apiVersion": "monitoring.coreos.com/v1",
-            "kind": "PrometheusRule",
-            "metadata": {"name": "unselected"},
-            "spec": {
-                "groups": [{"name": "unselected", "rules": [{"record": "unselected", "expr": "vector(1)"}]}]
-            },
-        },
+    kind=add_to_namespace(
+        "{of metrics}",
+        "monitoring.coreos.com/v1",
+        "PrometheusRule",
+        "unselected",
+        spec={"groups": [{"name": "unselected", "rules": [{"record": "unselected", "expr": "vector(1)"}]}]},
     ),
     says="a PrometheusRule lacks the label that Prometheus selects, so it is never loaded",
     cause="NotLoaded",

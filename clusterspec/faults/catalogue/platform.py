@@ -8,6 +8,7 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, kubernetes
+from clusterspec.faults.kinds._builders import add_to_namespace
 from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 from clusterspec.faults.kinds.together import Together
 
@@ -95,20 +96,18 @@ NEEDS_ITSELF = Fault(
     slug="needs_itself",
     kind=Together(
         (
-            kubernetes.ObjectAdded(
-                kubernetes.collection_path("external-secrets", "external-secrets.io/v1beta1 externalsecrets"),
-                {
-                    "apiVersion": "external-secrets.io/v1beta1",
-                    "kind": "ExternalSecret",
-                    "metadata": {"name": "in-a-circle"},
-                    "spec": {
-                        "refreshInterval": "1h",
-                        "secretStoreRef": {"kind": "ClusterSecretStore", "name": "{secret store}"},
-                        "target": {"name": "in-a-circle"},
-                        "data": [
-                            {"secretKey": "key", "remoteRef": {"key": "sso/gitea", "property": "client_id"}}
-                        ],
-                    },
+            add_to_namespace(
+                "{services.external-secrets.namespace}",
+                "external-secrets.io/v1beta1",
+                "ExternalSecret",
+                "in-a-circle",
+                spec={
+                    "refreshInterval": "1h",
+                    "secretStoreRef": {"kind": "ClusterSecretStore", "name": "{secret store}"},
+                    "target": {"name": "in-a-circle"},
+                    "data": [
+                        {"secretKey": "key", "remoteRef": {"key": "sso/gitea", "property": "client_id"}}
+                    ],
                 },
             ),
             kubernetes.ObjectAdded(

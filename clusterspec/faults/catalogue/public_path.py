@@ -11,6 +11,7 @@ from clusterspec.faults.catalogue.names import (
 )
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, files, kubernetes, process
+from clusterspec.faults.kinds._builders import annotate_ingresses, limit_body_size
 from clusterspec.faults.kinds.patches import EACH_ELEMENT, TextReplaced
 
 _WEBSITES_ANSWER_VISITOR_SCENARIO = "websites-answer-visitor"
@@ -46,16 +47,6 @@ def _edit_proxy_config(*changes: tuple[str, str]) -> files.FileChanged:
     return files.FileChanged(
         on="vps", paths=("/etc/nginx/nginx.conf",), changes=changes, restarts="{vps.proxy}"
     )
-
-
-def _limit_body_size(service: str, size: str) -> kubernetes.ObjectChanged:
-    # Traefik, the lab's ingress controller, has a limit only where it buffers requests, as nginx does by default.
-    annotations = {
-        f"{_NGINX_ANNOTATION_PREFIX}/proxy-body-size": size,
-        f"{_NGINX_ANNOTATION_PREFIX}/proxy-request-buffering": "on",
-    }
-    ingresses = kubernetes.collection_path(service, "networking.k8s.io/v1 ingresses/*")
-    return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
 
 SNI_TERMINATED_AT_VPS = Fault(
@@ -172,15 +163,8 @@ WEBSITE_WITHOUT_ROOT = Fault(
 )
 CLIENTS_FILTERED = Fault(
     slug="clients_filtered",
-    kind=kubernetes.ObjectChanged(
-        _INGRESSES,
-        {
-            "metadata": {
-                "annotations": {
-                    f"{_NGINX_ANNOTATION_PREFIX}/whitelist-source-range": "{cluster.node_network}"
-                }
-            }
-        },
+    kind=annotate_ingresses(
+        "test-app", {f"{_NGINX_ANNOTATION_PREFIX}/whitelist-source-range": "{cluster.node_network}"}
     ),
     says="an Ingress allows only the node network, but all traffic through the VPS appears to come from there",
     cause="client-addresses-hidden",
@@ -190,7 +174,7 @@ CLIENTS_FILTERED = Fault(
 )
 UPLOADS_LIMITED = Fault(
     slug="uploads_limited",
-    kind=_limit_body_size("gitea", "1m"),
+    kind=limit_body_size("gitea", "1m"),
     says="Gitea's Ingress limits requests to 1 MB",
     cause="upload-limit",
     object="Ingress {services.gitea.namespace}/*",
@@ -199,7 +183,7 @@ UPLOADS_LIMITED = Fault(
 )
 GIT_PUSHES_LIMITED = Fault(
     slug="git_pushes_limited",
-    kind=_limit_body_size("gitea", "10m"),
+    kind=limit_body_size("gitea", "10m"),
     says="Gitea's Ingress limits requests to 10 MB",
     cause="PushRefused",
     object="Application gitea",
@@ -208,7 +192,7 @@ GIT_PUSHES_LIMITED = Fault(
 )
 LAYERS_LIMITED = Fault(
     slug="layers_limited",
-    kind=_limit_body_size("registry", "1m"),
+    kind=limit_body_size("registry", "1m"),
     says="the registry's Ingress limits requests to 1 MB",
     cause="PushRefused",
     object="Registry {services.registry.host}",
@@ -238,9 +222,7 @@ UNPLANNED_HOST_PUBLIC = Fault(
 )
 LOGIN_MISSING = Fault(
     slug="login_missing",
-    kind=kubernetes.ObjectChanged(
-        _INGRESSES, {"metadata": {"annotations": {f"{_NGINX_ANNOTATION_PREFIX}/auth-url": None}}}
-    ),
+    kind=annotate_ingresses("test-app", {f"{_NGINX_ANNOTATION_PREFIX}/auth-url": None}),
     says="an Ingress has lost its forward authentication",
     cause="login-missing",
     object="Ingress of {services.test-app.host}",

@@ -8,6 +8,7 @@ from base64 import b64encode
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples, secrets, zones
+from clusterspec.faults.kinds._builders import add_pod_webhook
 from clusterspec.faults.kinds.samples import IDLE_CONTAINER, SAMPLE_NAMESPACE
 
 _BOOTSTRAP_RERUN_FEATURE = ("bootstrap/second_run",)
@@ -67,33 +68,10 @@ IMAGE_WITHDRAWN = Fault(
 )
 WEBHOOK_IN_OWN_WAY = Fault(
     slug="webhook_in_own_way",
-    kind=samples.add_object(
-        "admissionregistration.k8s.io/v1",
-        "ValidatingWebhookConfiguration",
+    kind=add_pod_webhook(
         "in-own-way",
-        namespaced=False,
-        webhooks=[
-            {
-                "name": "in-own-way.clusterspec.invalid",
-                "admissionReviewVersions": ["v1"],
-                "sideEffects": "None",
-                "timeoutSeconds": 1,
-                "clientConfig": {
-                    "service": {"namespace": "{services.test-app.namespace}", "name": "{website service}"}
-                },
-                "namespaceSelector": {
-                    "matchLabels": {"kubernetes.io/metadata.name": "{services.test-app.namespace}"}
-                },
-                "rules": [
-                    {
-                        "apiGroups": [""],
-                        "apiVersions": ["v1"],
-                        "resources": ["pods"],
-                        "operations": ["CREATE"],
-                    }
-                ],
-            }
-        ],
+        {"namespace": "{services.test-app.namespace}", "name": "{website service}"},
+        "{services.test-app.namespace}",
     ),
     says="an admission webhook intercepts the creation of its own pods",
     cause="WebhookBlocksItself",

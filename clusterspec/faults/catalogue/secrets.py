@@ -7,11 +7,11 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import VAULT_UI_SCENARIO
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds import kubernetes, secrets
+from clusterspec.faults.kinds import kubernetes, samples, secrets
+from clusterspec.faults.kinds._builders import add_to_namespace
 from clusterspec.faults.kinds.together import Together
 
 _CONTROLLER = kubernetes.workload_path("sealed-secrets")
-_EXTERNAL_SECRETS = kubernetes.collection_path("gitea", "external-secrets.io/v1beta1 externalsecrets")
 _DEPLOYMENTS = kubernetes.collection_path("gitea", "apps/v1 deployments")
 _VAULT_CHANGE_REACHES_PODS_SCENARIO = "vault-change-reaches-pods"
 _STORES_READY_SCENARIO = "secret-stores-ready"
@@ -20,14 +20,12 @@ _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 
 
 def _add_external_secret(name: str, **spec: Any) -> kubernetes.ObjectAdded:
-    return kubernetes.ObjectAdded(
-        _EXTERNAL_SECRETS,
-        {
-            "apiVersion": "external-secrets.io/v1beta1",
-            "kind": "ExternalSecret",
-            "metadata": {"name": name},
-            "spec": {"target": {"name": name}, **spec},
-        },
+    return add_to_namespace(
+        "{services.gitea.namespace}",
+        "external-secrets.io/v1beta1",
+        "ExternalSecret",
+        name,
+        spec={"target": {"name": name}, **spec},
     )
 
 
@@ -146,6 +144,12 @@ EXTERNAL_SECRETS_ABSENT = Fault(
     may_fail=(_EXTERNAL_SECRETS_SYNCED_SCENARIO, _BOOTSTRAP_RERUN_FEATURE, "workloads-have-pods"),
     shows=symptoms.detect_no_pods("external-secrets"),
 )
+_PASSWORD_USER = {
+    **samples.IDLE_CONTAINER,
+    "name": "user",
+    "env": [{"name": "PASSWORD", "valueFrom": {"secretKeyRef": {"name": "regenerated", "key": "password"}}}],
+}
+
 GENERATOR_ROTATES = Fault(
     slug="generator_rotates",
     kind=Together(
@@ -166,38 +170,7 @@ GENERATOR_ROTATES = Fault(
                 ],
             ),
             kubernetes.ObjectAdded(
-                _DEPLOYMENTS,
-                {
-                    "apiVersion": "apps/v1",
-                    "kind": "Deployment",
-                    "metadata": {"name": "regenerated"},
-                    "spec": {
-                        "replicas": 1,
-                        "selector": {"matchLabels": {"app": "regenerated"}},
-                        "template": {
-                            "metadata": {"labels": {"app": "regenerated"}},
-                            "spec": {
-                                "terminationGracePeriodSeconds": 0,
-                                "containers": [
-                                    {
-                                        "name": "user",
-                                        "image": "{image}",
-                                        "imagePullPolicy": "IfNotPresent",
-                                        "command": ["sleep", "infinity"],
-                                        "env": [
-                                            {
-                                                "name": "PASSWORD",
-                                                "valueFrom": {
-                                                    "secretKeyRef": {"name": "regenerated", "key": "password"}
-                                                },
-                                            }
-                                        ],
-                                    }
-                                ],
-                            },
-                        },
-                    },
-                },
+                _DEPLOYMENTS, samples.add_deployment("regenerated", 1, containers=[_PASSWORD_USER]).manifest
             ),
         )
     ),
@@ -263,14 +236,12 @@ CLUSTER_SEALING_KEY_REPLACED = Fault(
 )
 SEALED_FOR_ANOTHER = Fault(
     slug="sealed_for_another",
-    kind=kubernetes.ObjectAdded(
-        kubernetes.collection_path("sealed-secrets", "bitnami.com/v1alpha1 sealedsecrets"),
-        {
-            "apiVersion": "bitnami.com/v1alpha1",
-            "kind": "SealedSecret",
-            "metadata": {"name": "of-another-cluster"},
-            "spec": {"encryptedData": {"key": "AgBmb3JhbiBvdGhlciBjbHVzdGVy" * 24}},
-        },
+    kind=add_to_namespace(
+        "{services.sealed-secrets.namespace}",
+        "bitnami.com/v1alpha1",
+        "SealedSecret",
+        "of-another-cluster",
+        spec={"encryptedData": {"key": "AgBmb3JhbiBvdGhlciBjbHVzdGVy" * 24}},
     ),
     says="a SealedSecret was sealed for another cluster",
     cause="sealedsecret-wrong-keypair",
@@ -308,14 +279,12 @@ SECRET_IN_THE_CLEAR = Fault(
                     "stringData": {"password": "a-password-that-opens-nothing"},
                 },
             ),
-            kubernetes.ObjectAdded(
-                kubernetes.collection_path("gitea", "v1 configmaps"),
-                {
-                    "apiVersion": "v1",
-                    "kind": "ConfigMap",
-                    "metadata": {"name": "plain-text"},
-                    "data": {"settings": "password = a-password-that-opens-nothing"},
-                },
+            add_to_namespace(
+                "{services.gitea.namespace}",
+                "v1",
+                "ConfigMap",
+                "plain-text",
+                data={"settings": "password = a-password-that-opens-nothing"},
             ),
             kubernetes.ObjectAdded(
                 _DEPLOYMENTS,

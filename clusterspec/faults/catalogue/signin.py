@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
-from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.faults.kinds._builders import add_to_namespace, edit_service_config
 
 _GITEA = kubernetes.workload_path("gitea")
 _MISROUTED_JWKS_PATH = {
@@ -16,16 +16,8 @@ _MISROUTED_JWKS_PATH = {
 
 IDENTITY_HEADER_BELIEVED = Fault(
     slug="identity_header_believed",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.collection_path("gitea", "v1 configmaps/*"),
-        {
-            "data": {
-                "app.ini": TextReplaced(
-                    ((r"\[service\]\n", "[service]\nENABLE_REVERSE_PROXY_AUTHENTICATION = true\n"),)
-                )
-            }
-        },
-        rolls=_GITEA,
+    kind=edit_service_config(
+        "gitea", "app.ini", r"\[service\]\n", "[service]\nENABLE_REVERSE_PROXY_AUTHENTICATION = true\n"
     ),
     says="Gitea trusts a proxy authentication header that clients can forge",
     cause="ForgedIdentityAccepted",
@@ -35,16 +27,14 @@ IDENTITY_HEADER_BELIEVED = Fault(
 )
 PROVIDER_KEYS_MISROUTED = Fault(
     slug="provider_keys_misrouted",
-    kind=kubernetes.ObjectAdded(
-        kubernetes.collection_path("test-app", "networking.k8s.io/v1 ingresses"),
-        {
-            "apiVersion": "networking.k8s.io/v1",
-            "kind": "Ingress",
-            "metadata": {"name": "certs"},
-            "spec": {
-                "ingressClassName": "{ingress.class_name}",
-                "rules": [{"host": "{services.identity.host}", "http": {"paths": [_MISROUTED_JWKS_PATH]}}],
-            },
+    kind=add_to_namespace(
+        "{services.test-app.namespace}",
+        "networking.k8s.io/v1",
+        "Ingress",
+        "certs",
+        spec={
+            "ingressClassName": "{ingress.class_name}",
+            "rules": [{"host": "{services.identity.host}", "http": {"paths": [_MISROUTED_JWKS_PATH]}}],
         },
     ),
     says="another Ingress captures the identity provider's JWKS path",

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds import kubernetes, samples
+from clusterspec.faults.kinds._builders import add_to_cluster, add_to_namespace
 from clusterspec.faults.kinds.patches import TextReplaced
 from clusterspec.faults.kinds.together import Together
 
@@ -13,10 +14,7 @@ _PVCS_PATH = kubernetes.collection_path("storage", "v1 persistentvolumeclaims")
 
 def _add_pvc(name: str, **spec: object) -> kubernetes.ObjectAdded:
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}, **spec}
-    return kubernetes.ObjectAdded(
-        _PVCS_PATH,
-        {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec},
-    )
+    return add_to_namespace("{services.storage.namespace}", "v1", "PersistentVolumeClaim", name, spec=spec)
 
 
 def _add_deployment_with_pvc(name: str, strategy: str, **then: object) -> kubernetes.ObjectAdded:
@@ -24,28 +22,16 @@ def _add_deployment_with_pvc(name: str, strategy: str, **then: object) -> kubern
 
     The keyword arguments in `then` form a patch that is applied after the first rollout.
     """
-    labels = {"app": name}
     container = {
+        **samples.IDLE_CONTAINER,
         "name": "holder",
-        "image": "{image}",
-        "imagePullPolicy": "IfNotPresent",
-        "command": ["sleep", "infinity"],
         "volumeMounts": [{"name": "data", "mountPath": "/data"}],
     }
-    pod = {
-        "terminationGracePeriodSeconds": 0,
-        "containers": [container],
-        "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": name}}],
-    }
-    deployment = {
-        "replicas": 1,
-        "strategy": {"type": strategy},
-        "selector": {"matchLabels": labels},
-        "template": {"metadata": {"labels": labels}, "spec": pod},
-    }
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": name}}]
+    deployment = samples.add_deployment(name, 1, containers=[container], volumes=volumes).manifest
     return kubernetes.ObjectAdded(
         kubernetes.collection_path("storage", "apps/v1 deployments"),
-        {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name}, "spec": deployment},
+        {**deployment, "spec": {**deployment["spec"], "strategy": {"type": strategy}}},
         then=then,
     )
 
@@ -63,10 +49,7 @@ def _add_deadlocked_rollout(name: str) -> tuple[kubernetes.ObjectAdded, ...]:
         "claimRef": {"namespace": "{services.storage.namespace}", "name": name},
     }
     return (
-        kubernetes.ObjectAdded(
-            "/api/v1/persistentvolumes",
-            {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": name}, "spec": volume},
-        ),
+        add_to_cluster("v1", "PersistentVolume", name, spec=volume),
         _add_pvc(name, accessModes=modes, storageClassName="", volumeName=name),
         # With one replica and RollingUpdate, the old pod stays until the new one is Ready.
         _add_deployment_with_pvc(

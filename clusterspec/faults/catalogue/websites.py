@@ -6,6 +6,7 @@ from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.catalogue.public_path import add_test_ingress
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds._builders import annotate_ingresses, change_arguments, limit_body_size
 from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also
 
 _NGINX_PREFIX = "nginx.ingress.kubernetes.io"
@@ -13,11 +14,6 @@ _HOST = "{services.test-app.host}"
 _BOOTSTRAP_RERUN_FEATURE = "bootstrap/second_run"
 _REJECT_ENCODED_SLASH_FLAG = "--entrypoints.websecure.http.encodedcharacters.allowencodedslash=false"
 _WITHOUT_UPGRADE = {"type": "RequestHeaderModifier", "requestHeaderModifier": {"remove": ["Upgrade"]}}
-
-
-def _annotate_ingresses(service: str, annotations: dict[str, str]) -> kubernetes.ObjectChanged:
-    ingresses = kubernetes.collection_path(service, "networking.k8s.io/v1 ingresses/*")
-    return kubernetes.ObjectChanged(ingresses, {"metadata": {"annotations": annotations}})
 
 
 HOST_WITHOUT_RECORD = Fault(
@@ -40,17 +36,7 @@ BACKEND_ASKED_BY_TLS = Fault(
 )
 ENCODED_SLASH_REFUSED = Fault(
     slug="encoded_slash_refused",
-    kind=kubernetes.ObjectChanged(
-        kubernetes.workload_path("ingress"),
-        {
-            "spec": {
-                "template": {
-                    "spec": {"containers": {EACH_ELEMENT: {"args": Also((_REJECT_ENCODED_SLASH_FLAG,))}}}
-                }
-            }
-        },
-        settles=True,
-    ),
+    kind=change_arguments(kubernetes.workload_path("ingress"), Also((_REJECT_ENCODED_SLASH_FLAG,))),
     says="the ingress controller refuses %2F in a path",
     cause="EncodedPathRefused",
     object="Deployment {services.ingress.namespace}/{services.ingress.workload}",
@@ -59,14 +45,7 @@ ENCODED_SLASH_REFUSED = Fault(
 )
 PHOTOS_REFUSED = Fault(
     slug="photos_refused",
-    # Traefik, the lab's ingress controller, has a limit only where it buffers requests.
-    kind=_annotate_ingresses(
-        "vault",
-        {
-            f"{_NGINX_PREFIX}/proxy-body-size": "1m",
-            f"{_NGINX_PREFIX}/proxy-request-buffering": "on",
-        },
-    ),
+    kind=limit_body_size("vault", "1m"),
     says="an Ingress limits requests to 1 MB for a website that has no upload size in the inventory",
     cause="UploadRefused",
     object="Ingress {services.vault.namespace}/*",
@@ -91,7 +70,7 @@ LOGIN_CHECK_ADMITS_ALL = Fault(
 )
 PRIVATE_LIST_ADMITS_INTERNET = Fault(
     slug="private_list_admits_internet",
-    kind=_annotate_ingresses(
+    kind=annotate_ingresses(
         "flux-receiver", {f"{_NGINX_PREFIX}/whitelist-source-range": "10.0.0.0/8,100.64.0.0/10"}
     ),
     says="a website allows only private addresses, but the VPS gives all traffic a private source address",

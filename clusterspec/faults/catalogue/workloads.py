@@ -8,6 +8,7 @@ from typing import Any
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds._builders import add_to_cluster, add_to_namespace
 from clusterspec.faults.kinds.certificates import generate_certificate
 
 _EXPIRING_CA = b64encode(
@@ -33,14 +34,11 @@ def _add_webhook(name: str, **webhook: Any) -> kubernetes.ObjectAdded:
         **webhook,
         "clientConfig": {"service": service, **webhook.get("clientConfig", {})},
     }
-    return kubernetes.ObjectAdded(
-        "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations",
-        {
-            "apiVersion": "admissionregistration.k8s.io/v1",
-            "kind": "ValidatingWebhookConfiguration",
-            "metadata": {"name": f"clusterspec-fault-{name}"},
-            "webhooks": [webhook_spec],
-        },
+    return add_to_cluster(
+        "admissionregistration.k8s.io/v1",
+        "ValidatingWebhookConfiguration",
+        f"clusterspec-fault-{name}",
+        webhooks=[webhook_spec],
     )
 
 
@@ -85,14 +83,8 @@ WORKLOAD_IDLE = Fault(
 )
 QUOTA_EXHAUSTED = Fault(
     slug="quota_exhausted",
-    kind=kubernetes.ObjectAdded(
-        kubernetes.collection_path("gitea", "v1 resourcequotas"),
-        {
-            "apiVersion": "v1",
-            "kind": "ResourceQuota",
-            "metadata": {"name": "outgrown"},
-            "spec": {"hard": {"pods": "1"}},
-        },
+    kind=add_to_namespace(
+        "{services.gitea.namespace}", "v1", "ResourceQuota", "outgrown", spec={"hard": {"pods": "1"}}
     ),
     says="a ResourceQuota allows no more pods in a namespace",
     cause="QuotaExceeded",
@@ -116,14 +108,12 @@ ADMISSION_WEBHOOK_DEAD = Fault(
 )
 BUDGET_TOO_STRICT = Fault(
     slug="budget_too_strict",
-    kind=kubernetes.ObjectAdded(
-        kubernetes.collection_path("test-app", "policy/v1 poddisruptionbudgets"),
-        {
-            "apiVersion": "policy/v1",
-            "kind": "PodDisruptionBudget",
-            "metadata": {"name": "never-any"},
-            "spec": {"minAvailable": "100%", "selector": {}},
-        },
+    kind=add_to_namespace(
+        "{services.test-app.namespace}",
+        "policy/v1",
+        "PodDisruptionBudget",
+        "never-any",
+        spec={"minAvailable": "100%", "selector": {}},
     ),
     says="a PodDisruptionBudget allows no eviction",
     cause="budget-blocks-drain",
@@ -133,20 +123,17 @@ BUDGET_TOO_STRICT = Fault(
 )
 AGGREGATED_API_DEAD = Fault(
     slug="aggregated_api_dead",
-    kind=kubernetes.ObjectAdded(
-        "/apis/apiregistration.k8s.io/v1/apiservices",
-        {
-            "apiVersion": "apiregistration.k8s.io/v1",
-            "kind": "APIService",
-            "metadata": {"name": "v1.absent.clusterspec.invalid"},
-            "spec": {
-                "group": "absent.clusterspec.invalid",
-                "version": "v1",
-                "groupPriorityMinimum": 100,
-                "versionPriority": 100,
-                "insecureSkipTLSVerify": True,
-                "service": {"namespace": "{services.gitea.namespace}", "name": "absent"},
-            },
+    kind=add_to_cluster(
+        "apiregistration.k8s.io/v1",
+        "APIService",
+        "v1.absent.clusterspec.invalid",
+        spec={
+            "group": "absent.clusterspec.invalid",
+            "version": "v1",
+            "groupPriorityMinimum": 100,
+            "versionPriority": 100,
+            "insecureSkipTLSVerify": True,
+            "service": {"namespace": "{services.gitea.namespace}", "name": "absent"},
         },
     ),
     says="an aggregated API has no server",

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from clusterspec.faults.kinds import kubernetes
+from clusterspec.faults.kinds._builders import add_to_namespace
 
 SAMPLE_NAMESPACE = "{services.external-dns.namespace}"
 _RBAC = "rbac.authorization.k8s.io"
@@ -24,14 +25,7 @@ def add_object(
     version: str, kind: str, name: str, *, namespaced: bool = True, **more: Any
 ) -> kubernetes.ObjectAdded:
     """Return a fault kind that adds an object. Extra keyword arguments become top-level manifest fields."""
-    plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
-    cluster_path = f"/api{'s' * ('/' in version)}/{version}/{plural}"
-    collection = (
-        kubernetes.collection_path("external-dns", f"{version} {plural}") if namespaced else cluster_path
-    )
-    return kubernetes.ObjectAdded(
-        collection, {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}
-    )
+    return add_to_namespace(SAMPLE_NAMESPACE if namespaced else "", version, kind, name, **more)
 
 
 def add_custom_resource(
