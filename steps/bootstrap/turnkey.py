@@ -42,7 +42,6 @@ from clusterspec.steps.vocabulary.rules import (
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
     NODE_STATE_DIFFERS,
-    NONE_EXISTS,
     WORKLOAD_INCOMPLETE,
 )
 from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_name_ref, first_object_ref
@@ -200,9 +199,7 @@ def no_service_died(inventory: Planned, services_on: ListNodeServices, record: R
 
 @then("no container has restarted")
 def no_container_restarted(api: Api, record: Recorder) -> None:
-    pods = record("the pods", kubernetes.pods(api))
-    with blaming(NONE_EXISTS, Ref("Pod", "", "")):
-        assert pods, "there is no pod"
+    pods = require_any("pod", record("the pods", kubernetes.pods(api)), Ref("Pod", "", ""))
     with blaming(START_NOT_CLEAN, first_object_ref("Pod", (pod for pod in pods if pod.restarts))):
         assert (restarted := [str(pod) for pod in pods if pod.restarts]) == [], (
             f"pods have restarted containers: {format_value(restarted)}"

@@ -97,29 +97,19 @@ def _is_issued_by(handshake: Handshake | NetworkFailure, environment: AcmeEnviro
 
 @then("no website's chain verifies with the other environment's roots")
 def chains_do_not_verify_elsewhere(handshakes_with: HandshakesWith, acme: Acme) -> None:
-    handshakes = handshakes_with(acme.other)
-    with blaming(
-        UNEXPECTED_CERTIFICATE,
-        subjects.first_name_ref(
-            "Host", (host for host in handshakes if not isinstance(handshakes[host], Handshake))
-        ),
-    ):
-        assert not (
-            failures := {
-                host: outcome for host, outcome in handshakes.items() if not isinstance(outcome, Handshake)
-            }
-        ), f"TLS handshakes failed: {format_value(failures)}"
-    with blaming(
-        UNEXPECTED_CERTIFICATE,
-        subjects.first_name_ref("Host", (host for host in handshakes if is_verified(handshakes[host]))),
-    ):
-        assert (
-            trusted := {
-                host: str(handshake) for host, handshake in handshakes.items() if is_verified(handshake)
-            }
-        ) == {}, (
+    handshakes = _require_handshakes(handshakes_with(acme.other))
+    trusted = {host: str(handshake) for host, handshake in handshakes.items() if is_verified(handshake)}
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_name_ref("Host", trusted)):
+        assert trusted == {}, (
             f"certificates verify against the ACME environment that is not selected: {format_value(trusted)}"
         )
+
+
+def _require_handshakes(handshakes: HandshakesByHost) -> HandshakesByHost:
+    failures = {host: outcome for host, outcome in handshakes.items() if not isinstance(outcome, Handshake)}
+    with blaming(UNEXPECTED_CERTIFICATE, subjects.first_name_ref("Host", failures)):
+        assert not failures, f"TLS handshakes failed: {format_value(failures)}"
+    return handshakes
 
 
 @then("every certificate names its host and is valid for the number of days in the inventory")

@@ -14,13 +14,13 @@ from pytest_bdd import parsers, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.inventory import Acme, Planned
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.pki import testssl, tls
+from clusterspec.probes.pki import testssl
 from clusterspec.probes.pki.testssl import Report
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
 from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT
+from clusterspec.steps.vocabulary.certificates import collect_handshakes
 from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
 from clusterspec.steps.vocabulary.node_addresses import RequireProgram
 from clusterspec.steps.vocabulary.record import Recorder
@@ -53,7 +53,7 @@ def scan_with_testssl(
     having: RequireProgram,
 ) -> Scan:
     host, handshake = _find_first_to_expire(internet, inventory, websites, acme.chosen.roots)
-    report = testssl.scan(having(internet, "testssl"), host, _get_vps_address(inventory), acme.chosen.roots)
+    report = testssl.scan(having(internet, "testssl"), host, inventory.address_of("vps"), acme.chosen.roots)
     return Scan(
         record(f"{host} in our own probe", handshake, internet),
         record(f"{host} in testssl.sh", report, internet),
@@ -65,16 +65,9 @@ def _find_first_to_expire(
     internet: Vantage, inventory: Planned, websites: Websites, roots: Path | None
 ) -> tuple[str, Handshake | NetworkFailure]:
     """Return the website whose certificate expires first, and its handshake; one without a certificate comes last."""
-    handshakes = {
-        host: tls.handshake(internet, _get_vps_address(inventory), PORT, host, roots)
-        for host in websites.hosts
-    }
+    handshakes = collect_handshakes(internet, inventory.address_of("vps"), websites.hosts, roots)
     host = min(handshakes, key=lambda host: (getattr(handshakes[host], "not_after", _NO_EXPIRY), host))
     return host, handshakes[host]
-
-
-def _get_vps_address(inventory: Planned) -> str:
-    return inventory.address_of("vps")
 
 
 @then("the scan reports the same certificate as clusterspec's TLS probe")

@@ -141,21 +141,14 @@ def new_user(relying_party: GetSsoApplication, people: SsoUsers, name: str) -> M
 
 @given("the user has signed in as an administrator")
 def was_administrator(browse: BrowserLogins, member: Member) -> None:
-    session = browse.sign_in(member)
-    with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.has_role(administrator=True), (
-            f"the user is not signed in as an administrator: {session.outcome}"
-        )
+    is_administrator(browse.sign_in(member))
 
 
 @given("the user has signed in without admin permissions", target_fixture="session")
 @given("the user has signed in without admin rights", target_fixture="session")  # former text
 def was_no_administrator(browse: BrowserLogins, member: Member) -> Session:
     session = browse.sign_in(member)
-    with blaming(ROLE_DIFFERS, member.party.ref):
-        assert session.has_role(administrator=False), (
-            f"the user is not signed in as a regular user: {session.outcome}"
-        )
+    is_no_administrator(session)
     return session
 
 

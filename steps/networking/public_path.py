@@ -121,10 +121,6 @@ def _get_primary_address(inventory: Planned) -> str:
     return str(inventory.vips.dns)
 
 
-def _get_vps_address(inventory: Planned) -> str:
-    return inventory.address_of("vps")
-
-
 @when("an Ingress for a new host is created", target_fixture="publication")
 def create_ingress(make_website: MakeWebsites) -> Publication:
     return Publication(make_website("new", secret=SECRET, asks=True))
@@ -141,7 +137,7 @@ def primary_resolves(
     with blaming(RECORD_NOT_WRITTEN, subjects.host_ref(publication.website.host)):
         eventually(
             lambda: resolve(workstation, _get_primary_address(inventory), publication.website.host),
-            lambda answer: resolves_to(answer, _get_vps_address(inventory)),
+            lambda answer: resolves_to(answer, inventory.address_of("vps")),
             expected=f"the primary name server resolves {publication.website.host} to the VPS",
             timeouts=Timeouts(within=timeouts["record_written"].within, every=0.5),
             vantage=workstation.name,
@@ -157,10 +153,10 @@ def vps_resolves(
     publication: Publication,
     within_refresh: Timeouts,
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(_get_vps_address(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(inventory.address_of("vps"))):
         eventually(
-            lambda: resolve(internet, _get_vps_address(inventory), publication.website.host),
-            lambda answer: resolves_to(answer, _get_vps_address(inventory)),
+            lambda: resolve(internet, inventory.address_of("vps"), publication.website.host),
+            lambda answer: resolves_to(answer, inventory.address_of("vps")),
             expected=f"the name server on the VPS resolves {publication.website.host} to the VPS's address",
             timeouts=within_refresh,
             vantage=internet.name,
@@ -241,11 +237,11 @@ def two_ingresses(
 def _wait_for_records(
     eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[ScratchWebsite, ...], within: float
 ) -> None:
-    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(_get_vps_address(inventory))):
+    with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(inventory.address_of("vps"))):
         eventually(
-            lambda: {site.host: resolve(internet, _get_vps_address(inventory), site.host) for site in sites},
+            lambda: {site.host: resolve(internet, inventory.address_of("vps"), site.host) for site in sites},
             lambda responses: all(
-                resolves_to(answer, _get_vps_address(inventory)) for answer in responses.values()
+                resolves_to(answer, inventory.address_of("vps")) for answer in responses.values()
             ),
             expected="the VPS resolves the hosts of both Ingresses",
             timeouts=Timeouts(within),
@@ -257,7 +253,7 @@ def _query_records(
     workstation: Vantage, internet: Vantage, inventory: Planned, hosts: tuple[str, ...]
 ) -> Mapping[tuple[str, str], tuple[str, ...]]:
     """Return the A and TXT records of these hosts at the primary and at the VPS."""
-    servers = ((workstation, _get_primary_address(inventory)), (internet, _get_vps_address(inventory)))
+    servers = ((workstation, _get_primary_address(inventory)), (internet, inventory.address_of("vps")))
     return {
         (server, f"{host} {kind}"): _require_response(vantage, server, host, kind).data(kind)
         for vantage, server in servers
@@ -305,9 +301,9 @@ def host_is_gone_at_primary(
 def host_is_gone_at_vps(
     eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
 ) -> None:
-    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(_get_vps_address(inventory))):
+    with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(inventory.address_of("vps"))):
         eventually(
-            lambda: resolve(internet, _get_vps_address(inventory), neighbours.first.host),
+            lambda: resolve(internet, inventory.address_of("vps"), neighbours.first.host),
             is_nxdomain,
             expected=f"the VPS returns {NXDOMAIN} for {neighbours.first.host}",
             timeouts=within_refresh,
@@ -369,7 +365,7 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
         host: _extract_data(dns.query(internet, inventory.resolver, host, "A"), "A")
         for host in websites.hosts
     }
-    planned = {host: (_get_vps_address(inventory),) for host in websites.hosts}
+    planned = {host: (inventory.address_of("vps"),) for host in websites.hosts}
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.first_mismatch_ref("Host", resolved, planned)):
         assert (addresses := record("the addresses of the hosts", resolved, internet)) == planned, (
             describe_mismatch("the public resolver returns the wrong addresses", addresses, planned)
@@ -411,7 +407,7 @@ def only_planned_hosts_are_public(
     zone_records: ZoneRecords,
     eventually: Wait,
 ) -> None:
-    vps = Pinned(internet, _get_vps_address(inventory))
+    vps = Pinned(internet, inventory.address_of("vps"))
     with blaming_last_poll(
         UNPLANNED_HOST_PUBLIC,
         lambda answers: subjects.first_name_ref("Host", _list_served_hosts(answers, own_answers)),
@@ -472,7 +468,7 @@ def _list_unplanned_hosts(
     "an anonymous client requests those that need a login, through the VPS", target_fixture="visits"
 )  # former text
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
-    visits = visit_paths(Pinned(internet, _get_vps_address(inventory)), inventory.logins, websites.ingresses)
+    visits = visit_paths(Pinned(internet, inventory.address_of("vps")), inventory.logins, websites.ingresses)
     # Record plain text. As structured observations, these expected responses would mislead root cause analysis.
     record("the answers to anonymous requests", describe_visits(visits), internet)
     return visits

@@ -78,10 +78,6 @@ class Handshakes:
         return f"SNI {self.sni or 'omitted'}: the VPS presents {self.vps}; the ingress VIP presents {self.ingress}"
 
 
-def _get_vps_address(inventory: Planned) -> str:
-    return inventory.address_of("vps")
-
-
 def _extract_chains(handshakes: HandshakesByHost) -> Chains:
     return {
         host: handshake.fingerprints if isinstance(handshake, Handshake) else str(handshake)
@@ -106,7 +102,7 @@ def chains_are_the_same(
         )
         for name, vantage, address in (
             ("the ingress VIP", workstation, str(inventory.vips.ingress)),
-            ("the VPS", internet, _get_vps_address(inventory)),
+            ("the VPS", internet, inventory.address_of("vps")),
         )
     )
     # Two equal failures must not count as identical chains.
@@ -135,7 +131,7 @@ def _collect_handshakes(
 ) -> Handshakes:
     return Handshakes(
         sni,
-        tls.handshake(internet, _get_vps_address(inventory), PORT, sni),
+        tls.handshake(internet, inventory.address_of("vps"), PORT, sni),
         tls.handshake(workstation, str(inventory.vips.ingress), PORT, sni),
     )
 
@@ -155,14 +151,14 @@ def own_sites_are_served(
     internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
     endpoints = {
-        "the VPS": (internet, _get_vps_address(inventory)),
+        "the VPS": (internet, inventory.address_of("vps")),
         "the ingress VIP": (workstation, str(inventory.vips.ingress)),
     }
     served_sites = {
         name: _list_served_sites(vantage, address, name, inventory, record)
         for name, (vantage, address) in endpoints.items()
     }
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(_get_vps_address(inventory))):
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(inventory.address_of("vps"))):
         assert served_sites == (expected := {"the VPS": inventory.vps.own_sites, "the ingress VIP": ()}), (
             describe_mismatch("certificates presented for the VPS's own websites", served_sites, expected)
         )
@@ -187,7 +183,7 @@ def _list_served_sites(
 @then("the certificates of the VPS' own websites are valid for the planned days")  # former text
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     handshakes = collect_handshakes(
-        internet, _get_vps_address(inventory), require_any("own website", inventory.vps.own_sites), None
+        internet, inventory.address_of("vps"), require_any("own website", inventory.vps.own_sites), None
     )
     expiring = _find_expiring(record("the VPS' own certificates", handshakes, internet), acme.days_left)
     with blaming(VPS_CERTIFICATE_NOT_VALID, subjects.first_name_ref("Host", expiring)):
@@ -255,7 +251,7 @@ def request_over_http(
     internet: Vantage, inventory: Planned, website: ScratchWebsite, record: Recorder
 ) -> Response | NetworkFailure:
     return record(
-        "the VPS' answer", request_at(internet, _get_vps_address(inventory), website.host), internet
+        "the VPS' answer", request_at(internet, inventory.address_of("vps"), website.host), internet
     )
 
 
@@ -269,7 +265,7 @@ def vps_answers_itself(
     unknown_host: str,
     record: Recorder,
 ) -> None:
-    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(_get_vps_address(inventory))):
+    with blaming(VPS_DOES_NOT_ANSWER_ITSELF, subjects.host_ref(inventory.address_of("vps"))):
         assert isinstance(answer, Response), f"the HTTP request to the VPS failed: {answer}"
         # A proxy may replace the Host header: the ingress controller then answers as for an unknown host.
         ingress_responses = record(

@@ -149,11 +149,7 @@ def read_server_states(servers: VaultServers) -> VaultStates:
 def read_raft_cluster(servers: VaultServers) -> Cluster:
     """Return all server states and the Raft peer list, read from the active server or else from any server."""
     states = read_server_states(servers)
-    active = [
-        member.name
-        for member in states.values()
-        if isinstance(member, Member) and member.state is State.ACTIVE
-    ]
+    active = [member.name for member in Cluster(states, ()).active]
     return Cluster(states, vault.list_peers(servers.client(*active[:1])))
 
 
