@@ -53,7 +53,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Gitea."""
     message = read_visible_text(page, _ERROR_SELECTOR)
-    no_session = Stuck(strip_query(page.url), page.title(), "Gitea has no session for the user")
+    no_session = report_stuck(page, "Gitea has no session for the user")
     if not site.shows(page):
         return no_session
     if urlsplit(page.url).path.endswith("/user/link_account"):

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
     OK,
     UNAUTHORIZED,
@@ -47,12 +46,12 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login after the identity provider has redirected back to Grafana."""
     if not site.shows(page):
-        return Stuck(strip_query(page.url), page.title(), "Grafana was not reached")
+        return report_stuck(page, "Grafana was not reached")
     status, user = fetch_json(page, "/api/user")
     if status == OK and isinstance(user, dict):
         return Greeted(str(user.get("login", "")), str(user.get("email", "")))
     message = read_visible_text(page, _ERROR_SELECTOR)
-    stuck = Stuck(strip_query(page.url), page.title(), f"Grafana has no session for the user (HTTP {status})")
+    stuck = report_stuck(page, f"Grafana has no session for the user (HTTP {status})")
     return Refused("Grafana", message) if message else stuck
 
 

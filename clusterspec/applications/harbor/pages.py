@@ -13,7 +13,7 @@ from urllib.parse import urljoin
 from clusterspec.applications.harbor.api import ONBOARDING_REQUIRED, is_onboarding_url
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -72,7 +72,7 @@ def begin(page: Page, site: Site) -> Page | Stuck:
 def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     """Return the outcome of a login. Harbor responds to a rejected callback with JSON."""
     if not site.shows(page):
-        return Stuck(strip_query(page.url), page.title(), "Harbor was not reached")
+        return report_stuck(page, "Harbor was not reached")
     if is_onboarding_url(page.url):
         return Refused("Harbor", ONBOARDING_REQUIRED)
     status, user = fetch_json(page, _CURRENT_USER)
@@ -80,7 +80,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         return Greeted(str(user.get("username", "")), str(user.get("email", "")))
     if "/c/oidc/callback" in page.url:
         return Refused("Harbor", page.locator("body").inner_text())
-    return Stuck(strip_query(page.url), page.title(), f"Harbor has no session for the user (HTTP {status})")
+    return report_stuck(page, f"Harbor has no session for the user (HTTP {status})")
 
 
 def is_administrator(page: Page, site: Site) -> bool | Stuck:

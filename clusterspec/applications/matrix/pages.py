@@ -16,7 +16,6 @@ from clusterspec.applications.matrix.api import retry_after
 from clusterspec.jsonobjects import format_json_excerpt
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -56,7 +55,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
     token = parse_qs(urlsplit(page.url).query).get("loginToken", [""])[0]
     if not token or not site.shows(page):
         message = read_visible_text(page, _ERROR_SELECTOR)
-        stuck = Stuck(strip_query(page.url), page.title(), "Synapse sent no login token to the client")
+        stuck = report_stuck(page, "Synapse sent no login token to the client")
         return Refused("Synapse", message) if message else stuck
     body = json.dumps({"type": "m.login.token", "token": token})
     status, response = fetch_json(page, f"{_API}/login", method="POST", body=body)

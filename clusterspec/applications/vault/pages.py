@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, cast
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, BrowserTimedOut, strip_query
+from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, BrowserTimedOut
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
     OK,
@@ -112,7 +112,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         message = read_visible_text(page, _ERROR_SELECTOR)
         if message:
             return Refused("Vault", message)
-        return Stuck(strip_query(page.url), page.title(), "the Vault UI did not load after the login")
+        return report_stuck(page, "the Vault UI did not load after the login")
     status, token_info = _request_with_token(page, held(page, site), _LOOKUP_SELF)
     name = (
         str(get_mapping(cast("JsonObject", token_info), "data").get("display_name", ""))
@@ -120,7 +120,7 @@ def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
         else ""
     )
     if status != OK or not name:
-        return Stuck(strip_query(page.url), page.title(), f"the token is not valid (HTTP {status})")
+        return report_stuck(page, f"the token is not valid (HTTP {status})")
     return Greeted(name.partition("-")[2])
 
 
