@@ -103,12 +103,8 @@ def _create_provider(args: argparse.Namespace) -> LabProvider:
     from clusterspec.provisioning.provider import ProviderOptions
 
     # SIGTERM cleans up like Ctrl-C.
-    signal.signal(signal.SIGTERM, _interrupt)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     return LabProvider(load(lab_run.resolve_inventory(args)), ProviderOptions(build="up", listener=Console()))
-
-
-def _interrupt(_signal: int, _frame: object) -> NoReturn:
-    raise KeyboardInterrupt
 
 
 def _hand_over_to_container(target: str, *arguments: str) -> None:
