@@ -20,6 +20,7 @@ from clusterspec.discovery.workloads import (
 from clusterspec.health.ingress.hosts import PublishedHost
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.objects import Objects
+from clusterspec.text import parse_ip_address
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,8 +88,4 @@ class DiscoveredCluster:
 
 def is_ipv4(text: str) -> bool:
     """Return whether a text is an IPv4 address."""
-    try:
-        IPv4Address(text)
-    except ValueError:
-        return False
-    return True
+    return isinstance(parse_ip_address(text), IPv4Address)
