@@ -11,13 +11,13 @@ import json
 import re
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import cast
 from urllib.parse import parse_qsl, unquote_plus, urlsplit
 
+from clusterspec.jsonobjects import mapping_or_empty, walk_values
 from clusterspec.probes.browser._page_text import has_words
 from clusterspec.probes.browser._urls import format_url
 
@@ -211,19 +211,9 @@ def _parse_body(body: str) -> tuple[dict[str, object], str]:
     """
     with suppress(ValueError, RecursionError):
         document: object = json.loads(body)
-        fields = cast("dict[str, object]", document) if isinstance(document, dict) else {}
-        return fields, html.unescape("\n".join(_list_values(cast("object", document))))
+        values = (value for _, value in walk_values(document) if not isinstance(value, dict | list | None))
+        return mapping_or_empty(document), html.unescape("\n".join(map(str, values)))
     if _FORM.fullmatch(body):
         pairs = parse_qsl(body)
         return dict(pairs), html.unescape("\n".join(value for _, value in pairs))
     return {}, html.unescape(re.sub(r'(?m)^Content-Disposition: form-data; name="[^"]*"', "", body))
-
-
-def _list_values(value: object) -> Iterator[str]:
-    if isinstance(value, dict):
-        value = list(cast("dict[str, object]", value).values())
-    if isinstance(value, list):
-        for member in cast("list[object]", value):
-            yield from _list_values(member)
-    elif value is not None:
-        yield str(value)
