@@ -23,6 +23,8 @@ from clusterspec.inventory.grammar import (
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
+__all__ = ["suggest_other_table", "suggest_similar_key"]
+
 _MAX_KEY_LENGTH = 100
 _VERY_SIMILAR = 0.8
 _MAX_SUGGESTIONS = 3
@@ -76,7 +78,7 @@ def _find_tables_by_keys(value: object) -> list[str]:
     value_keys = _keys_of(value)
     return [
         path
-        for path, table in _walk_tables(Inventory)
+        for path, table in walk_tables(Inventory)
         if value_keys and value_keys == get_table_keys(table).keys()
     ]
 
@@ -85,20 +87,21 @@ def _find_tables_by_keys(value: object) -> list[str]:
 def _index_key_paths() -> dict[str, list[str]]:
     """Map each key name to the dotted paths at which the inventory allows it."""
     paths: dict[str, list[str]] = {}
-    for path, table in _walk_tables(Inventory):
+    for path, table in walk_tables(Inventory):
         for name in get_table_keys(table):
             toml_name = TIMEOUTS if (path, name) == ("", LEGACY_TIMEOUTS) else name
             paths.setdefault(toml_name, []).append(f"{path}.{toml_name}".lstrip("."))
     return paths
 
 
-def _walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
+def walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
+    """Yield the dotted path and the dataclass of every table within a type, outermost first."""
     kind = unwrap_type(hint)
     if is_table(kind):
         yield path, kind
         for name, key in get_table_keys(kind).items():
-            yield from _walk_tables(key.hint, f"{path}.{name}".lstrip("."))
+            yield from walk_tables(key.hint, f"{path}.{name}".lstrip("."))
     elif is_list(kind):
-        yield from _walk_tables(get_args(kind)[0], path)
+        yield from walk_tables(get_args(kind)[0], path)
     elif is_named(kind):
-        yield from _walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == LEGACY_TIMEOUTS else path}.NAME")
+        yield from walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == LEGACY_TIMEOUTS else path}.NAME")

@@ -14,7 +14,7 @@ import re
 import sys
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any
 
 from pydantic.json_schema import GenerateJsonSchema, JsonSchemaValue
 from pydantic_core import core_schema
@@ -26,11 +26,10 @@ from clusterspec.inventory.grammar import (
     describe,
     get_table_keys,
     get_type_adapter,
-    is_list,
     is_named,
     is_table,
-    unwrap_type,
 )
+from clusterspec.inventory.misplaced import walk_tables
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
@@ -59,14 +58,7 @@ def generate_files() -> dict[Path, str]:
 
 def iter_table_classes(hint: Any = Inventory) -> Iterator[type[Any]]:
     """Yield the dataclass of every TOML table within the type annotation `hint`, outermost first."""
-    kind = unwrap_type(hint)
-    if is_table(kind):
-        yield kind
-        for key in get_table_keys(kind).values():
-            yield from iter_table_classes(key.hint)
-    elif is_list(kind) or is_named(kind):
-        item_type = get_args(kind)[1] if is_named(kind) else get_args(kind)[0]
-        yield from iter_table_classes(item_type)
+    return (table for _, table in walk_tables(hint))
 
 
 def format_rows(table: type[Any]) -> str:
