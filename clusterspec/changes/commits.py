@@ -87,7 +87,7 @@ def _blame_commits(
     is_alone_certain = len(certain_commits) == 1 and not _has_other_candidates(ratings, changed)
     is_known = is_alone_certain or len(commits) == 1
     candidates = tuple(certain_commits if is_alone_certain else possible_commits)
-    return _build_blame(checkout, changed.range, candidates, is_known=is_known)
+    return build_blame(checkout, changed.range, candidates, is_known=is_known)
 
 
 def is_restored(changed: Difference, checkout: Checkout) -> bool:
@@ -118,9 +118,10 @@ def _find_cancelled(checkout: Checkout, candidates: list[Commit]) -> set[Commit]
     return cancelled if len(cancelled) < len(candidates) else set()
 
 
-def _build_blame(
+def build_blame(
     checkout: Checkout, revisions: tuple[str, str] | None, candidates: tuple[Commit, ...], *, is_known: bool
 ) -> Blame:
+    """Name the first candidate if it `is_known` to be the cause, with its revert command if that is safe."""
     is_safe = is_known and revisions and _reverts.is_safe_to_revert(checkout, candidates[0], revisions)
     revert = format_revert_command(candidates[:1]) if is_safe else ""
     return Blame(revisions, candidates, candidates[0] if is_known else None, revert)
@@ -139,7 +140,7 @@ def blame_folder(failed: Difference, checkout: Checkout | None) -> Blame:
     except GitFailed:
         return range_blame
     candidates = tuple(commit for commit in editing_commits if commit not in cancelled)
-    return _build_blame(checkout, failed.range, candidates, is_known=len(candidates) == 1)
+    return build_blame(checkout, failed.range, candidates, is_known=len(candidates) == 1)
 
 
 def _classify_commits(

@@ -15,7 +15,6 @@ from typing import Any
 from pydantic import TypeAdapter
 
 from clusterspec.changes.model import DesiredState, Fingerprint
-from clusterspec.findings.ref import Ref
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
 from clusterspec.state import atomic
@@ -83,7 +82,7 @@ def _drop_leaking_objects(document: dict[str, Any], redactor: Redactor) -> dict[
 
 def load(file: Path) -> Fingerprint:
     """Read the file. Raises ``Unreadable``."""
-    return FORMAT.read(file, lambda document: _adapter().validate_python(_parse_refs(document)))
+    return FORMAT.read(file, _decode)
 
 
 def load_run_fingerprint(folder: Path) -> Fingerprint | None:
@@ -99,20 +98,8 @@ def _adapter() -> TypeAdapter[Fingerprint]:
     return TypeAdapter(Fingerprint)
 
 
-def _parse_refs(document: dict[str, Any]) -> dict[str, Any]:
-    """Convert the object names in a stored document back into `Ref` values."""
-
-    def state(stored: dict[str, Any]) -> dict[str, Any]:
-        edges = {name: [*map(Ref.read, stored.get(name, ()))] for name in ("uses", "calls")}
-        return {
-            **stored,
-            **edges,
-            **{name: Ref.read(stored[name]) for name in ("applier", "owner") if name in stored},
-        }
-
-    return {
-        **document,
-        "objects": {Ref.read(name): state(stored) for name, stored in document["objects"].items()},
-        "revisions": [{**stored, "applier": Ref.read(stored["applier"])} for stored in document["revisions"]],
-        "controllers": {group: [*map(Ref.read, names)] for group, names in document["controllers"].items()},
-    }
+def _decode(document: dict[str, Any]) -> Fingerprint:
+    """Convert a stored document, including its object names, which become `Ref` values."""
+    if not {"objects", "revisions", "controllers"} <= document.keys():
+        raise ValueError("a required key is missing")
+    return _adapter().validate_python(document)

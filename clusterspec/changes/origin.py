@@ -141,9 +141,7 @@ def _blame_by_field(changed: Difference, checkout: Checkout | None) -> Blame:
     if len(writers) != 1:
         candidates = tuple(commit for commit in blame.candidates if commit in writers)
         return replace(blame, candidates=candidates or blame.candidates)
-    (writer,) = writers
-    is_safe = _reverts.is_safe_to_revert(checkout, writer, blame.range)
-    return Blame(blame.range, (writer,), writer, commits.format_revert_command((writer,)) if is_safe else "")
+    return commits.build_blame(checkout, blame.range, tuple(writers), is_known=True)
 
 
 def _find_writers(
