@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from clusterspec.changes import globs
-from clusterspec.changes.manifests import KustomizeInputs
+from clusterspec.changes.manifests import KUSTOMIZATION_FILE_NAMES, KustomizeInputs
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import argocd
 from clusterspec.kube.gitops import AppliedObject
@@ -20,7 +20,6 @@ from clusterspec.verify.change import Change, FileSet, union_files
 from clusterspec.verify.revision import GitHistory
 
 GENERATE_PATHS = f"argocd.{argocd.GROUP}/manifest-generate-paths"
-_KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 _MANIFESTS = (".yaml", ".yml", ".json")
 _JSONNET_SUFFIXES = (".jsonnet", ".libsonnet")
 _HOOK = re.compile(
@@ -64,7 +63,7 @@ def _find_source_files(source: argocd.Source, change: Change) -> FileSet:
             _resolve_path(folder, path) for path in _value_files(source) if not path.startswith("$")
         )
         return union_files((change.built_from(folder), change.within(*value_files), overrides))
-    if any(_resolve_path(folder, name) in tree for name in _KUSTOMIZATIONS):
+    if any(_resolve_path(folder, name) in tree for name in KUSTOMIZATION_FILE_NAMES):
         components = mapping_or_empty(source.fields, "kustomize").get("components") or ()
         return union_files(
             (

@@ -4,7 +4,7 @@
 `Comparison.age` asks two questions, in this order:
 
 1. `_compare_with_baseline`: did the finding begin with this change?
-2. `_is_left_over`: if not, did an earlier change cause it, or did this change fail to fix it?
+2. `Comparison.is_unresolved`: if not, did an earlier change cause it, or did this change fail to fix it?
 
 For example, push 1 breaks a Deployment. The baseline lacks the crash, and the Deployment has changed, so the crash is
 "new". Push 2 is unrelated. Its baseline has the crash ("still there"), but so does the state file, so it is left over.
@@ -146,7 +146,18 @@ class Comparison:
         That is so if an earlier verification reported it, if this change edited its object, or if it stems from an
         earlier change that has only now taken effect or was never verified.
         """
-        return _is_left_over(self, scenario, cause)
+        if cause.warning and not (scenario == promises.STILL_SERVED and cause.since):
+            return False
+        if any(problem.matches(scenario, cause) for problem in self.state.problems):
+            return True
+        # An alert keeps firing for minutes after its cause is fixed.
+        if not cause.object or cause.suspect or scenario == promises.URGENT_ALERTS:
+            return False
+        if not cause.warning:
+            is_edited = self.before and unresolved.is_edited(self.before, self.now, cause)
+            if is_edited or _began_after_earlier_edit(self, cause, self.series.activated):
+                return True
+        return self.find_unverified_change(scenario, cause) is not None
 
     def find_unverified_change(self, scenario: str, cause: Cause) -> tuple[Fingerprint, Fingerprint] | None:
         """Return the states before and after an earlier, unverified change that is responsible for a problem."""
@@ -180,22 +191,6 @@ def _compare_with_baseline(comparison: Comparison, scenario: str, cause: Cause) 
         return "older" if _is_unrelated(comparison, scenario, cause) else "new"
     is_worse = _has_spread(comparison, cause) or _rejects_more_pods(comparison, scenario, cause)
     return "new" if is_worse else "still there"
-
-
-def _is_left_over(comparison: Comparison, scenario: str, cause: Cause) -> bool:
-    """Implement `Comparison.is_unresolved`."""
-    if cause.warning and not (scenario == promises.STILL_SERVED and cause.since):
-        return False
-    if any(problem.matches(scenario, cause) for problem in comparison.state.problems):
-        return True
-    # An alert keeps firing for minutes after its cause is fixed.
-    if not cause.object or cause.suspect or scenario == promises.URGENT_ALERTS:
-        return False
-    if not cause.warning:
-        is_edited = comparison.before and unresolved.is_edited(comparison.before, comparison.now, cause)
-        if is_edited or _began_after_earlier_edit(comparison, cause, comparison.series.activated):
-            return True
-    return comparison.find_unverified_change(scenario, cause) is not None
 
 
 def _has_node_changed(comparison: Comparison) -> bool:

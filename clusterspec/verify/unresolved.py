@@ -12,9 +12,10 @@ from itertools import islice
 from pathlib import Path
 
 from clusterspec import text
-from clusterspec.changes import Difference, Fingerprint, diff, origin, suspect_fields
+from clusterspec.changes import Difference, Fingerprint, diff, origin
 from clusterspec.findings import catalogue
 from clusterspec.reports.model import Cause, Run, Scenario, Verdict
+from clusterspec.verify.activation import changes_behaviour
 from clusterspec.verify.earlier import COMPARED_WITH, CONCLUSIVE_VERDICTS, BaselineRun, has_checked_host
 from clusterspec.verify.state_file import OpenProblem
 from clusterspec.websites import promises
@@ -26,9 +27,7 @@ _MAX_FAILURE_DELAY = timedelta(minutes=10)
 
 def affects_behaviour(difference: Difference) -> bool:
     """Whether a change is more than cosmetic."""
-    return not difference.fields or not all(
-        suspect_fields.is_inert(difference, field) for field in difference.fields
-    )
+    return changes_behaviour(difference)
 
 
 def has_changed_path(before: Fingerprint, after: Fingerprint, cause: Cause) -> bool:

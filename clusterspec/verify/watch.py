@@ -402,13 +402,12 @@ def _find_stuck(snapshot: Snapshot) -> frozenset[Ref]:
     }
     appliers = revisions.map_gitops_owners(snapshot)
     releases = {appliers[ref] for ref in failed if ref in appliers}
-    # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
-    failed_objects = {ref for ref in failed if ref.kind not in _APPLIERS}
-    return frozenset({*failed_objects, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
+    return frozenset({*failed, *releases, *(appliers[ref] for ref in releases if ref in appliers)})
 
 
 def _fails_rollout(snapshot: Snapshot, finding: Finding) -> bool:
     is_failure = finding.level == "problem" and not (finding.aside or finding.suspect)
+    # Only a Kustomization's or an Application's own stage says whether it has failed at this revision.
     is_own_failure = (
         finding.check in {"workloads", "jobs", "conditions"} and finding.object.kind not in _APPLIERS
     )
