@@ -96,33 +96,22 @@ def map_text(
     ``facts`` transforms each field named ``fact``, which holds arbitrary JSON data. Enum values and the string fields
     named in ``spare`` are unchanged. NaN and infinity become 0, as in ``to_json``.
     """
-    return _map(value, change, facts, spare)
 
+    def convert(part: Any) -> Any:
+        if isinstance(part, str):
+            return change(part)
+        if isinstance(part, Enum | int | float) or part is None:
+            return to_json(part) if type(part) is float else part
+        if isinstance(part, Mapping):
+            return {change(str(key)): convert(item) for key, item in part.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
+        if isinstance(part, tuple):
+            return tuple(convert(item) for item in part)  # pyright: ignore[reportUnknownVariableType]
+        changed: dict[str, Any] = {}
+        for name in part.__dataclass_fields__:
+            field_value = getattr(part, name)
+            if field_value is None or (name in spare and isinstance(field_value, str)):
+                continue
+            changed[name] = facts(to_json(field_value)) if name == "fact" else convert(field_value)
+        return dataclasses.replace(part, **changed)
 
-def _map(
-    value: Any,
-    map_string: Callable[[str], str],
-    map_fact: Callable[[Any], Any],
-    skipped_fields: frozenset[str],
-) -> Any:
-    if isinstance(value, str):
-        return map_string(value)
-    if isinstance(value, Enum | int | float) or value is None:
-        return to_json(value) if type(value) is float else value
-    if isinstance(value, Mapping):
-        return {
-            map_string(str(key)): _map(item, map_string, map_fact, skipped_fields)
-            for key, item in value.items()
-        }  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]
-    if isinstance(value, tuple):
-        return tuple(_map(item, map_string, map_fact, skipped_fields) for item in value)  # pyright: ignore[reportUnknownVariableType]
-    changed: dict[str, Any] = {}
-    for name in value.__dataclass_fields__:
-        field_value = getattr(value, name)
-        if field_value is None or (name in skipped_fields and isinstance(field_value, str)):
-            continue
-        if name == "fact":
-            changed[name] = map_fact(to_json(field_value))
-        else:
-            changed[name] = _map(field_value, map_string, map_fact, skipped_fields)
-    return dataclasses.replace(value, **changed)
+    return convert(value)

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from clusterspec import paths, text
-from clusterspec.jsonobjects import list_or_empty
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
 from clusterspec.reports.model import Scenario, Step, Verdict
 from clusterspec.suites import FEATURES
 
@@ -253,11 +253,7 @@ def _build_node_values(nodes: Sequence[Mapping[str, str]]) -> dict[str, str | No
 
 def _extract_route_hosts(fact: Any) -> Iterator[str]:
     for route in list_or_empty(fact):
-        match route:
-            case {"fields": {"hosts": list()}}:
-                yield from map(str, route["fields"]["hosts"])
-            case _:
-                pass
+        yield from map(str, list_or_empty(mapping_or_empty(route, "fields").get("hosts")))
 
 
 def _format_shared_timeout(step: Step) -> str | None:

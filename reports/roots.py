@@ -17,11 +17,12 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, cast
+from typing import Any
 
 from clusterspec import text
 from clusterspec.findings._excerpts import make_note, read_notes
 from clusterspec.findings.slugs import format_reason
+from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports import (
     _negative_tests,
     _same_fault,
@@ -469,11 +470,10 @@ def _make_group_key(result: ScenarioResult) -> tuple[str, ...]:
 
 def _describe_cannot_observe(fact: Any) -> str:
     """Say where a request was sent from and why it was impossible; "" unless `fact` is a stored `CannotObserve`."""
-    fields = cast("Mapping[str, Any]", fact).get("fields") if isinstance(fact, Mapping) else None
-    if not isinstance(fields, Mapping) or "because" not in fields or "vantage" not in fields:
+    fields = mapping_or_empty(fact, "fields")
+    if "because" not in fields or "vantage" not in fields:
         return ""
-    details = cast("Mapping[str, Any]", fields)
-    return f"No observation was possible from {details['vantage']}: {details['because']}"
+    return f"No observation was possible from {fields['vantage']}: {fields['because']}"
 
 
 def _build_rerun_command(run: Run, scenario: Scenario) -> str:

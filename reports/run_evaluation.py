@@ -49,6 +49,11 @@ BUILT_TAG = "built"
 PROFILES = ("bootstrap", "conformance", "disruptive", "decision", PLANNED)
 TIERS = ("smoke", "readonly", "next-node")
 """Tags that select a part of the profiles."""
+_RED_VERBS = {
+    Verdict.FAIL: ("fails", "fail"),
+    Verdict.UNKNOWN: ("could not be observed", "could not be observed"),
+    Verdict.NOT_RUN: ("was not run", "were not run"),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -317,14 +322,9 @@ def _decide_run_verdict(counts: Mapping[Verdict, int], run_reasons: Sequence[str
 
 
 def _describe_failure_counts(counts: Mapping[Verdict, int]) -> list[str]:
-    verbs = {
-        Verdict.FAIL: ("fails", "fail"),
-        Verdict.UNKNOWN: ("could not be observed", "could not be observed"),
-        Verdict.NOT_RUN: ("was not run", "were not run"),
-    }
     return [
         f"{text.pluralize(counts[verdict], 'scenario')} {singular if counts[verdict] == 1 else plural}."
-        for verdict, (singular, plural) in verbs.items()
+        for verdict, (singular, plural) in _RED_VERBS.items()
         if counts[verdict]
     ]
 
@@ -341,11 +341,7 @@ def _summarize_counts(
     expected = passed + sum(counts[verdict] for verdict in RED)
     if not expected:
         return run_reasons[0] if run_reasons else "No scenario was expected to pass."
-    red = _format_counts(
-        (counts[Verdict.FAIL], "fails", "fail"),
-        (counts[Verdict.UNKNOWN], "could not be observed", "could not be observed"),
-        (counts[Verdict.NOT_RUN], "was not run", "were not run"),
-    )
+    red = _format_counts(*((counts[verdict], *verbs) for verdict, verbs in _RED_VERBS.items()))
     neutral = _format_counts(
         (known_failures, "is known to fail", "are known to fail"),
         (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
