@@ -72,7 +72,14 @@ class ScenarioLog:
         within: float = 0.0,
     ) -> None:
         """Add an observation to the current step, as text and as data. `Observation` describes the fields."""
-        self._add_observation(Observation(what, value, vantage, current_timestamp(), fact, waited, within))
+        observation = Observation(what, value, vantage, current_timestamp(), fact, waited, within)
+        if self._running:
+            step = self.current
+            self._update_step(
+                observations=(*step.observations, observation), vantage=step.vantage or observation.vantage
+            )
+        else:
+            self.scenario = replace(self.scenario, observations=(*self.scenario.observations, observation))
 
     def attach(
         self,
@@ -267,15 +274,6 @@ class ScenarioLog:
 
     def _update_step(self, **changes: Any) -> None:
         self._steps[self.step_index] = replace(self._steps[self.step_index], **changes)
-
-    def _add_observation(self, observation: Observation) -> None:
-        if self._running:
-            step = self.current
-            self._update_step(
-                observations=(*step.observations, observation), vantage=step.vantage or observation.vantage
-            )
-        else:
-            self.scenario = replace(self.scenario, observations=(*self.scenario.observations, observation))
 
 
 INCIDENT = "incident"

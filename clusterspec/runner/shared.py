@@ -59,15 +59,7 @@ class SharedRunState:
 
     def select(self, selected: Sequence[SelectedScenario]) -> None:
         """Write the collected scenarios. Every worker writes the same."""
-        entries = [
-            {
-                "scenario": codec.to_json(entry.scenario),
-                "phase": entry.phase,
-                "uses_target": entry.uses_target,
-                "refresh": entry.refresh,
-            }
-            for entry in selected
-        ]
+        entries = [codec.to_json(entry) for entry in selected]
         self._create_folder()
         atomic.write(self.folder / "selection.json", json.dumps(entries).encode(), private=True)
 
