@@ -13,6 +13,7 @@ import requests
 
 from clusterspec._json_limits import load_json
 from clusterspec.inventory import Issues
+from clusterspec.jsonobjects import require_object_list
 from clusterspec.nightly import messages
 from clusterspec.nightly.delivery import NotDelivered, Rejected, request_once, run_with_retries
 from clusterspec.nightly.outcome import NightlyRun, Outcome
@@ -112,12 +113,10 @@ def _iter_issue_numbers(issues: Issues, token: Secret, titles: Collection[str]) 
     for page in range(1, _MAX_PAGES + 1):
         query = {"state": "open", "type": "issues", "limit": "50", "page": str(page)}
         response = _call_api(issues, token, "GET", "", query=query)
-        payload = _parse_json(response)
-        if not isinstance(payload, list) or not all(
-            isinstance(issue, dict) for issue in cast("list[Any]", payload)
-        ):
-            raise NotDelivered("the response is not a list of issues")
-        open_issues = cast("list[dict[str, Any]]", payload)
+        try:
+            open_issues = require_object_list(_parse_json(response))
+        except ValueError:
+            raise NotDelivered("the response is not a list of issues") from None
         yield from (int(issue["number"]) for issue in open_issues if issue.get("title") in titles)
         if "next" not in response.links:
             return
