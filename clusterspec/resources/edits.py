@@ -8,11 +8,9 @@ from __future__ import annotations
 from clusterspec.kube.flux import OWNER_NAME_LABEL
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import ownership
-from clusterspec.resources import objects
+from clusterspec.resources._patches import send_merge_patch
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import RunIdentity
-
-_MERGE_PATCH = "application/merge-patch+json"
 
 
 class OwnerEdits(NamedResourceFactory[None]):
@@ -41,6 +39,4 @@ class OwnerEdits(NamedResourceFactory[None]):
     def _set_label(self, key: str, value: str) -> None:
         subject, path = f"the label {OWNER_NAME_LABEL} of {key}", ownership.get_api_path(self._api, key)
         patch = {"metadata": {"labels": {OWNER_NAME_LABEL: value}}}
-        objects.require_success(
-            self._api, objects.send_request(self._api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
-        )
+        send_merge_patch(self._api, path, subject, patch)

@@ -11,9 +11,7 @@ from clusterspec.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL, OWNER_NAMESPACE_
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.resources import objects
-
-_MERGE_PATCH = "application/merge-patch+json"
+from clusterspec.resources._patches import send_merge_patch
 
 
 @contextlib.contextmanager
@@ -57,7 +55,4 @@ def _reconcile(api: Api, resource: JsonObject) -> None:
 
 
 def _patch(api: Api, path: str, patch: JsonObject) -> None:
-    subject = f"a change of {path}"
-    objects.require_success(
-        api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
-    )
+    send_merge_patch(api, path, f"a change of {path}", patch)

@@ -18,6 +18,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NO_PROGRESS, Progress, Timeouts, eventually
 from clusterspec.resources import objects, volumes
+from clusterspec.resources._patches import send_merge_patch
 from clusterspec.resources.base import NamedResourceFactory, retry_cleanup
 from clusterspec.resources.run import RunIdentity, host_label
 
@@ -80,12 +81,9 @@ class Scratch:
 
     def mark(self, labels: Mapping[str, str], annotations: Mapping[str, str]) -> None:
         """Label and annotate the namespace; `discard_volumes` copies the labels to its PVs. Raises CannotObserve."""
-        action, content_type = f"marking the namespace {self.namespace}", "application/merge-patch+json"
+        action = f"marking the namespace {self.namespace}"
         patch = {"metadata": {"labels": dict(labels), "annotations": dict(annotations)}}
-        reply = objects.send_request(
-            self._api, "PATCH", f"{_NAMESPACES}/{self.namespace}", action, patch, content_type
-        )
-        objects.require_success(self._api, reply, action)
+        send_merge_patch(self._api, f"{_NAMESPACES}/{self.namespace}", action, patch)
         self._marks |= labels
 
     def discard_volumes(self) -> None:

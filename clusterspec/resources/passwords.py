@@ -14,7 +14,7 @@ from clusterspec.probes import sent
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, vault
 from clusterspec.provisioning.secret import Secret
-from clusterspec.resources import objects
+from clusterspec.resources._patches import send_merge_patch
 from clusterspec.resources.base import NamedResourceFactory
 from clusterspec.resources.run import RunIdentity
 from clusterspec.resources.vault import VaultServers
@@ -22,7 +22,6 @@ from clusterspec.resources.vault import VaultServers
 _OLD_VALUE_PREFIX = "clusterspec_former_"
 _REFRESH_ANNOTATION = "clusterspec/refresh"
 """External Secrets refreshes an ExternalSecret whenever one of its annotations changes."""
-_MERGE_PATCH = "application/merge-patch+json"
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,6 +121,4 @@ class PasswordChange(NamedResourceFactory[Secret]):
         path = f"/apis/{external_secrets.get_api_version(api)}/namespaces/{namespace}/externalsecrets/{name}"
         subject = f"a refresh of {namespace}/{name}"
         patch = {"metadata": {"annotations": {_REFRESH_ANNOTATION: annotation_value}}}
-        objects.require_success(
-            api, objects.send_request(api, "PATCH", path, subject, patch, _MERGE_PATCH), subject
-        )
+        send_merge_patch(api, path, subject, patch)

@@ -176,15 +176,11 @@ class ProductAdminAccess:
                 yield name
 
     def _read_application_settings(self) -> Settings:
-        by_application: dict[str, Settings] = {}
+        settings: Settings = {}
         for name in self._list_accessible_applications():
-            if settings := APPLICATIONS[name].settings:
-                by_application[name] = settings(self._accounts().administration(name))
-        return {
-            name: values
-            for application_settings in by_application.values()
-            for name, values in application_settings.items()
-        }
+            if read_settings := APPLICATIONS[name].settings:
+                settings = {**settings, **read_settings(self._accounts().administration(name))}
+        return settings
 
     def _read_zone_settings(self) -> Settings:
         inventory = self._inventory

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.resources import objects
+from clusterspec.resources._patches import send_merge_patch
 from clusterspec.resources.run import RunIdentity
 
 _VOLUMES = "/api/v1/persistentvolumes"
@@ -61,8 +62,6 @@ def mark_for_deletion(
             and name == f"pvc-{claim_ref.get('uid')}"
             and is_chosen(claim_ref.get("namespace", ""))
         ):
-            subject, content_type = f"the removal of the volume {name}", "application/merge-patch+json"
-            reply = objects.send_request(api, "PATCH", f"{_VOLUMES}/{name}", subject, patch, content_type)
-            objects.require_success(api, reply, subject)
+            send_merge_patch(api, f"{_VOLUMES}/{name}", f"the removal of the volume {name}", patch)
             changed.append(name)
     return changed

@@ -14,6 +14,7 @@ from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, ExecVantage
 from clusterspec.resources import objects
+from clusterspec.resources._patches import send_merge_patch
 
 _LAUNCHER = "clusterspec-exec"
 """The shell's `$0`, which prefixes its error message if it cannot start the program."""
@@ -46,15 +47,7 @@ def restart(api: Api, workload: Ref) -> None:
         raise CannotObserve(description, api.vantage.name, reason)
     annotations = {"kubectl.kubernetes.io/restartedAt": datetime.now(UTC).isoformat()}
     patch = {"spec": {"template": {"metadata": {"annotations": annotations}}}}
-    response = objects.send_request(
-        api,
-        "PATCH",
-        f"{path}?fieldManager={objects.MANAGER}",
-        description,
-        patch,
-        "application/merge-patch+json",
-    )
-    objects.require_success(api, response, description)
+    send_merge_patch(api, f"{path}?fieldManager={objects.MANAGER}", description, patch)
 
 
 def run_command(pod: ExecVantage, argv: Sequence[str], timeout: float) -> Completed:

@@ -1,0 +1,13 @@
+"""Changes Kubernetes objects with JSON merge patches."""
+
+from __future__ import annotations
+
+from clusterspec.jsonobjects import JsonObject
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.resources import objects
+
+
+def send_merge_patch(api: Api, path: str, what: str, patch: JsonObject) -> None:
+    """Patch an object. `what` describes the request in error messages. Raises CannotObserve."""
+    reply = objects.send_request(api, "PATCH", path, what, patch, "application/merge-patch+json")
+    objects.require_success(api, reply, what)
