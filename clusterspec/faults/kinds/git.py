@@ -58,27 +58,18 @@ class BranchPushed(FaultKind):
                 timeouts=_APPLY_TIMEOUTS,
             )
         files = {path: expand_text(target, text) for path, text in self.files.items()}
-        with ExitStack() as stack:
-            remote = git_repository.prepare_remote(
-                target.inventory, target_access.connect_api(target), stack, pushes=True
-            )
+        with _open_remote(target) as remote:
             git_repository.push(target.vantages["workstation"], remote, self.branch, files)
 
     def _revert(self, target: Target, _place: str, _saved: None) -> None:
-        with ExitStack() as stack:
-            remote = git_repository.prepare_remote(
-                target.inventory, target_access.connect_api(target), stack, pushes=True
-            )
+        with _open_remote(target) as remote:
             git_repository.remove(target.vantages["workstation"], remote, self.branch)
 
     def _is_reverted(self, target: Target, _place: str, _saved: None) -> bool:
         return not self._has_branch(target)
 
     def _has_branch(self, target: Target) -> bool:
-        with ExitStack() as stack:
-            remote = git_repository.prepare_remote(
-                target.inventory, target_access.connect_api(target), stack, pushes=True
-            )
+        with _open_remote(target) as remote:
             return bool(git.read_branch_heads(target.vantages["workstation"], remote, self.branch))
 
 
@@ -109,10 +100,15 @@ class TextCommitted(Change):
 
 
 @contextmanager
-def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
-    """Yield the host on which to run Git, the remote, and the name of the branch that Flux applies."""
+def _open_remote(target: Target) -> Generator[git.Remote]:
     with ExitStack() as stack:
-        remote = git_repository.prepare_remote(
+        yield git_repository.prepare_remote(
             target.inventory, target_access.connect_api(target), stack, pushes=True
         )
+
+
+@contextmanager
+def _open_branch(target: Target) -> Generator[tuple[Vantage, git.Remote, str]]:
+    """Yield the host on which to run Git, the remote, and the name of the branch that Flux applies."""
+    with _open_remote(target) as remote:
         yield target.vantages["workstation"], remote, expand_text(target, "{gitops.branch}")
