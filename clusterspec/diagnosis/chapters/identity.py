@@ -312,7 +312,7 @@ def _read_realm(context: Context) -> Realm:
     mappers = [
         get_mapping(mapper, "config")
         for owner in (*scopes, *clients.values())
-        for mapper in _list_protocol_mappers(owner)
+        for mapper in get_list(owner, "protocolMappers")
     ]
     group_mappers = [mapper for mapper in mappers if mapper.get("claim.name") == "groups"]
     flow = quote(str(settings["browserFlow"]), safe="")
@@ -334,10 +334,6 @@ def _query_admin_api(context: Context, path: str) -> Any:
     if context.administration is None:
         raise LookupError("the inventory has no [identity]")
     return context.administration(path)
-
-
-def _list_protocol_mappers(owner: JsonObject) -> list[JsonObject]:
-    return get_list(owner, "protocolMappers")
 
 
 def _parse_step(execution: JsonObject) -> Step:

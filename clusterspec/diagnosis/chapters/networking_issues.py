@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from clusterspec.diagnosis.chapters import dns, nodes
 from clusterspec.diagnosis.chapters.networking import CLUSTER_DNS_NAMES, METALLB_SPEAKER_NAMES, Observations
 from clusterspec.diagnosis.known_issue import (
@@ -71,19 +73,10 @@ def _is_kube_proxy_down(evidence: Evidence) -> bool:
     )
 
 
-def _is_dns_down(snapshot: Observations) -> bool:
-    """Return whether the Deployment of cluster DNS has no ready pod."""
+def _is_workload_down(snapshot: Observations, names: Collection[str]) -> bool:
+    """Return whether a workload with one of these names has no ready pod."""
     return any(
-        workload.name in CLUSTER_DNS_NAMES and workload.ready == 0
-        for workload in value_or(snapshot.workloads, ())
-    )
-
-
-def _are_speakers_down(snapshot: Observations) -> bool:
-    """Return whether the MetalLB speaker workload has no ready pod."""
-    return any(
-        workload.name in METALLB_SPEAKER_NAMES and workload.ready == 0
-        for workload in value_or(snapshot.workloads, ())
+        workload.name in names and workload.ready == 0 for workload in value_or(snapshot.workloads, ())
     )
 
 
@@ -106,8 +99,7 @@ def _is_traffic_filtered(evidence: Evidence) -> bool:
     routed = bool(hops) and all(isinstance(hop, Hop) for hop in hops)
     has_component_failure = (
         _is_kube_proxy_down(evidence)
-        or _is_dns_down(snapshot)
-        or _are_speakers_down(snapshot)
+        or _is_workload_down(snapshot, (*CLUSTER_DNS_NAMES, *METALLB_SPEAKER_NAMES))
         or _find_wrong_interfaces(snapshot)
     )
     return routed and not has_component_failure and not _has_dns_loop(evidence)
