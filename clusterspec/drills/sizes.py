@@ -6,6 +6,7 @@ from clusterspec.drills.model import ContainerRef, RestoreSource
 from clusterspec.drills.site import RestoreNamespace
 from clusterspec.health.backups.objects import PvcUsers
 from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.kube._pods import list_pvc_mounts
 from clusterspec.kube.quantities import parse_quantity
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -25,14 +26,10 @@ def measure_source_files(site: RestoreNamespace, origin: RestoreSource) -> int |
     pvc = origin.data.claims[0]
     for pod in origin.snapshot.derived(PvcUsers).pods.get(pvc, ())[:1]:
         spec = get_mapping(origin.snapshot.get(pod), "spec")
-        volumes = {
-            volume["name"]
-            for volume in get_list(spec, "volumes")
-            if get_mapping(volume, "persistentVolumeClaim").get("claimName") == pvc.name
-        }
+        pvc_mounts = list_pvc_mounts({"spec": spec}, pvc.name, "containers")
         for container in get_list(spec, "containers"):
             for mount in get_list(container, "volumeMounts"):
-                if mount["name"] in volumes and not (mount.get("subPath") or mount.get("subPathExpr")):
+                if mount in pvc_mounts and not (mount.get("subPath") or mount.get("subPathExpr")):
                     place = ContainerRef(pod.name, container["name"])
                     return measure_disk_usage(
                         site.for_namespace(pod.namespace), place, _DISK_USAGE_SCRIPT, mount["mountPath"]
