@@ -6,7 +6,6 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
-from os.path import commonprefix
 from urllib.parse import urlsplit
 
 from clusterspec.discovery.fact import Fact
@@ -48,7 +47,11 @@ def _list_configured_zones(known: DiscoveredCluster) -> Iterator[str]:
 def _find_common_domain(known: DiscoveredCluster) -> str:
     """Return the longest common parent domain of all published hosts; "" if it is only a TLD or none."""
     hosts = [name.split(".")[::-1] for name in known.published]  # with the TLD first
-    common = commonprefix(hosts)[::-1]  # noqa: RUF071 - not paths
+    common: list[str] = []
+    for labels in zip(*hosts, strict=False):
+        if len(set(labels)) > 1:
+            break
+        common.insert(0, labels[0])
     if len(hosts) == 1:
         common = common[1:]
     return ".".join(common) if len(common) > 1 else ""
