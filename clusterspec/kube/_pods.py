@@ -49,6 +49,12 @@ def list_pvc_mounts(pod: JsonObject, pvc_name: str, *container_fields: str) -> l
     ]
 
 
+def list_host_paths(pod: JsonObject) -> list[str]:
+    """Return the paths of the hostPath volumes of a pod or a template."""
+    volumes = get_list(pod, "spec", "volumes")
+    return [path for volume in volumes if (path := get_mapping(volume, "hostPath").get("path"))]
+
+
 def list_host_ports(spec: JsonObject) -> set[str]:
     """Return the ports that a pod spec occupies on its node, such as "53/UDP"."""
     key = "containerPort" if spec.get("hostNetwork") else "hostPort"

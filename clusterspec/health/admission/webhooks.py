@@ -8,6 +8,7 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import PodIndex, is_ready
+from clusterspec.health.network.services import Service
 from clusterspec.health.references.index import WEBHOOK_KINDS
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
@@ -99,11 +100,7 @@ def _find_nodes_with_ready_pods(snapshot: Snapshot, service: Ref) -> set[str] | 
     selector = get_mapping(snapshot.get(service), "spec", "selector")
     if not selector or not snapshot.knows("Pod", service.namespace):
         return None
-    pods = (
-        snapshot.get(ref)
-        for ref in snapshot.derived(PodIndex).labelled(service.namespace, selector)
-        if ref.kind == "Pod"
-    )
+    pods = Service(snapshot, service).pods().values()
     return {get_mapping(pod, "spec").get("nodeName", "") for pod in pods if is_ready(pod)}
 
 

@@ -255,15 +255,11 @@ def _describe_containers(manifest: JsonObject) -> list[str]:
 
 def _split_volumes(manifest: JsonObject) -> tuple[list[JsonObject], list[JsonObject]]:
     """Return a workload's read-only volumes and its writable volumes."""
-    mounts = [
-        mount
-        for container in get_containers(get_pod_template(manifest))
-        for mount in filter_mappings(container.get("volumeMounts"))
-    ]
+    pod = get_pod_template(manifest)
     read_only_volumes: list[JsonObject] = []
     writable_volumes: list[JsonObject] = []
-    for volume in filter_mappings(mapping_or_empty(get_pod_template(manifest), "spec").get("volumes")):
-        if volume_mounts := [mount for mount in mounts if mount.get("name") == volume.get("name")]:
+    for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes")):
+        if volume_mounts := inline_volumes.list_mounts(pod, volume):
             is_read_only = inline_volumes.is_read_only(volume) or all(
                 mount.get("readOnly") for mount in volume_mounts
             )

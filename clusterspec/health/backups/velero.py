@@ -35,7 +35,8 @@ from clusterspec.health.backups.objects import (
 from clusterspec.health.fields import get_creation_time, get_owner
 from clusterspec.health.scheduling.node_fit import get_bound_pv
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.kube._pods import list_pvc_mounts
 from clusterspec.kube.fields import labels_of
 
 _GROUP = "velero.io"
@@ -363,7 +364,4 @@ def _report_missing_upload(run: Run, pvc: Ref) -> LeftOut:
 def _is_mounted(pod: JsonObject, pvc: Ref) -> bool:
     """Whether a container mounts the PVC. True if the pod has no mounts, which some dumps omit."""
     mounted = texts_at(pod, "spec.containers.volumeMounts.name")
-    return not mounted or any(
-        text_at(volume, "persistentVolumeClaim.claimName") == pvc.name and volume.get("name") in mounted
-        for volume in filter_mappings(mapping_or_empty(pod, "spec").get("volumes"))
-    )
+    return not mounted or bool(list_pvc_mounts(pod, pvc.name, "containers"))

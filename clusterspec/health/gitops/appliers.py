@@ -16,6 +16,8 @@ from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
+__all__ = ["find_last_change", "list_applied_objects", "list_status_inventory"]
+
 _CHANGE_WINDOW_SECONDS = 900
 """Older changes are not suspected. A Deployment takes ten minutes to report a failed rollout."""
 _SLACK_SECONDS = 30
@@ -36,10 +38,11 @@ def _index_by_applier(snapshot: Snapshot) -> dict[Ref, list[Ref]]:
 
 def list_status_inventory(item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization or a HelmRelease lists in its status."""
-    return [*map(_to_ref, flux.list_applied_objects(item))]
+    return [*map(to_ref, flux.list_applied_objects(item))]
 
 
-def _to_ref(entry: AppliedObject) -> Ref:
+def to_ref(entry: AppliedObject) -> Ref:
+    """Return the Ref of an object that Flux or Argo CD lists as applied."""
     return Ref(
         qualify_kind(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name
     )
@@ -47,7 +50,7 @@ def _to_ref(entry: AppliedObject) -> Ref:
 
 def list_applied_objects(snapshot: Snapshot, ref: Ref, item: JsonObject) -> list[Ref]:
     """Return the objects that a Kustomization, HelmRelease or Argo CD Application has applied."""
-    argocd_refs = map(_to_ref, argocd.list_managed_objects(item))
+    argocd_refs = map(to_ref, argocd.list_managed_objects(item))
     applied_refs = (
         *list_status_inventory(item),
         *argocd_refs,

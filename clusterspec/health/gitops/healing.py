@@ -9,13 +9,13 @@ from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.health.fields import quote_condition
+from clusterspec.health.gitops.appliers import to_ref
 from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import argocd
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.gitops import AppliedObject
-from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
 NEVER_HEALED = Rule(
@@ -59,8 +59,8 @@ def analyze(snapshot: Snapshot) -> Iterator[Finding]:
                 NEVER_HEALED,
                 ref,
                 f"after {application.attempts_to_heal} self-heal attempts, it is still OutOfSync because of "
-                f"{join_with_and([str(_to_ref(entry)) for entry in application.differing])}",
-                related=map(_to_ref, application.differing),
+                f"{join_with_and([str(to_ref(entry)) for entry in application.differing])}",
+                related=map(to_ref, application.differing),
                 remediation=NEVER_HEALED.remediation.replace(
                     "app diff", f"app diff {ref.namespace}/{ref.name}"
                 ),
@@ -88,7 +88,7 @@ def _find_conflicts(healing: dict[Ref, argocd.Application]) -> dict[tuple[Ref, .
         if len(refs) > 1 and any(
             entry in healing[ref].differing and _get_shared_resource_warning(healing[ref]) for ref in refs
         ):
-            conflicts[tuple(refs)].append(_to_ref(entry))
+            conflicts[tuple(refs)].append(to_ref(entry))
     return conflicts
 
 
@@ -115,10 +115,4 @@ def _build_conflict_finding(
         *(Evidence(f"resources of {ref}", str(first)) for ref in applications),
         related=(*applications, *others),
         latent=True,
-    )
-
-
-def _to_ref(entry: AppliedObject) -> Ref:
-    return Ref(
-        qualify_kind(entry.kind, f"{entry.group}/" if entry.group else None), entry.namespace, entry.name
     )

@@ -24,6 +24,7 @@ from clusterspec.health.references import messages
 from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.secrets import values
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.storage import _sharing
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 INIT_CONTAINER_HANGS = Rule(
@@ -228,16 +229,12 @@ class ContainerLog:
         error_line = next(filter(NO_SPACE_PATTERN.search, self.text.splitlines()), "")
         if not error_line:
             return
-        volumes = get_list(self.snapshot.get(self.pod), "spec", "volumes")
-        pvc_by_volume = {
-            volume["name"]: get_mapping(volume, "persistentVolumeClaim").get("claimName")
-            for volume in volumes
-        }
-        mounts = [mount for mount in get_list(self._spec, "volumeMounts") if pvc_by_volume.get(mount["name"])]
+        pvc_by_volume = _sharing.map_volumes_to_pvcs(self.snapshot, self.pod)
+        mounts = [mount for mount in get_list(self._spec, "volumeMounts") if mount["name"] in pvc_by_volume]
         if len(mounts) > 1 or _ABSOLUTE_PATH.search(error_line):
             mounts = [mount for mount in mounts if mount["mountPath"] in error_line]
         for mount in mounts:
-            pvc = Ref("PersistentVolumeClaim", self.pod.namespace, str(pvc_by_volume[mount["name"]]))
+            pvc = pvc_by_volume[mount["name"]]
             yield Finding.of(VOLUME_FULL, pvc, to_single_line(error_line), *self.quote_tail(), level=level)
 
     def find_missing_services(self, services: Sequence[Ref], called: Sequence[Ref]) -> Iterator[Finding]:

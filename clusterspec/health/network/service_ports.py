@@ -152,26 +152,6 @@ def _is_announced_in_log(snapshot: Snapshot, pod: JsonObject, number: int) -> bo
     )
 
 
-def _has_port(snapshot: Snapshot, namespace: str, pod: JsonObject, target: _Target) -> bool | None:
-    """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out.
-
-    An undeclared number also counts if the pod's settings or log mention it. It is ruled out if the pod declares it for
-    another protocol, or declares another main port and all its ConfigMaps could be searched.
-    """
-    number, declared = target.number_or_name, _get_declared_ports(pod)
-    if target in declared or target in _get_probed_ports(pod):
-        return True
-    if isinstance(number, str) or any(number == other for other, _ in declared):
-        return False
-    if _is_in_settings(snapshot, namespace, pod, number) or _is_announced_in_log(snapshot, pod, number):
-        return True
-    unread = any(
-        config_map not in snapshot.objects and not snapshot.lacks(config_map)
-        for config_map in _list_config_maps(snapshot, namespace, pod)
-    )
-    return False if _list_main_ports(pod) and not unread else None
-
-
 class ServicePortChecker:
     """Compares a Service's ports with its pods' ports.
 
@@ -196,7 +176,24 @@ class ServicePortChecker:
         self._pods = [(workload, pod) for (workload, _), pod in representative_pods.items()]
 
     def _has_port(self, pod: JsonObject, target: _Target) -> bool | None:
-        return _has_port(self._snapshot, self._ref.namespace, pod, target)
+        """Whether a pod has a port; None if unknown. A probe can confirm a port but never rule one out.
+
+        An undeclared number also counts if the pod's settings or log mention it. It is ruled out if the pod declares it
+        for another protocol, or declares another main port and all its ConfigMaps could be searched.
+        """
+        snapshot, namespace = self._snapshot, self._ref.namespace
+        number, declared = target.number_or_name, _get_declared_ports(pod)
+        if target in declared or target in _get_probed_ports(pod):
+            return True
+        if isinstance(number, str) or any(number == other for other, _ in declared):
+            return False
+        if _is_in_settings(snapshot, namespace, pod, number) or _is_announced_in_log(snapshot, pod, number):
+            return True
+        unread = any(
+            config_map not in snapshot.objects and not snapshot.lacks(config_map)
+            for config_map in _list_config_maps(snapshot, namespace, pod)
+        )
+        return False if _list_main_ports(pod) and not unread else None
 
     def findings(self) -> Iterator[Finding]:
         """Yield the findings for every Service port."""

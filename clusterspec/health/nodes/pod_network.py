@@ -23,6 +23,7 @@ from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_host_paths
 from clusterspec.kube.conditions import get_condition
 
 POD_NETWORK_UNAVAILABLE = Rule(
@@ -115,10 +116,7 @@ def _uses_host_network(pod: JsonObject) -> bool:
 
 def is_cni_agent(pod: JsonObject) -> bool:
     """Whether a pod or pod template mounts one of the node's CNI directories."""
-    return any(
-        "/cni" in get_mapping(volume, "hostPath").get("path", "")
-        for volume in get_list(pod, "spec", "volumes")
-    )
+    return any("/cni" in path for path in list_host_paths(pod))
 
 
 def find_failing_cni_plugins(snapshot: Snapshot, node: Ref) -> list[Ref]:

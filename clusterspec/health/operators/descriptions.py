@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from functools import cache
@@ -275,24 +274,20 @@ def _list_key_rules(entry: Entry) -> Iterator[tuple[object, str]]:
     )
 
 
-class _EntryCache:
-    """A per-kind cache of the entries that apply to a snapshot."""
+def _make_entry_lookup(snapshot: Snapshot) -> Callable[[str, str], list[Entry]]:
+    """Return a cached lookup, by group and kind, of the entries that apply to a snapshot."""
+    entries = load(snapshot.expectations.operator_files)
 
-    def __init__(self, snapshot: Snapshot) -> None:
-        self._entries = load(snapshot.expectations.operator_files)
-        self._about = defaultdict[str, dict[str, list[Entry]]](dict)
+    def list_entries(group: str, kind: str) -> list[Entry]:
+        return [entry for entry in entries if entry.is_about(group, kind)]
 
-    def about(self, group: str, kind: str) -> list[Entry]:
-        kinds = self._about[group]
-        if kind not in kinds:
-            kinds[kind] = [entry for entry in self._entries if entry.is_about(group, kind)]
-        return kinds[kind]
+    return cache(list_entries)
 
 
 def find_matching_entries(snapshot: Snapshot, item: JsonObject) -> list[Entry]:
     """Return the entries that match an object, the user's entries first."""
     group = str(item.get("apiVersion") or "").rpartition("/")[0]
-    candidates = snapshot.derived(_EntryCache).about(group, str(item.get("kind"))) if item else []
+    candidates = snapshot.derived(_make_entry_lookup)(group, str(item.get("kind"))) if item else []
     return [entry for entry in candidates if entry.holds_for(snapshot, item)]
 
 

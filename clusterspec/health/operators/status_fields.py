@@ -121,14 +121,9 @@ def _report_state(ref: Ref, part: Part, key: str, level: Level) -> Finding:
         ": ".join(filter(None, (f"its {field} is {state}", text))),
         Evidence(f"status of {ref}", text or state),
         reason=camel_case(state) if len(split_words(state)) <= _MAX_REASON_WORDS else "",
-        remediation=_build_remediation(ref),
         level=level,
         since=part.read_transition_time(),
     )
-
-
-def _build_remediation(ref: Ref) -> str:
-    return f"`{ref.kubectl('describe')}`"
 
 
 def _read_message(part: Part, keys: Iterable[str] = _TEXT_KEYS) -> str:
@@ -163,7 +158,6 @@ def _check_pending(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Fi
             f"its {key} is {state}: {text}",
             Evidence(f"status of {ref}", text) if _read_message(top_level) else quote_event(ref, events[0]),
             reason=camel_case(state),
-            remediation=_build_remediation(ref),
             young=not events and _is_new(snapshot, ref),
         )
 
@@ -181,7 +175,6 @@ def _check_stuck_start(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterato
                 ": ".join(
                     filter(None, (f"its {key} has been {state} since {since}", _read_message(top_level)))
                 ),
-                remediation=_build_remediation(ref),
                 level="warning",
                 since=since,
             )
@@ -190,16 +183,13 @@ def _check_stuck_start(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterato
 def _check_error_fields(snapshot: Snapshot, ref: Ref, top_level: Part) -> Iterator[Finding]:
     if text := _read_message(top_level, _ERROR_KEYS):
         evidence = Evidence(f"status of {ref}", text)
-        yield Finding.of(
-            STATUS_FAILED, ref, text, evidence, reason="Error", remediation=_build_remediation(ref)
-        )
+        yield Finding.of(STATUS_FAILED, ref, text, evidence, reason="Error")
     elif top_level.fields.get("healthy") is False:
         yield Finding.of(
             STATUS_FAILED,
             ref,
             ": ".join(filter(None, ("its status says that it is not healthy", _read_message(top_level)))),
             reason="Unhealthy",
-            remediation=_build_remediation(ref),
             young=_is_new(snapshot, ref),
         )
 
@@ -226,7 +216,6 @@ def find_known_failure(snapshot: Snapshot, ref: Ref) -> Finding | None:
         ref,
         ": ".join(filter(None, (entry.why, text))),
         *fields,
-        remediation=_build_remediation(ref),
         level="problem" if entry.means == "problem" else "warning",
         since=entry.read_start_time(item) if entry.since else "",
     )

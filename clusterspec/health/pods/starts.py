@@ -32,6 +32,7 @@ from clusterspec.health.references.pods import list_pod_references
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.kube._pods import list_host_paths
 from clusterspec.kube.conditions import get_condition, list_conditions
 
 CONTAINER_CREATING = Rule(
@@ -235,10 +236,7 @@ def _find_unready_csi_drivers(snapshot: Snapshot, node: Ref) -> list[Ref]:
     return [
         ref
         for ref, daemon_set in snapshot.of("DaemonSet").items()
-        if any(
-            "/plugins" in get_mapping(volume, "hostPath").get("path", "")
-            for volume in get_list(daemon_set, "spec", "template", "spec", "volumes")
-        )
+        if any("/plugins" in path for path in list_host_paths(get_mapping(daemon_set, "spec", "template")))
         and not any(is_ready(pod) and node_of(pod) == node for _, pod in pods.alive(ref))
     ]
 

@@ -9,8 +9,8 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_containers, get_pod_template
 from clusterspec.health.scheduling import node_fit
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import get_list, get_mapping
-from clusterspec.kube._pods import list_host_ports
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube._pods import list_host_paths, list_host_ports
 from clusterspec.kube.fields import occupies_node
 from clusterspec.text import join_with_and
 
@@ -86,8 +86,5 @@ def _find_device_plugins(snapshot: Snapshot, resource: str) -> list[Ref]:
         ref
         for ref, template in templates.items()
         if any(vendor in f"{ref.name} {container.get('image')}" for container in get_containers(template))
-        and any(
-            "device-plugins" in get_mapping(volume, "hostPath").get("path", "")
-            for volume in get_list(template, "spec", "volumes")
-        )
+        and any("device-plugins" in path for path in list_host_paths(template))
     ]

@@ -14,7 +14,8 @@ from clusterspec.health.scheduling.node_fit import get_bound_pv, node_of
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import _sharing
 from clusterspec.health.storage.claims import CLAIM_PENDING
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
+from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
+from clusterspec.kube._pods import list_host_paths
 from clusterspec.kube.conditions import get_condition
 
 # The sidecars from kubernetes-csi show the role of a workload.
@@ -197,10 +198,7 @@ def _find_driver_workloads(snapshot: Snapshot, driver: str, role: re.Pattern[str
             names = " ".join(f"{spec['name']} {spec.get('image')}" for spec in get_containers(template))
             if not role.search(names):
                 continue
-            paths = (
-                get_mapping(volume, "hostPath").get("path", "")
-                for volume in get_list(template, "spec", "volumes")
-            )
+            paths = list_host_paths(template)
             if folders := {*_PLUGIN_FOLDER.findall(" ".join(paths))} - {"kubernetes.io"}:
                 scores[ref] = (len(words) + 1) * (driver in folders)  # outranks any number of shared words
             else:

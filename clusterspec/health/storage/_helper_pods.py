@@ -12,7 +12,8 @@ from clusterspec.health.logs.quotes import quote_log
 from clusterspec.health.logs.rules import PERMISSION_DENIED
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import get_mapping
+from clusterspec.kube._pods import list_host_paths
 
 
 def add_helper_failure(snapshot: Snapshot, finding: Finding) -> Finding:
@@ -42,8 +43,7 @@ def add_helper_failure(snapshot: Snapshot, finding: Finding) -> Finding:
 
 def _advise_on_helper(snapshot: Snapshot, helper: Ref, error: str) -> str:
     pod = snapshot.get(helper)
-    paths = (get_mapping(volume, "hostPath").get("path") for volume in get_list(pod, "spec", "volumes"))
-    path = next((path for path in paths if path and path in error), "")
+    path = next((path for path in list_host_paths(pod) if path in error), "")
     if path and crashes.classify_failure_line(error) is PERMISSION_DENIED:
         return (
             f"Make {path} on {node_of(pod)} writable for containers: check its owner, its mount options and, "

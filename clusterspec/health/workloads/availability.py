@@ -344,7 +344,6 @@ def _check_workload_status(snapshot: Snapshot, ref: Ref, findings: Sequence[Find
                 ref,
                 to_single_line(progress.get("message")),
                 quote_condition(ref, progress),
-                remediation=f"`{ref.kubectl('describe')}`",
                 since=progress.get("lastTransitionTime") or "",
             )
     elif _count_ready_pods(ref, item) + allowed_missing_pods < get_desired_replicas(ref, item):
