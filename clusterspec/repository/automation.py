@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import re
 
-from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import walk_values
+from clusterspec.repository.rules._layers import join_block_strings
 
 _CREATES_AUTH_KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\W+create")
 
@@ -17,11 +16,5 @@ def find_auth_key_blocks(repo: Repository) -> dict[str, tuple[str, ...]]:
         f"{block} in {block.file}": block.labels
         for block in repo.blocks
         if block.kind in {"data", "resource"}
-        and _CREATES_AUTH_KEY.search(f"{block.labels[:1]} {_join_strings(block)}")
+        and _CREATES_AUTH_KEY.search(f"{block.labels[:1]} {join_block_strings(block)}")
     }
-
-
-def _join_strings(block: Block) -> str:
-    """Join all strings of a block and of its nested blocks, such as provisioners."""
-    strings = (value for _, value in walk_values(block.body) if isinstance(value, str))
-    return " ".join((*strings, *map(_join_strings, block.blocks)))

@@ -82,15 +82,12 @@ class Waivers:
 
     def of_finding(self, rule: str, name: str) -> Waiver | None:
         """Return the waiver that covers a rule's violation by the named object, if any."""
-        return self._find(rule, name)
+        matching = (waiver for waiver in self.waivers if waiver.rule == rule)
+        return next((waiver for waiver in matching if fnmatch.fnmatchcase(name, waiver.object)), None)
 
     def of_unread(self, unread: UnreadFile) -> Waiver | None:
         """Return the waiver that covers an unreadable file, if any."""
-        return self._find(UNREAD_RULE, unread.object)
-
-    def _find(self, rule: str, name: str) -> Waiver | None:
-        matching = (waiver for waiver in self.waivers if waiver.rule == rule)
-        return next((waiver for waiver in matching if fnmatch.fnmatchcase(name, waiver.object)), None)
+        return self.of_finding(UNREAD_RULE, unread.object)
 
     def problems(
         self, used: Iterable[Waiver], known: Iterable[str], today: date

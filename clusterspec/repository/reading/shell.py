@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from clusterspec.repository.reading import limits, trees
 from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.hcl import Block, all_blocks
+from clusterspec.repository.reading.hcl_values import source_text
 from clusterspec.repository.reading.paths import HIDDEN_FOLDER, file_name_of
 from clusterspec.repository.values import Expression, FileLocation, UnreadFile
 
@@ -129,13 +130,13 @@ def _find_constant_variables(root: Node) -> Mapping[str, str]:
         if name is None:
             continue
         text = _expand_word(value, {}) if value is not None else ""
-        key = _text(name)
+        key = source_text(name)
         variables[key] = None if "$" in text or variables.get(key, text) != text else text
     for node in _find_nodes(root, "for_statement"):
         if (name := node.child_by_field_name("variable")) is not None:
-            variables[_text(name)] = None
+            variables[source_text(name)] = None
     for command in _find_nodes(root, "command"):
-        words = [_text(child) for child in command.named_children]
+        words = [source_text(child) for child in command.named_children]
         if words[:1] == ["read"]:
             variables.update(dict.fromkeys(words[1:]))
     return {name: text for name, text in variables.items() if text is not None}
@@ -171,18 +172,18 @@ def _expand_word(node: Node, variables: Mapping[str, str]) -> str:  # noqa: PLR0
     """Return a shell word with quotes removed and known variables expanded."""
     match node.type:
         case "raw_string":
-            return _text(node)[1:-1]
+            return source_text(node)[1:-1]
         case "ansi_c_string":
-            return _text(node)[2:-1]
+            return source_text(node)[2:-1]
         case "simple_expansion" | "expansion":
             names = [
                 child
                 for child in node.named_children
                 if child.type in ("variable_name", "special_variable_name")
             ]
-            name = _text(names[0]) if names else ""
-            plain = node.type == "simple_expansion" or _text(node) == f"${{{name}}}"
-            return variables[name] if plain and name in variables else _text(node)
+            name = source_text(names[0]) if names else ""
+            plain = node.type == "simple_expansion" or source_text(node) == f"${{{name}}}"
+            return variables[name] if plain and name in variables else source_text(node)
         case "command_substitution" | "process_substitution" | "arithmetic_expansion":
             return "$(…)"
         case "string":
@@ -190,9 +191,9 @@ def _expand_word(node: Node, variables: Mapping[str, str]) -> str:  # noqa: PLR0
         case "command_name" | "concatenation":
             return _expand_parts(node, variables, 0)
         case "word":
-            return re.sub(r"\\(.)", r"\1", _text(node))
+            return re.sub(r"\\(.)", r"\1", source_text(node))
         case _:
-            return _text(node)
+            return source_text(node)
 
 
 def _expand_parts(node: Node, variables: Mapping[str, str], quote_length: int) -> str:
@@ -206,10 +207,6 @@ def _expand_parts(node: Node, variables: Mapping[str, str], quote_length: int) -
         offset = child.end_byte - begin
     parts.append(source[offset : len(source) - quote_length].decode("utf-8", "replace"))
     return "".join(parts)
-
-
-def _text(node: Node) -> str:
-    return (node.text or b"").decode("utf-8", "replace")
 
 
 def _find_nodes(node: Node, *kinds: str) -> Iterator[Node]:

@@ -9,6 +9,7 @@ from urllib.parse import unquote
 
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.markdown import Line
+from clusterspec.repository.reading.paths import walk_parents
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _documents
 from clusterspec.repository.values import FileLocation
@@ -21,7 +22,7 @@ QUOTED = re.compile(r"`((?:\./)?[\w.-]+(?:/[\w.-]+)+\.(?:md|py|sh))`")
 def check(repo: Repository) -> Iterator[Violation]:
     """Report links and inline code paths whose target does not exist in the repository."""
     names = set(repo.files.names)
-    folders = {parent for name in names for parent in _parents(name)}
+    folders = {parent for name in names for parent in walk_parents(name) if parent}
     for document in _documents.list_current(repo):
         document_folder = posixpath.dirname(document.file)
         for line in _documents.list_current_lines(document):
@@ -60,13 +61,6 @@ def _candidate_files(target: str, link_text: str, file: str) -> set[str]:
     page = posixpath.normpath(posixpath.join(posixpath.splitext(file)[0], link_text.partition("#")[0]))
     suffixes = ("", ".md", "/index.md", "/README.md", "/_index.md")
     return {target, *(f"{path}{end}" for path in (target, page) for end in suffixes)}
-
-
-def _parents(name: str) -> Iterator[str]:
-    folder = posixpath.dirname(name)
-    while folder:
-        yield folder
-        folder = posixpath.dirname(folder)
 
 
 DECISION = Decision(

@@ -296,9 +296,9 @@ def _connect_objects(application: _Application, providers: Providers, settings: 
 
 def _connect_admission(application: _Application, member: Member, providers: Providers) -> None:
     """Make an object wait for its CRD and Namespace, and the dry run of the whole sync for the CRD."""
-    member.exists.needs += providers.list_admission_needs(member, member.name)
+    member.exists.needs += providers.list_admission_needs(member, member.object, member.name)
     options = str(member.object.get("metadata", "annotations", "argocd.argoproj.io/sync-options"))
     if SKIP_DRY_RUN not in options and SKIP_DRY_RUN not in application.options:
         user = f"the dry run of {application.sync.subject} includes {member.object}, which"
-        needs = providers.list_admission_needs(member, user)
+        needs = providers.list_admission_needs(member, member.object, user)
         application.sync.needs += (need for need in needs if need.target and need.target.kind == CRD)

@@ -142,7 +142,7 @@ def _connect_stage(cluster: Cluster, stage: Stage, providers: Providers, *, is_r
         providers.add_needs(stage.started, _omit_root_source(cluster, wanted))
     for member in stage.members:
         stage.applied.needs += providers.list_admission_needs(
-            member, f"{stage.name} applies {member.name}, which"
+            member, member.object, f"{stage.name} applies {member.name}, which"
         )
         if member.object.kind in ("HelmRelease", "Terraform"):
             _connect_dependencies(member, providers)

@@ -129,10 +129,9 @@ class Providers:
     def _build_use(self, user: Member | Stage, reference: Reference, kind: str = "") -> Use:
         target = reference.target
         providers = tuple(dict.fromkeys(member for _, member in self._find_known(target, kind)))
-        is_declared = self._existing.is_declared(target)
-        mention = None if is_declared else self._existing.find_mention(target)
+        exists_before = self._existing.is_declared(target) or bool(self._existing.find_mention(target))
         possible = tuple(self._get_possible(target))
-        return Use(user, reference, providers, possible, is_declared or bool(mention), mention)
+        return Use(user, reference, providers, possible, exists_before)
 
     def keep_known(self, wanted: Iterable[Reference]) -> Iterator[Reference]:
         """Yield the references whose target the simulation creates."""
@@ -216,11 +215,8 @@ class Providers:
                 yield member.installed
         yield from (step for unread, step in self._unread if _may_define(unread, target))
 
-    def list_admission_needs(self, member: Member, user: str) -> Iterator[Need]:
-        """Yield the needs for the CRD and the Namespace of an object."""
-        yield from self._list_admission_needs(member, member.object, user)
-
-    def _list_admission_needs(self, member: Member, obj: RenderedObject, user: str) -> Iterator[Need]:
+    def list_admission_needs(self, member: Member, obj: RenderedObject, user: str) -> Iterator[Need]:
+        """Yield the needs for the CRD and the Namespace of an object: the member's own, or one of its chart."""
         wanted: list[Reference] = []
         if crds.needs_crd(obj.group):
             wanted.append(Reference(Target(CRD, "", obj.group), obj.at("kind")))
@@ -263,7 +259,7 @@ class Providers:
                 in_values = (*references.list_values_references(release), *named)
                 self.add_needs(member.ready, in_values if waits else (), member)
             for obj in _list_installed_objects(release):
-                member.installed.needs += self._list_admission_needs(
+                member.installed.needs += self.list_admission_needs(
                     member, obj, f"{member.name} installs {obj}, which"
                 )
                 wanted = references.list_object_references(obj)

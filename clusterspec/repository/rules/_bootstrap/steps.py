@@ -97,7 +97,6 @@ class Use:
         providers: The objects that are known to create the target.
         possible: The further steps that may create it, such as unread input.
         exists_before: Whether the target is assumed to exist before the controller starts.
-        mention: Where a script or guide seems to create it, if only that makes it exist.
     """
 
     user: Member | Stage
@@ -105,7 +104,6 @@ class Use:
     providers: tuple[Member, ...]
     possible: tuple[Step, ...]
     exists_before: bool
-    mention: FileLocation | None = None
 
 
 class Stage:
