@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import tempfile
 import textwrap
@@ -25,6 +24,7 @@ from clusterspec._throwaway.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, P
 from clusterspec._throwaway.plan import Plan, build_plan
 from clusterspec._throwaway.rewriting import Rewriter
 from clusterspec._throwaway.selection import Request, Slice
+from clusterspec._throwaway.step_sources import quote_toml
 from clusterspec._throwaway.viability import KIND_STORAGE_CLASS, Obstacle
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.reading.clusters import decode_data
@@ -99,7 +99,7 @@ def _draft(checkout: Path, settings: Throwaway, other_roots: list[str]) -> Throw
             "# The repository creates these Secrets by hand. A run generates the keys that workloads read.",
         ]
         lines += (
-            f"[throwaway.secrets.{_quote(f'{target.namespace}/{target.name}')}]"
+            f"[throwaway.secrets.{quote_toml(f'{target.namespace}/{target.name}')}]"
             for target in dict.fromkeys(manual.values())
         )
     variables = list(_format_variables(plan))
@@ -119,8 +119,6 @@ def _choose_first(plan: Plan, solved: Iterable[Obstacle]) -> Application | None:
     viability, ignored = plan.viability, {*solved}
 
     def measure(application: Application) -> tuple[int, ...]:
-        if viability is None:
-            return ()
         chosen = Slice(viability)
         chosen.add_request(Request((application.name,), is_derived=True))
         targets = {obstacle.target for obstacle in chosen.summarize().obstacles} - {o.target for o in ignored}
@@ -184,18 +182,14 @@ def _list_some(label: str, entries: list[str], limit: int, rest: str) -> Iterato
 
 def _format_head(deployment: Deployment, other_roots: list[str]) -> Iterator[str]:
     yield "[throwaway]"
-    yield f"root = {_quote(deployment.root)}"
+    yield f"root = {quote_toml(deployment.root)}"
     if other_roots:
         yield f"# Other roots: {sanitize_text(join_with_and(other_roots))}"
 
 
-def _quote(text: str) -> str:
-    return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
-
-
-def _format_list(key: str, comment: str, entries: Mapping[str, str], prefix: str = "") -> list[str]:
+def _format_list(key: str, comment: str, entries: Mapping[str, str]) -> list[str]:
     lines = (
-        f"    {prefix}{_quote(name)},{why and f'  # {sanitize_text(why)}'}".replace("\n", " ")
+        f"    {quote_toml(name)},{why and f'  # {sanitize_text(why)}'}".replace("\n", " ")
         for name, why in entries.items()
     )
     return [f"# {comment}", f"{key} = [", *lines, "]"] if entries else []
@@ -272,8 +266,8 @@ def _format_variables(plan: Plan) -> Iterator[str]:
         namespace, *others = [namespace for namespace, source in sources if source == name] or [ANY_NAMESPACE]
         if settings := {key: value for key, value in entries.items() if value and _is_setting(value, plan)}:
             yield f"\n# Flux substitutes these generated values. Replace {DEFAULT_DOMAIN} by your domain."
-            yield f"# [throwaway.secrets.{_quote(f'{ANY_NAMESPACE if others else namespace}/{name}')}]"
-            yield from (f"# {_quote(key)} = {_quote(value)}" for key, value in settings.items())
+            yield f"# [throwaway.secrets.{quote_toml(f'{ANY_NAMESPACE if others else namespace}/{name}')}]"
+            yield from (f"# {quote_toml(key)} = {quote_toml(value)}" for key, value in settings.items())
 
 
 def _is_setting(value: str, plan: Plan) -> bool:

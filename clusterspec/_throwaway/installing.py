@@ -47,13 +47,6 @@ def find_flux_settings(plan: Plan, entries: Sequence[str] | None) -> FluxSetting
     return read_flux_settings(plan.original) if is_stock else None
 
 
-def render_installation(
-    workspace: Workspace, plan: Plan, entries: Sequence[str] | None, variables: Sequence[str] = ()
-) -> list[dict[str, Any]]:
-    """Return the manifests of `throwaway.install`, or else of the default installation. Raises UserError."""
-    return Installer(workspace, plan, variables).render_controller(entries)
-
-
 def get_group(manifest: dict[str, Any]) -> str:
     """Return the API group of a manifest."""
     return str(manifest.get("apiVersion")).rpartition("/")[0]

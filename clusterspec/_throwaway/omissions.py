@@ -13,6 +13,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Level
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository import checking, stored, waivers
+from clusterspec.repository.decision import Violation
 
 _COVERING_RULES: dict[str, Level] = {
     "secrets-are-decrypted": "problem",
@@ -31,26 +32,30 @@ def list_left_out(plan: Plan) -> set[str]:
 
 def find_hidden_faults(plan: Plan, checkout: Path) -> Iterator[Finding]:
     """Yield the violations in the original of the deployed manifests, unless they are waived. Raises UserError."""
-    deployment, waivers_file = plan.deployment, checkout / waivers.WAIVERS_FILE_NAME
-    try:
-        config = checking.load_audit_config(checkout, waivers_file, None, _COVERING_RULES)
-    except stored.BadFile as error:
-        raise UserError(str(error), "") from None
-    config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug in _COVERING_RULES))
+    deployment, config = plan.deployment, load_rules(checkout, _COVERING_RULES, enable=_COVERING_RULES)
     roots = [deployment.cluster.root.object] if deployment.cluster else []
     files, left_out = {obj.file for obj in (*roots, *deployment.objects)}, list_left_out(plan)
     # `plan.original` is not enough: its encrypted values have been replaced.
     for slug, result in config.run_audit(config.read()).judgements.items():
         for violation in result.findings:
             if violation.place.file in files and violation.object not in left_out:
-                yield Finding(
-                    Ref.read(violation.object),
-                    slug,
-                    violation.found,
-                    f"In {violation.place}, use {violation.would_satisfy}.",
-                    (Evidence("", "The copy has a substitute, so only the repository shows this."),),
-                    level=_COVERING_RULES[slug],
-                )
+                note = Evidence("", "The copy has a substitute, so only the repository shows this.")
+                yield convert_violation(violation, slug, _COVERING_RULES[slug], note)
+
+
+def load_rules(checkout: Path, slugs: Collection[str], enable: Collection[str] = ()) -> checking.AuditConfig:
+    """Return these repository rules with the checkout's settings and waivers. Raises UserError."""
+    try:
+        config = checking.load_audit_config(checkout, checkout / waivers.WAIVERS_FILE_NAME, None, enable)
+    except stored.BadFile as error:
+        raise UserError(str(error), "") from None
+    return replace(config, rules=tuple(rule for rule in config.rules if rule.slug in slugs))
+
+
+def convert_violation(violation: Violation, slug: str, level: Level, *evidence: Evidence) -> Finding:
+    """Return the finding for a violation of a repository rule."""
+    advice = f"In {violation.place}, use {violation.would_satisfy}."
+    return Finding(Ref.read(violation.object), slug, violation.found, advice, evidence, level=level)
 
 
 def explain_exemption(state: State, left_out: Collection[str], restricted: Collection[str]) -> str:

@@ -56,8 +56,7 @@ def classify_kind(table: Table, body: Any) -> str:
 
 def classify_containers(table: Table, body: Any) -> str:
     """Like `classify_name`, for the first listed image in a manifest or in Helm values."""
-    images = (_get_image(mapping) for mapping in iter_nested_mappings(body))
-    return next(filter(None, (classify_name(table, image) for image in images if image)), "")
+    return next(filter(None, (classify_image(table, mapping) for mapping in iter_nested_mappings(body))), "")
 
 
 def _get_image(mapping: Any) -> str:

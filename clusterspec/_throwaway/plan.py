@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,7 @@ from clusterspec._throwaway.variables import read_with_variables
 from clusterspec._throwaway.viability import Obstacle, Viability
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
+from clusterspec.kube import argocd
 from clusterspec.repository.against import revision
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.flux import Cluster
@@ -34,7 +35,7 @@ from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.reading.sources import FLUX_SYSTEM, get_source_path
 from clusterspec.repository.rules._bootstrap.steps import CRD
 from clusterspec.repository.values import RenderedObject, get, iter_mappings
-from clusterspec.text import join_with_and
+from clusterspec.text import join_with_and, pluralize
 
 ARGO_NAMESPACE = "argocd"
 _SECRET_NAME = re.compile(r"([a-z0-9-]+|\*)/([a-z0-9.-]+)")
@@ -70,20 +71,10 @@ class Plan:
     changes: tuple[Change, ...]
     accepted: tuple[Change, ...]
     placeholders: Placeholders
-    defects: tuple[str, ...] = ()
-    selection: Selection = field(default_factory=Selection)
-    viability: Viability | None = None
-    node_labels: Mapping[str, str] = field(default_factory=dict[str, str])
-
-    @property
-    def applications(self) -> tuple[str, ...]:
-        """The names of all applications of the repository."""
-        return tuple(application.name for application in self.selection.applications)
-
-    @property
-    def deployed_applications(self) -> tuple[str, ...]:
-        """The names of the applications that the copy deploys."""
-        return self.selection.deployed
+    defects: tuple[str, ...]
+    selection: Selection
+    viability: Viability
+    node_labels: Mapping[str, str]
 
     @property
     def namespace(self) -> str:
@@ -251,7 +242,7 @@ def _list_selection_changes(selection: Selection) -> Iterator[Change]:
     others = sorted({application.name for application in selection.applications} - {*selection.deployed})
     if selection.requested and others:
         yield Change(
-            f"{len(others)} other applications" if others[1:] else "1 other application",
+            pluralize(len(others), "other application"),
             f"not selected: {join_with_and(others, limit=len(others))}",
         )
     for target in selection.substituted:
@@ -357,11 +348,6 @@ def _list_changes(rewriter: Rewriter, deployment: Deployment, secrets: Collectio
             yield Change(f"File {unread.place.file}", f"not examined for outside writers: {unread.why}")
     deployed = set(deployment.objects)
     for output in deployment.repository.synced:
-        if output.source.object in deployed and not is_automated(output.source.application):
+        application = argocd.Application({**output.source.application})
+        if output.source.object in deployed and not application.is_automated:
             yield Change(str(output.source.object), "has no automated sync, so the run starts its sync")
-
-
-def is_automated(application: Any) -> bool:
-    """Return whether Argo CD syncs an Application by itself."""
-    automated = get(application, "spec", "syncPolicy", "automated")
-    return automated is not None and get(automated, "enabled") is not False

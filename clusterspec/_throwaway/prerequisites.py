@@ -64,11 +64,6 @@ class Prerequisite:
     exists_before: bool = False
 
 
-def name_target(target: Target) -> str:
-    """Return a target as the object of "needs"."""
-    return f"the operator of {target.name}" if target.kind == "Operator" else str(target)
-
-
 class Prerequisites:
     """The prerequisites of the objects in one render."""
 

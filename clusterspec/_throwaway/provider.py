@@ -28,7 +28,7 @@ from clusterspec._throwaway.revisions import Planner, Revisions
 from clusterspec._throwaway.routing import IngressVantage
 from clusterspec._throwaway.selection import NothingSelected, Request
 from clusterspec._throwaway.substitutes import Substitutes
-from clusterspec._throwaway.surroundings import Surroundings, send
+from clusterspec._throwaway.surroundings import STORAGE_CLASSES, Surroundings, send
 from clusterspec._throwaway.timeline import Timeline
 from clusterspec._throwaway.unblocking import Unblocker
 from clusterspec._throwaway.verdict import Verdict
@@ -50,7 +50,6 @@ PROVIDER = "throwaway"
 _CLOCK_TOLERANCE_SECONDS = 120.0
 """The virtual machine of a container engine has its own clock."""
 _WORKSTATION = vantages.DISPLAY_NAMES["workstation"]
-_STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
 _Supplier = Callable[[states.Observation], None]
 
 
@@ -143,9 +142,8 @@ class ThrowawayProvider:
                 (revisions.earlier, revisions.tree) if revisions.earlier else (revisions.later, checkout)
             )
         serving.commit_copy(workspace, plan)
-        session.installation = installing.render_installation(
-            workspace, plan, self._settings.install, self._settings.environment
-        )
+        installer = installing.Installer(workspace, plan, self._settings.environment)
+        session.installation = installer.render_controller(self._settings.install)
         plan, session.steps = first_steps.prepare_steps(workspace, plan, self._settings, checkout)
         (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
@@ -320,9 +318,9 @@ def _allow_expansion(api: Api, plan: Plan) -> None:
     classes = (obj for obj in plan.original.objects if obj.kind == "StorageClass")
     fixed = {obj.name for obj in classes if obj.get("allowVolumeExpansion") is not True}
     for name in {
-        item["metadata"]["name"] for item in api.list("the StorageClasses", _STORAGE_CLASSES)
+        item["metadata"]["name"] for item in api.list("the StorageClasses", STORAGE_CLASSES)
     } - fixed:
-        send(api, "PATCH", f"{_STORAGE_CLASSES}/{name}", {"allowVolumeExpansion": True})
+        send(api, "PATCH", f"{STORAGE_CLASSES}/{name}", {"allowVolumeExpansion": True})
 
 
 def _collect_cas(api: Api, plan: Plan) -> Iterator[str]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from clusterspec._throwaway import editing, overrides, working_tree
+from clusterspec._throwaway import editing, omissions, overrides, working_tree
 from clusterspec._throwaway.applications import Layout, list_changed, name_member
 from clusterspec._throwaway.deployment import Deployment
 from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN, Placeholders
@@ -24,7 +24,6 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
-from clusterspec.repository import checking, stored, waivers
 from clusterspec.repository.against import comparing, revision
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 
@@ -129,7 +128,7 @@ class Planner:
             return revisions
         except UserError as error:
             return replace(revisions, later=None, obstacle=error.says)
-        available = {*map(name_member, later.viability.layout.members if later.viability else ())}
+        available = {*map(name_member, later.viability.layout.members)}
         if kept := (_list_members(earlier, old.layout) & available) - needed:
             names = (*later.selection.requested, *sorted(kept))
             wider = _build_slice(
@@ -224,21 +223,11 @@ def _list_render_errors(old: Deployment, new: Deployment, files: Collection[str]
 
 def _check_change(checkout: Path, old: Deployment, new: Deployment) -> Iterator[Finding]:
     """Yield what `clusterspec decisions --against` finds, and as warnings the older rolling updates on RWO volumes."""
-    try:
-        config = checking.load_audit_config(checkout, checkout / waivers.WAIVERS_FILE_NAME, None)
-    except stored.BadFile as error:
-        raise UserError(str(error), "") from None
-    config = replace(config, rules=tuple(rule for rule in config.rules if rule.slug == _ROLLING_UPDATE))
+    config = omissions.load_rules(checkout, [_ROLLING_UPDATE])
     introduced = comparing.audit_change(config, new.repository, old.repository).judgements
     deployed: Collection[str] = {*map(str, (*old.objects, *new.objects, *new.releases))}
     for slug, result in {**introduced, **config.run_audit(new.repository).judgements}.items():
         for violation in result.findings:
             if slug == KEEPS_DATA or violation.object in deployed:
-                is_new = violation in introduced[slug].findings
-                yield Finding(
-                    Ref.read(violation.object),
-                    slug,
-                    violation.found,
-                    f"In {violation.place}, use {violation.would_satisfy}.",
-                    level="problem" if is_new and slug != KEEPS_DATA else "warning",
-                )
+                is_problem = violation in introduced[slug].findings and slug != KEEPS_DATA
+                yield omissions.convert_violation(violation, slug, "problem" if is_problem else "warning")

@@ -7,7 +7,7 @@ import errno
 import re
 import socket
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -137,9 +137,7 @@ class IngressVantage:
             variables = [f"{name}={proxy}" for name in ("http_proxy", "https_proxy", "all_proxy")]
             variables += ["no_proxy=", "NO_PROXY=", "GIT_ALLOW_PROTOCOL=file:http:https"]
             completed = local.run(("env", *variables, *argv), timeout=timeout, stdin=stdin)
-        return Completed(
-            tuple(argv), completed.returncode, completed.stdout, completed.stderr, completed.seconds
-        )
+        return replace(completed, argv=tuple(argv))
 
 
 def _list_addresses(item: JsonObject) -> set[str]:

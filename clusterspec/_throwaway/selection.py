@@ -28,7 +28,7 @@ from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.deployment import name_release
 from clusterspec._throwaway.editing import Editor, identify_document
 from clusterspec._throwaway.entrances import CLASS_KINDS
-from clusterspec._throwaway.prerequisites import GATEWAY_GROUP, Prerequisite, Provider, name_target
+from clusterspec._throwaway.prerequisites import GATEWAY_GROUP, Prerequisite, Provider
 from clusterspec._throwaway.viability import Obstacle, Viability, name_provider
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.rules._bootstrap import crds, references
@@ -436,4 +436,4 @@ def _is_optional(member: Member) -> bool:
 
 
 def _describe(target: Target) -> str:
-    return "an ingress controller" if target == Target("IngressClass", "", "") else name_target(target)
+    return "an ingress controller" if target == Target("IngressClass", "", "") else str(target)

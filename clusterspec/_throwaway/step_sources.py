@@ -167,20 +167,20 @@ def find_installer(original: Deployment, group: str) -> str:
 def advise_crd_step(original: Deployment, group: str) -> str:
     """Return the advice to install the CRDs of an API group before the controller; "" if no release has them."""
     release = find_installer(original, group)
-    return release and f"put this first in throwaway.steps: {{ crds = {_quote(release)} }}"
+    return release and f"put this first in throwaway.steps: {{ crds = {quote_toml(release)} }}"
 
 
 def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
     """Return the TOML lines for `install` and `steps`, and what the user has to do about them."""
     lines, notes = list[str](), list[str]()
     if installation := find_installation(original):
-        lines.append(f"install = [{_quote(installation[0])}]")
+        lines.append(f"install = [{quote_toml(installation[0])}]")
     if entries := draft_steps(original):
         lines += [
             "# These come before the controller. A script runs only if you add { command = [...] }.",
             "steps = [",
         ]
-        lines += (f"    {{ {entry.kind} = {_quote(entry.source)} }}," for entry in entries)
+        lines += (f"    {{ {entry.kind} = {quote_toml(entry.source)} }}," for entry in entries)
         lines.append("]")
     notes += (
         f"{step.place}: the chart of {step.name or 'a release'} is a template; name it in throwaway.steps"
@@ -196,7 +196,8 @@ def draft_lines(original: Deployment) -> tuple[list[str], list[str]]:
     return lines, notes
 
 
-def _quote(text: str) -> str:
+def quote_toml(text: str) -> str:
+    """Return a text as a TOML string."""
     return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
 
 

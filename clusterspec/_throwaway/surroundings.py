@@ -19,7 +19,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 COREDNS = "/api/v1/namespaces/kube-system/configmaps/coredns"
 DNS_PODS = "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns"
-_STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
+STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses"
 _DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class"
 _ZONE = """
 {zones} {{
@@ -81,14 +81,14 @@ class Surroundings:
         """Create the substitute StorageClasses. Raises UserError."""
         if not self._plan.storage_classes:
             return
-        classes = self._api.list("the StorageClasses", _STORAGE_CLASSES)
+        classes = self._api.list("the StorageClasses", STORAGE_CLASSES)
         default = next(filter(_is_default_class, classes), None)
         if default is None:
             raise UserError(
                 "the cluster has no default StorageClass to copy", "let throwaway.create install one"
             )
         for name in sorted(self._plan.storage_classes):
-            send(self._api, "POST", _STORAGE_CLASSES, {**default, "metadata": {"name": name}})
+            send(self._api, "POST", STORAGE_CLASSES, {**default, "metadata": {"name": name}})
 
     def update(self, observation: Observation) -> None:
         """Create the initial objects of new namespaces, update the mirror, and give LoadBalancer Services an address.

@@ -12,13 +12,7 @@ from clusterspec._throwaway import placeholders, secret_stores
 from clusterspec._throwaway.applications import Application, Layout, Unit, is_workload, name_member
 from clusterspec._throwaway.changes import ChangeLog
 from clusterspec._throwaway.entrances import Entrances
-from clusterspec._throwaway.prerequisites import (
-    GATEWAY_GROUP,
-    Prerequisite,
-    Prerequisites,
-    Provider,
-    name_target,
-)
+from clusterspec._throwaway.prerequisites import GATEWAY_GROUP, Prerequisite, Prerequisites, Provider
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.repository.rules._bootstrap.outside import ExistingObjects
 from clusterspec.repository.rules._bootstrap.references import PVC
@@ -155,7 +149,7 @@ class Viability:
             former = prerequisite.providers or self._former_providers[target]
             is_gone = all(provider in self.blocked for provider in prerequisite.providers)
             if former and is_gone and not (target.kind == "Namespace" and prerequisite.exists_before):
-                what = f"it needs {name_target(target)}"
+                what = f"it needs {target}"
                 if (provider := name_provider(former[0])) != str(target):
                     what += f" from {provider}"
                 yield Obstacle(f"{what}, which is left out", self._advise(target, name_member(member)))

@@ -165,7 +165,8 @@ class Watcher:
         """Sync each manual Application once, and request now the retries that a controller may delay for an hour."""
         ready = {state.ref for state in observation.states if state.is_ready}
         for state in observation.pending:
-            needs_sync = _needs_first_sync(state)
+            has_synced = state.item.get("operation") or argocd.Application(state.item).operation
+            needs_sync = needs_manual_sync(state) and not has_synced
             may_succeed_now = self._retried.get(state.ref, 0.0) < last_ready and _awaits_retry(state, ready)
             if needs_sync or may_succeed_now:
                 with contextlib.suppress(CannotObserve):
@@ -183,11 +184,11 @@ def _explain_permanent_failure(state: State) -> str:
     return "no retry will get past this"
 
 
-def _needs_first_sync(state: State) -> bool:
-    application = argocd.Application(state.item)
+def needs_manual_sync(state: State) -> bool:
+    """Return whether an object is an Application that is out of sync, and has no automated sync."""
     is_out_of_sync = flux.get_string(state.item, "status", "sync", "status") == "OutOfSync"
-    has_synced = state.item.get("operation") or application.operation
-    return state.ref.kind == "Application" and is_out_of_sync and not (application.is_automated or has_synced)
+    is_manual = state.ref.kind == "Application" and not argocd.Application(state.item).is_automated
+    return is_out_of_sync and is_manual
 
 
 def _awaits_retry(state: State, ready: Collection[Ref]) -> bool:

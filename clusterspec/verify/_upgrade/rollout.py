@@ -23,7 +23,7 @@ from clusterspec.health.settings.expectations import Expectations
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.inventory import Planned
 from clusterspec.inventory._throwaway import Throwaway
-from clusterspec.kube import argocd, flux
+from clusterspec.kube import flux
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.model import Cause, Run
@@ -228,7 +228,7 @@ class Rollout:
         for supply in self._session.suppliers:
             supply(observation)
         for state in (state for state in observation.states if state.is_gitops and not state.untested):
-            needs_sync = _needs_manual_sync(state)
+            needs_sync = watching.needs_manual_sync(state)
             is_idle = state.is_ready or (
                 state.blame is Blame.FAILING and not states.is_request_open(state.item)
             )
@@ -236,10 +236,3 @@ class Rollout:
             if request[1] and request not in self._requested:
                 watching.request_reconciliation(self._api, state, sync=needs_sync)
                 self._requested.add(request)
-
-
-def _needs_manual_sync(state: State) -> bool:
-    is_out_of_sync = flux.get_string(state.item, "status", "sync", "status") == "OutOfSync"
-    return (
-        state.ref.kind == "Application" and is_out_of_sync and not argocd.Application(state.item).is_automated
-    )

@@ -262,7 +262,7 @@ def test_flux_instance_beside_another_source_of_the_repository_loses_no_applicat
         ),
         "web/a.yaml": workload("web"),
     }
-    assert plan_files(files, root="k8s").deployed_applications == ("web",)
+    assert plan_files(files, root="k8s").selection.deployed == ("web",)
 
 
 def test_value_for_any_namespace_holds_in_each(plan_files):

@@ -320,7 +320,7 @@ def test_a_missing_file_is_left_out_of_the_installation_but_not_of_what_flux_app
         "web/kustomization.yaml": {"resources": ["secret.yaml"]},
     }
     plan = plan_files(with_flux(files), steps=(ThrowawayStep(manifests="web"),))
-    installed = installing.render_installation(open_workspace(plan), plan, None)
+    installed = installing.Installer(open_workspace(plan), plan).render_controller(None)
     assert [item["kind"] for item in installed] == ["Namespace", "Deployment"]
     assert "Git ignores it" in describe_changes(plan, "File install/secret.yaml")
     assert plan.copy.load("web/kustomization.yaml") == [{"resources": ["secret.yaml"]}]
@@ -367,7 +367,7 @@ def test_flux_gets_the_components_and_patches_of_the_flux_instance(plan_files, t
     (tmp_path / "flux").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     plan = plan_files(with_flux({"k8s/flux.yaml": release("flux-instance", values={"instance": instance})}))
-    _, deployment = installing.render_installation(open_workspace(plan), plan, None)
+    _, deployment = installing.Installer(open_workspace(plan), plan).render_controller(None)
     assert deployment["spec"]["template"]["spec"]["containers"][0]["args"] == [
         "--concurrent=10",
         "--requeue-dependency=5s",
@@ -396,7 +396,9 @@ def test_a_route_beside_argo_cd_is_not_part_of_the_installation(plan_files):
     server = controller("argocd-application-controller")
     route = manifest("HTTPRoute", "argocd", "gateway.networking.k8s.io/v1")
     plan = plan_files({"root.yaml": application("argocd", path="argocd"), "argocd/all.yaml": (server, route)})
-    assert [item["kind"] for item in installing.render_installation(open_workspace(plan), plan, None)] == [
+    assert [
+        item["kind"] for item in installing.Installer(open_workspace(plan), plan).render_controller(None)
+    ] == [
         "Namespace",
         "Deployment",
     ]
@@ -422,7 +424,7 @@ def test_an_application_for_a_named_cluster_is_deployed_only_if_that_is_its_own(
         }
     )
     assert ("Application argocd/wiki" in index_objects(plan.deployment)) == is_deployed
-    installed = installing.render_installation(open_workspace(plan), plan, ())
+    installed = installing.Installer(open_workspace(plan), plan).render_controller(())
     assert ("Secret" in [item["kind"] for item in installed]) == is_deployed
 
 

@@ -103,7 +103,7 @@ def select(tmp_path_factory):
 
 def test_application_comes_with_its_operators_store_issuer_database_and_ingress_and_nothing_else(select):
     plan = select(FILES, "wiki")
-    assert {*plan.deployed_applications} == {"wiki", "db", *CONTROLLERS} - {"kube-prometheus-stack"}
+    assert {*plan.selection.deployed} == {"wiki", "db", *CONTROLLERS} - {"kube-prometheus-stack"}
     objects = index_objects(plan.deployment)
     assert {"ClusterSecretStore safe", "ClusterIssuer acme", "Ingress apps/wiki"} <= objects.keys()
     assert objects.keys().isdisjoint({"Deployment apps/blog", "Ingress apps/login", "PodMonitor apps/db"})
@@ -122,7 +122,7 @@ def test_application_comes_with_its_operators_store_issuer_database_and_ingress_
 def test_layers_that_only_give_an_order_are_deployed_empty_with_their_dependencies(select):
     plan = select(FILES, "blog")
     objects = index_objects(plan.deployment)
-    assert plan.deployed_applications == ("blog",)
+    assert plan.selection.deployed == ("blog",)
     assert plan.selection.empty == {
         "Kustomization flux-system/configs",
         "Kustomization flux-system/controllers",
@@ -138,17 +138,19 @@ def test_prerequisite_does_not_get_a_dependency_that_the_repository_lacks(select
 
 def test_everything_that_can_run_is_deployed_without_a_selection(select):
     plan = select(FILES)
-    assert {*plan.applications} - {*plan.deployed_applications} == {"dns"}
+    assert {application.name for application in plan.selection.applications} - {*plan.selection.deployed} == {
+        "dns"
+    }
     assert "PodMonitor apps/db" in index_objects(plan.deployment)
 
 
 def test_inventory_selects_by_default(plan_files):
-    assert plan_files(FILES, applications=("blog",)).deployed_applications == ("blog",)
+    assert plan_files(FILES, applications=("blog",)).selection.deployed == ("blog",)
 
 
 def test_application_can_be_selected_by_its_workload(select):
     files = with_flux({"k8s/a.yaml": kustomization("storefront", "./web"), "web/a.yaml": server("shop")})
-    assert select(files, "shop").deployed_applications == ("storefront",)
+    assert select(files, "shop").selection.deployed == ("storefront",)
 
 
 def test_all_crds_of_a_group_come_without_the_application_that_holds_them(select):
@@ -172,7 +174,7 @@ def test_all_crds_of_a_group_come_without_the_application_that_holds_them(select
         ),
         "blog",
     )
-    assert plan.deployed_applications == ("blog",)
+    assert plan.selection.deployed == ("blog",)
     assert sum(obj.kind == "CustomResourceDefinition" for obj in plan.deployment.objects) == 2
 
 
@@ -215,7 +217,7 @@ def test_manifests_beside_a_left_out_chart_stay_for_those_who_need_them(select, 
 
 def test_release_comes_with_the_release_of_its_crds(select):
     files = {f"k8s/{name}/a.yaml": release(name) for name in ("istiod", "istio-base", "keda-crds")}
-    assert {*select(with_flux(files), "istiod").deployed_applications} == {"istiod", "istio-base"}
+    assert {*select(with_flux(files), "istiod").selection.deployed} == {"istiod", "istio-base"}
 
 
 def test_name_of_a_kustomization_selects_those_of_its_applications_that_can_run(select):
@@ -239,7 +241,7 @@ def test_identity_provider_is_deployed_only_if_a_selected_feature_signs_in(selec
     feature = f'Given "alice" is signed in to "https://{site}.home.example"'
     files = {**FILES, "apps/blog/route.yaml": ingress("blog")}
     plan = select(files, "blog", journeys=((feature, frozenset({"login.home.example"})),))
-    assert ("login" in plan.deployed_applications) is is_deployed
+    assert ("login" in plan.selection.deployed) is is_deployed
 
 
 def test_scenario_refers_to_an_application_by_host_workload_or_file_name(select, tmp_path):
@@ -292,7 +294,7 @@ def test_deadlock_in_the_selection_is_an_obstacle_and_one_outside_it_is_not(sele
 
 def test_leaving_out_an_operator_leaves_out_its_resources_and_the_readers_of_their_secrets(select):
     plan = select(FILES, settings=Throwaway(skip=("HelmRelease apps/external-secrets",)))
-    assert "wiki" not in plan.deployed_applications
+    assert "wiki" not in plan.selection.deployed
     assert "from HelmRelease apps/external-secrets, which is left out" in describe_changes(
         plan, "ExternalSecret apps/wiki"
     )
@@ -306,7 +308,7 @@ def test_product_for_raw_disks_is_always_left_out_with_its_bucket_but_not_the_ap
         {"k8s/rook/a.yaml": release("rook-ceph"), "k8s/photos/a.yaml": (workload("photos"), bucket)}
     )
     plan = select(files)
-    assert plan.deployed_applications == ("photos",)
+    assert plan.selection.deployed == ("photos",)
     assert describe_changes(plan, "HelmRelease apps/rook-ceph") == "left out: it needs raw disks"
     assert "ObjectBucketClaim apps/photos" not in index_objects(plan.deployment)
 
@@ -333,7 +335,7 @@ def test_ingress_is_substituted_only_if_no_controller_for_it_can_run(
         files, "blog", settings=Throwaway(skip=("HelmRelease apps/cilium",) * (controller == "cilium"))
     )
     assert ("Traefik" in describe_changes(plan, f"IngressClass {class_name}")) is is_substituted
-    assert (controller in plan.deployed_applications) is not is_substituted
+    assert (controller in plan.selection.deployed) is not is_substituted
 
 
 def test_route_in_helm_values_brings_its_gateway_and_a_substitute_for_cilium(select):
@@ -401,7 +403,7 @@ def test_changed_shared_object_is_deployed_with_its_operator(select_changes):
     store, issuer = deepcopy(FILES["configs/all.yaml"])
     issuer["spec"] = {"selfSigned": {}}
     plan = select_changes(FILES, {"configs/all.yaml": (store, issuer)})
-    assert (plan.selection.requested, plan.deployed_applications) == (
+    assert (plan.selection.requested, plan.selection.deployed) == (
         ("ClusterIssuer acme",),
         ("cert-manager",),
     )
@@ -464,7 +466,7 @@ def test_server_that_a_policy_asks_before_each_request_comes_with_the_applicatio
         "k8s/guard/all.yaml": server("guard"),
         "k8s/shop/all.yaml": server("shop"),
     }
-    assert plan_files(with_flux(files), applications=("wiki",)).deployed_applications == ("guard", "wiki")
+    assert plan_files(with_flux(files), applications=("wiki",)).selection.deployed == ("guard", "wiki")
 
 
 @pytest.mark.parametrize(
@@ -478,7 +480,7 @@ def test_chart_that_is_named_after_a_kind_brings_its_crds(plan_files, chart, is_
         "scaler/all.yaml": release("scaler", chart),
     }
     plan = plan_files(with_flux(files), applications=("wiki",))
-    assert ("scaler" in plan.deployed_applications, not plan.selection.obstacles) == (
+    assert ("scaler" in plan.selection.deployed, not plan.selection.obstacles) == (
         is_provider,
         is_provider,
     )
@@ -493,7 +495,7 @@ def test_chart_in_the_base_of_an_application_brings_its_crds(plan_files):
         "platform/base/kustomization.yaml": {"helmCharts": [chart]},
     }
     plan = plan_files(files, applications=("wiki",))
-    assert (sorted(plan.deployed_applications), plan.selection.obstacles) == (["platform", "wiki"], ())
+    assert (sorted(plan.selection.deployed), plan.selection.obstacles) == (["platform", "wiki"], ())
 
 
 @pytest.mark.parametrize(("chart", "count"), [("multus", 0), ("meters", 1)])
@@ -536,7 +538,7 @@ def test_release_whose_values_are_one_manifest_provides_that_object(plan_files):
         "cert-manager/all.yaml": release("cert-manager"),
     }
     plan = plan_files(with_flux(files), applications=("wiki",))
-    assert ("issuer" in plan.deployed_applications, plan.selection.obstacles) == (True, ())
+    assert ("issuer" in plan.selection.deployed, plan.selection.obstacles) == (True, ())
 
 
 @pytest.mark.parametrize(("external", "count"), [((), 1), (("registry.home.example",), 0)])

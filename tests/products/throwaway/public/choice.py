@@ -49,7 +49,7 @@ def choose_application(checkout: Path, seed: str, index: int, folder: Path) -> d
     chosen, charts, deployed = candidates[index], [], ()
     try:
         plan = build_plan(rewriter, Request((chosen.name,)))
-        releases, deployed = plan.deployment.releases, plan.deployed_applications
+        releases, deployed = plan.deployment.releases, plan.selection.deployed
         charts = sorted({f"{release.chart} {release.version}" for release in releases if not release.local})
         entries = step_sources.list_entries(original, settings)
         charts += sorted(
