@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from typing import Protocol
 
 from clusterspec.durations import extract_seconds
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, require_object_list
 from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, sum_samples
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web._bodies import parse_json
@@ -205,8 +205,7 @@ class VictoriaLogs:
         path = "/select/logsql/query"
         reply = self.server.ask(path, query=f"{' '.join(filters)} | limit {question.most}", **_COMPLETE_ONLY)
         try:
-            # Not splitlines, which also splits at characters that JSON does not escape.
-            rows = [parse_json(row) for row in reply.text.split("\n") if row]
+            rows = _parse_rows(reply.text)
             lines = [Line(_parse_nanoseconds(row.pop("_time")), row.pop("_msg", ""), row) for row in rows]
         except (ValueError, KeyError):
             raise self.server.unusable(path, reply) from None
@@ -230,7 +229,7 @@ class VictoriaLogs:
         if reply.status != 200:  # noqa: PLR2004
             raise self.server.unusable(path, reply)
         try:
-            rows = [parse_json(row) for row in reply.text.split("\n") if row]
+            rows = _parse_rows(reply.text)
             return {tuple(row.get(label, "") for label in labels): float(row["lines"]) for row in rows}
         except (ValueError, KeyError):
             raise self.server.unusable(path, reply) from None
@@ -281,6 +280,12 @@ def _format_window(start: float, end: float) -> str:
         f"{datetime.fromtimestamp(timestamp, UTC):%Y-%m-%dT%H:%M:%S.%fZ}" for timestamp in (start, end)
     )
     return f"_time:[{first}, {last})"
+
+
+def _parse_rows(text: str) -> list[JsonObject]:
+    """Return the JSON object of each line. Raises ValueError for anything else."""
+    # Not splitlines, which also splits at characters that JSON does not escape.
+    return require_object_list([parse_json(row) for row in text.split("\n") if row])
 
 
 def _parse_nanoseconds(text: str) -> int:

@@ -5,11 +5,13 @@ from unittest import mock
 
 import pytest
 
+from clusterspec.findings.finding import Failed
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import expressions, logs, notifications, prometheus
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
+from clusterspec.probes.web.http import Response
 from clusterspec.steps.vocabulary.library import metrics
 from clusterspec.steps.vocabulary.library.comparisons import Comparison
 
@@ -100,3 +102,13 @@ def test_victorialogs_queries_disallow_partial_responses():
         store.values("app", 0, 1)
         store.counts(["app"], 0, 1)
     assert [call.kwargs["allow_partial_response"] for call in ask.call_args_list] == ["false"] * 3
+
+
+@pytest.mark.parametrize(("status", "text"), [(404, "404"), (200, "[]")])
+def test_victorialogs_response_that_is_no_json_object_is_unusable(status, text):
+    store, response = logs.VictoriaLogs(SERVER), Response(status, body=text.encode())
+    with mock.patch.object(Server, "ask", return_value=response):
+        with pytest.raises(Failed, match=f"HTTP {status}"):
+            store.lines(logs.Question({"app": "wiki"}, 0, 1))
+        with pytest.raises(Failed, match=f"HTTP {status}"):
+            store.counts(["app"], 0, 1)
