@@ -5,10 +5,9 @@ from unittest import mock
 
 import pytest
 
-from clusterspec.findings.finding import Failed
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import expressions, logs, notifications, prometheus
-from clusterspec.probes.observability.servers import Server
+from clusterspec.probes.observability.servers import Failed, Server
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web.http import Response
