@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import resolve_target_port
 from clusterspec.kube._status import is_condition_true
+from clusterspec.kube.routes import list_status_addresses
 from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.cluster.kubeapi import Api
@@ -118,7 +119,7 @@ class IngressVantage:
             reason = f"the throwaway cluster has no Service {self.ingress or 'of an ingress controller'}"
             raise CannotObserve(host, self.name, f"{reason}; set throwaway.ingress")
         addresses = _find_addresses(api, host) if len(services) > 1 else set[str]()
-        serving = (service for service in services if addresses & _list_addresses(service))
+        serving = (service for service in services if addresses.intersection(list_status_addresses(service)))
         return next(serving, services[0])
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
@@ -140,14 +141,6 @@ class IngressVantage:
         return replace(completed, argv=tuple(argv))
 
 
-def _list_addresses(item: JsonObject) -> set[str]:
-    load_balancers = get_list(item, "status", "loadBalancer", "ingress")
-    return {
-        str(entry.get("ip") or entry.get("value"))
-        for entry in (*load_balancers, *get_list(item, "status", "addresses"))
-    }
-
-
 def _find_addresses(api: Api, host: str) -> set[str]:
     """Return the load balancer addresses that the Ingresses or Gateways of a host report."""
     owners = [
@@ -167,4 +160,4 @@ def _find_addresses(api: Api, host: str) -> set[str]:
             for gateway in api.list("the Gateways", f"{_GATEWAY_API}/gateways")
             if name_of(gateway) in parents
         )
-    return {address for owner in owners for address in _list_addresses(owner)}
+    return {address for owner in owners for address in list_status_addresses(owner) if address}
