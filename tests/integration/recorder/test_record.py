@@ -16,6 +16,8 @@ from tests.display import start_display
 from tests.integration.recorder.board_app import PASSWORD, serve_board
 
 TYPED_SECRET = "smtp-Zx81-very-secret"
+# These keys are repeated until a dialog of the browser has closed. The last press may reach the page, and is recorded.
+DIALOG_KEYS = {"cancel": "Escape", "open": "Alt+o"}
 EXPECTED = r"""Given "tester" is signed in to "{extra.app.url}"
 # To do: each run leaves its data behind; record a clean-up with F4.
 When she fills in "Title" with "Milk {unique}" and presses Enter
@@ -135,7 +137,9 @@ class Person:
         self.do("search", "--sync", "--onlyvisible", "--name", "Open File", "windowfocus", "--sync")
         self.do("key", "ctrl+l")
         self.do("type", str(file))
-        self.press_until(lambda: any(effect.startswith("file ") for effect in self.board.effects), "alt+o")
+        self.press_until(
+            lambda: any(effect.startswith("file ") for effect in self.board.effects), DIALOG_KEYS["open"]
+        )
 
     def press_until(self, is_done, *keys):
         """Repeat keys for the browser's own widgets, which give no sign that they are ready."""
@@ -171,8 +175,9 @@ def record(suite, *arguments, path=""):
 
 
 def read_steps(file):
-    # An Escape that was meant for the dialog may reach the page.
-    return "".join(f"{line.strip()}\n" for line in file.read_text().splitlines()[5:] if "Escape" not in line)
+    late_presses = tuple(f'she presses "{key}"' for key in DIALOG_KEYS.values())
+    lines = file.read_text().splitlines()[5:]
+    return "".join(f"{line.strip()}\n" for line in lines if not line.endswith(late_presses))
 
 
 def wait_for_text(file, text):
@@ -218,7 +223,7 @@ def use_every_control(person, word):
     person.click("shadowed", effect="shadow")
     person.click("framed", effect="framed")
     person.click("wipe")
-    person.press_until(lambda: "cancelled" in person.board.effects, "Escape")
+    person.press_until(lambda: "cancelled" in person.board.effects, DIALOG_KEYS["cancel"])
     person.board.effects.remove("cancelled")
 
 
