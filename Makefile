@@ -5,8 +5,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 
-# Debian's own Python is an optimised build; one that pyenv has compiled takes half as long again.
-PYTHON ?= $(firstword $(wildcard /usr/bin/python3.11) python3)
+PYTHON ?= $(if $(shell command -v python3.15),python3.15,python3)
 VENV := .venv
 RUN := $(VENV)/bin/python
 # pytest's options for the specification, for example: make bootstrap OPTIONS="-n 3 --keep".
@@ -179,7 +178,7 @@ pictures: setup-test ## regenerate the example snapshot and the README screensho
 	$(RUN) -m bench.pictures $(RUN_DIR)
 
 lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGRADE=1: to their newest versions
-	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.11 \
+	$(VENV)/bin/uv pip compile --quiet --no-header --generate-hashes --universal --python-version 3.15 \
 		$(if $(UPGRADE),--upgrade) pyproject.toml --all-extras --group dev --output-file requirements.lock
 
 ##@ Setup and other targets

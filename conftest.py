@@ -11,10 +11,9 @@ _ROOT = Path(__file__).parent
 
 def _find_missing_requirement() -> str:
     """Return the first requirement of the plugin that this Python environment does not meet, or ""."""
-    try:
-        import tomllib  # noqa: PLC0415
-    except ImportError:
-        return "Python 3.11 or newer"
+    if sys.version_info < (3, 15):
+        return "Python 3.15 or newer"
+    import tomllib  # noqa: PLC0415
     from importlib import metadata  # noqa: PLC0415
 
     from packaging.requirements import Requirement  # noqa: PLC0415 - pytest needs it too

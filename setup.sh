@@ -27,6 +27,7 @@ fail() {
 is_root() { [ "$(id -u)" = 0 ]; }
 is_debian() { grep -qsx ID=debian /etc/os-release; }
 has_apt() { command -v apt-get >/dev/null; }
+is_supported() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null; }
 check_host() { "$python" -I "$here/provisioning/lab/host_check.py" "$@"; }
 can_enter_system() {
     is_root && has_apt && [ "$(uname -sm)" = "Linux x86_64" ] &&
@@ -107,8 +108,12 @@ install_wheels() {
     # The stamps of another lock no longer describe the environment.
     local other
     for other in "$venv"/.ready*; do cmp -s "$lock" "$other" || rm -f "$other"; done
-    [ -x "$venv/bin/python" ] || rm -f "$venv"/.ready*
-    [ -x "$venv/bin/pip" ] || "$python" -m venv "$venv"
+    if [ -n "$needs_venv" ]; then
+        # Only these belong to the former interpreter; the user may keep other files in the folder.
+        [ ! -f "$venv/pyvenv.cfg" ] || rm -rf "$venv"/bin/{python,pip}* "$venv"/lib/python3.*
+        rm -f "$venv"/.ready*
+        "$python" -m venv "$venv"
+    fi
     local pip=("$venv/bin/python" -m pip --disable-pip-version-check) index wheels=$lock bytecode=--compile-bytecode
     if [ -n "$subset" ]; then
         # Compiling the imported modules on first use is faster than compiling all of them now.
@@ -138,7 +143,7 @@ install_wheels() {
     cp "$lock" "$stamp"
 }
 
-command -v "$python" >/dev/null || fail "$python was not found" "install Python 3.11 or newer, or set its path: make PYTHON=PATH"
+command -v "$python" >/dev/null || fail "$python was not found" "install Python 3.15 or newer, or set its path: make PYTHON=PATH"
 subset=
 case $level in
 python | host | test | image) ;;
@@ -171,10 +176,11 @@ if [ -n "$packages" ] && [ "$level$system" = test ] && has_apt && ! is_debian &&
     packages=$(obtainable $packages | xargs)
 fi
 # Debian keeps a part of the module venv in a package of its own.
-first=
-if [ -z "$ready" ] && [ ! -x "$venv/bin/pip" ]; then
-    "$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
-        fail "$python is older than 3.11" "use a newer one: make PYTHON=python3.11"
+first='' needs_venv=''
+if [ -z "$ready" ] && ! { [ -x "$venv/bin/pip" ] && is_supported "$venv/bin/python"; }; then
+    needs_venv=yes
+    is_supported "$python" ||
+        fail "$python is older than 3.15" "install Python 3.15 or newer, or set its path: make PYTHON=PATH"
     "$python" -c 'import ensurepip' 2>/dev/null ||
         first=$("$python" -c 'import sys; print("python3.%d-venv" % sys.version_info[1])')
 fi

@@ -26,6 +26,6 @@ def read(folder: Path, *arguments: str, env: Mapping[str, str], timeout: float |
     """Return Git's output; "" if Git is missing, fails or times out."""
     try:
         process = run(folder, *arguments, env=env, timeout=timeout)
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return ""
     return "" if process.returncode else os.fsdecode(process.stdout)

@@ -30,7 +30,7 @@ def parse_json(data: str | bytes) -> object:
     """Return the JSON value; None if the data is not JSON, or too deeply nested to parse."""
     try:
         return json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

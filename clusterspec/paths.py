@@ -79,6 +79,6 @@ def _describe_checkout(checkout: Path) -> str:
         process = subprocess.run(
             git, cwd=checkout, env=environment, capture_output=True, text=True, check=True
         )
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return ""
     return process.stdout.strip()

@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
-from os.path import commonprefix
+from itertools import takewhile
 
 __all__ = [
     "decode_utf8", "ensure_full_stop", "first_line", "format_age", "format_display_time", "format_duration",
@@ -68,15 +68,22 @@ def decode_utf8(content: bytes) -> tuple[str, bool]:
         return content.decode("utf-8", errors="backslashreplace"), False
 
 
+def find_common_prefix(first: str, second: str) -> str:
+    """The longest text with which both begin."""
+    if second.startswith(first):
+        return first
+    return first[: sum(takewhile(bool, map(str.__eq__, first, second, strict=False)))]
+
+
 def take_start(text: str, limit: int) -> str:
     """The first ``limit`` characters without known secrets, even one that crosses the cut and would go unrecognized."""
-    return commonprefix([SECRET_REPLACERS[-1](text[:end]) for end in (limit, limit + _CUT_MARGIN)])  # noqa: RUF071
+    return find_common_prefix(*(SECRET_REPLACERS[-1](text[:end]) for end in (limit, limit + _CUT_MARGIN)))
 
 
 def take_end(text: str, limit: int) -> str:
     """Like `take_start`, for the last ``limit`` characters."""
     ends = [SECRET_REPLACERS[-1](text[-start:])[::-1] for start in (limit, limit + _CUT_MARGIN)]
-    return commonprefix(ends)[::-1]  # noqa: RUF071 - not paths
+    return find_common_prefix(*ends)[::-1]
 
 
 def truncate_middle(text: str, limit: int) -> tuple[str, str]:

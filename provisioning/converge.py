@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
@@ -75,8 +75,6 @@ class Context(Protocol):
         ...
 
 
-C = TypeVar("C", bound=Context)
-T = TypeVar("T")
 FindMissingArtifacts = Callable[[Sequence[str]], Sequence[str]]
 """A callback that waits briefly for artifacts and returns the missing ones. It raises if one cannot be built."""
 
@@ -145,7 +143,7 @@ class _ArtifactFailed(_Abandoned):
     """An artifact cannot be built; ``__cause__`` says why."""
 
 
-def converge(
+def converge[C: Context](
     units: Iterable[Unit[C]],
     context: C,
     *,
@@ -197,7 +195,7 @@ def wait_for_unit_threads(within: float = 120.0) -> None:
 class _Build:
     """The state of one build. Only the thread that called ``run`` starts units and updates the topological sorter."""
 
-    def __init__(
+    def __init__[C: Context](
         self,
         units: Sequence[Unit[C]],
         context: C,
@@ -350,7 +348,7 @@ class _Build:
             clock=self.clock,
         )
 
-    def _call_unless_stopping(self, unit: Unit[Any], action: Callable[[], T]) -> T:
+    def _call_unless_stopping[T](self, unit: Unit[Any], action: Callable[[], T]) -> T:
         """Return the result of ``start``. A failed connection becomes CannotObserve, so that it is retried."""
         if self.stopping.is_set():
             raise _Abandoned

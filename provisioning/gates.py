@@ -9,15 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 from operator import not_
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from clusterspec.probes.waiting import never_give_up
 
-C = TypeVar("C")
-
 
 @dataclass(frozen=True, slots=True)
-class Gate(Generic[C]):
+class Gate[C]:
     """An observation, the condition that it must meet, and the time limit for meeting it.
 
     Attributes:

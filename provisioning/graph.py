@@ -10,12 +10,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum
 from graphlib import CycleError, TopologicalSorter
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.gates import Gate
-
-C = TypeVar("C")
 
 ANYWHERE = "anywhere"
 
@@ -43,7 +41,7 @@ def do_nothing(_context: object) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Unit(Generic[C]):
+class Unit[C]:
     """One step of the bootstrap.
 
     Attributes:
@@ -82,7 +80,7 @@ class PlanError(UserError):
         return "\n".join([f"{self.says}:", *(f"  {problem}" for problem in self.problems)])
 
 
-def plan_batches(units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
+def plan_batches[C](units: Iterable[Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
     """Group the units into deterministic batches, each of which depends only on earlier batches.
 
     Raises:
@@ -128,7 +126,7 @@ def unit_sort_key(unit: Unit[Any]) -> tuple[str, str]:
     return unit.layer.value, unit.name
 
 
-def _build_batches(by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
+def _build_batches[C](by_name: Mapping[str, Unit[C]]) -> tuple[tuple[Unit[C], ...], ...]:
     unit_sorter = make_sorter(by_name.values())
     try:
         unit_sorter.prepare()

@@ -9,14 +9,13 @@ import re
 from collections.abc import Callable, Mapping
 from enum import Enum
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import TypeAdapter, ValidationError
 
 from clusterspec.reports.model import SCHEMA, Run
 from clusterspec.state.formats import VERSION_KEY, Format, Unreadable
 
-T = TypeVar("T")
 FORMAT = Format("run", SCHEMA)
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
@@ -41,7 +40,7 @@ def to_json(value: Any) -> Any:
     return {name: to_json(getattr(value, name)) for name in value.__dataclass_fields__}
 
 
-def from_json(kind: type[T], data: object) -> T:
+def from_json[T](kind: type[T], data: object) -> T:
     """Build a record of the type ``kind`` from the output of ``to_json``, or from JSON bytes.
 
     A missing field takes its default and an unknown field is ignored, so that a newer run of the same schema
@@ -69,7 +68,7 @@ def _reject_newer_schema(document: str | bytes) -> None:
             FORMAT.current({VERSION_KEY: version})
     except Unreadable as error:
         raise Malformed(f"the run{str(error).removeprefix('it')}") from None
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return
 
 
@@ -80,11 +79,11 @@ def _serialize(data: object) -> str:
 
 
 @cache
-def _get_adapter(kind: type[T]) -> TypeAdapter[T]:
+def _get_adapter[T](kind: type[T]) -> TypeAdapter[T]:
     return TypeAdapter(kind)
 
 
-def map_text(
+def map_text[T](
     value: T,
     change: Callable[[str], str],
     *,

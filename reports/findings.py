@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 from clusterspec.findings.catalogue import list_former_reasons
 from clusterspec.reports.model import Cause, Verdict
@@ -34,11 +34,8 @@ class FindingLike(Protocol):
         ...
 
 
-T = TypeVar("T", bound=FindingLike)
-
-
 @dataclass(frozen=True)
-class FindingComparison(Generic[T]):
+class FindingComparison[T: FindingLike]:
     """Findings classified as new, resolved (``mended``), still present or unknown.
 
     A finding is ``unknown`` if only one run has it and the other run has no result for its scenarios.
@@ -78,7 +75,7 @@ def is_among(finding: FindingLike, earlier: Iterable[FindingLike]) -> bool:
     return not get_finding_keys(finding).isdisjoint(map(get_finding_key, earlier))
 
 
-def compare_findings(before: Iterable[T], after: Iterable[T]) -> FindingComparison[T]:
+def compare_findings[T: FindingLike](before: Iterable[T], after: Iterable[T]) -> FindingComparison[T]:
     """Classify the findings of two snapshots, matching them by object and reason."""
     old, new = ({get_finding_key(finding): finding for finding in side} for side in (before, after))
     old = {_find_current_key(key, new): finding for key, finding in old.items()}

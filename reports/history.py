@@ -18,7 +18,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import astuple, dataclass
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from clusterspec import text
 from clusterspec.reports import node_ids, results, store
@@ -28,7 +28,6 @@ from clusterspec.reports.past import PastRun, parse_summary
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Unreadable
 
-T = TypeVar("T")
 FILE = "history.sqlite"
 _VERSION = 3
 _AFTER_ALL_IDS = "~"
@@ -64,7 +63,7 @@ class _Specification:
     chapters: Mapping[str, str]
 
 
-def query_index(out: Path, question: Callable[[History], T], *, before: str = _AFTER_ALL_IDS) -> T:
+def query_index[T](out: Path, question: Callable[[History], T], *, before: str = _AFTER_ALL_IDS) -> T:
     """Index the runs with an id lower than ``before``, then return ``question(index)``."""
     file = out / FILE
     if (out / "runs").is_dir():
@@ -83,7 +82,7 @@ def query_index(out: Path, question: Callable[[History], T], *, before: str = _A
     return _run_query(History(out, ":memory:"), question, before)
 
 
-def _run_query(index: History, query: Callable[[History], T], before: str) -> T:
+def _run_query[T](index: History, query: Callable[[History], T], before: str) -> T:
     with contextlib.closing(index):
         index.refresh(before=before)
         return query(index)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn, Protocol, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, NoReturn, Protocol, TypeAlias
 
 from testinfra.host import Host
 
@@ -21,7 +21,6 @@ if TYPE_CHECKING:
     from clusterspec.health.snapshot import Snapshot
     from clusterspec.probes.nameservers.transfer import Record
 
-T = TypeVar("T")
 
 GetNodeVantage: TypeAlias = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""
@@ -54,7 +53,7 @@ class GetPodVantage(Protocol):
 class Wait(Protocol):
     """The type of the polling fixtures: `eventually` waits for a condition, and `holds` requires it to stay true."""
 
-    def __call__(
+    def __call__[T](
         self,
         observe: Callable[[], T],
         until: Callable[[T], bool],

@@ -12,7 +12,6 @@ import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import TypeVar
 
 from bench.restores import judge, k8up, kubectl, postgres, results, site, velero
 from bench.restores.kubectl import Failed
@@ -21,11 +20,10 @@ from bench.restores.story import Story, StoryScript
 from clusterspec.provisioning.lab.lab import LABS_DIR
 from clusterspec.provisioning.lab.provider import lab_name
 
-T = TypeVar("T")
 _STORIES = {"CloudNativePG": postgres.STORIES, "Velero": velero.STORIES, "K8up": k8up.STORIES}
 
 
-def _run_in_parallel(action: str, stories: Sequence[Story], step: Callable[[Story], T]) -> list[T]:
+def _run_in_parallel[T](action: str, stories: Sequence[Story], step: Callable[[Story], T]) -> list[T]:
     start_time = time.monotonic()
 
     def run_and_report(story: Story) -> T:

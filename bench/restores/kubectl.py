@@ -12,11 +12,10 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from http import HTTPStatus
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlencode
 
 Object = dict[str, Any]
-T = TypeVar("T")
 
 TIMEOUT_SECONDS = 1500
 """The timeout of one step, which may be queued behind the steps of all other stories."""
@@ -39,7 +38,7 @@ class Failed(Exception):
     """The benchmark itself failed, which says nothing about a backup."""
 
 
-def wait(what: str, observe: Callable[[], T | None], every: float = 3) -> T:
+def wait[T](what: str, observe: Callable[[], T | None], every: float = 3) -> T:
     """Poll `observe` until it returns a true value, and return that value. Raises `Failed` on timeout."""
     deadline = time.monotonic() + TIMEOUT_SECONDS
     while not (observation := observe()):

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import posixpath
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -12,6 +11,7 @@ from typing import Any
 from clusterspec._throwaway.deployment import Deployment
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.values import Expression, get, iter_mappings
+from clusterspec.text import find_common_prefix
 
 _DEFAULT_COMPONENTS = (
     "source-controller",
@@ -39,7 +39,7 @@ def read_flux_settings(original: Deployment) -> FluxSettings:
     own_files = {obj.file for obj in original.objects}
     _, spec = max(
         _list_specs(original),
-        key=lambda found: (found[0] in own_files, len(posixpath.commonprefix([found[0], original.root]))),
+        key=lambda found: (found[0] in own_files, len(find_common_prefix(found[0], original.root))),
         default=("", {}),
     )
     components = [*map(str, get(spec, "components", default=[]) or _DEFAULT_COMPONENTS)]

@@ -143,7 +143,7 @@ def _parse_manifests(content: bytes) -> list[JsonObject] | None:
         return None
     try:
         documents: list[object] = [*filter(None, yaml.load_all(userfiles.decode_text(content), _LOADER))]
-    except (yaml.YAMLError, ValueError, RecursionError):
+    except yaml.YAMLError, ValueError, RecursionError:
         return None
     return (
         cast("list[JsonObject]", documents)

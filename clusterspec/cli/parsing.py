@@ -112,9 +112,9 @@ class Parser(argparse.ArgumentParser):
         self.passed_for = "put pytest options after --"
         self._as_json = False
 
-    def format_help(self) -> str:
+    def format_help(self, formatter: argparse.HelpFormatter | None = None) -> str:
         """Return the help, followed by the default subcommand's help."""
-        own_help = super().format_help()
+        own_help = super().format_help(formatter)
         return f"{own_help}\n{self.default_command.format_help()}" if self.default_command else own_help
 
     def read(self, arguments: Sequence[str]) -> argparse.Namespace:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import functools
 from collections.abc import Callable, Generator, Mapping
 from types import FunctionType
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from clusterspec.compat import members
 
@@ -17,10 +17,8 @@ __tracebackhide__ = True
 _CO_GENERATOR = 0x20
 _CO_COROUTINE = 0x80
 
-T = TypeVar("T", bound=Callable[..., Any])
 
-
-def formerly(**names: str) -> Callable[[T], T]:
+def formerly[T: Callable[..., Any]](**names: str) -> Callable[[T], T]:
     """Return a decorator that keeps old names working: ``@formerly(old_name="new_name")``.
 
     A decorated function accepts the old names as keyword arguments. A decorated class accepts them in its

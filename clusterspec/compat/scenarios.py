@@ -11,9 +11,6 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from functools import cache
 from pathlib import Path
-from typing import TypeVar
-
-T = TypeVar("T")
 
 
 @cache
@@ -37,7 +34,7 @@ def successors(word: str) -> list[str]:
     return current_ids
 
 
-def renamed(pins: Mapping[str, T]) -> dict[str, T]:
+def renamed[T](pins: Mapping[str, T]) -> dict[str, T]:
     """Return the expected results in `pins` keyed by current scenario id, without removed scenarios.
 
     If a scenario is listed under both ids, the entry under the current id takes precedence.

@@ -21,7 +21,7 @@ from enum import Enum
 from functools import cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
 from pathlib import PurePath
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from pydantic import PydanticUserError, TypeAdapter, ValidationError
 
@@ -33,7 +33,6 @@ from clusterspec.reports import codec
 from clusterspec.reports.causes import cause_to_finding, finding_to_cause
 from clusterspec.reports.model import Cause
 
-T = TypeVar("T")
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
 _ALLOWED_PACKAGES = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
@@ -168,7 +167,7 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         if issubclass(kind, Ref | Evidence):
             return cast("Any", kind)(**fields)
         return _get_adapter(cast("Any", kind)).validate_python(fields)
-    except (ValidationError, PydanticUserError, NameError, ValueError, TypeError, KeyError):
+    except ValidationError, PydanticUserError, NameError, ValueError, TypeError, KeyError:
         return None
 
 
@@ -202,7 +201,7 @@ def _resolve_type(name: str) -> type | None:
     return cast("type", resolved_type) if is_supported else None
 
 
-def find_instances(document: JSON, kind: type[T]) -> Iterator[T]:
+def find_instances[T](document: JSON, kind: type[T]) -> Iterator[T]:
     """Yield every value of a type or its subclasses in a document, at any depth."""
     if isinstance(document, list):
         for element in cast("list[JSON]", document):

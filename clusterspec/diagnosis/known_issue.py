@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, is_dataclass, replace
-from typing import TypeVar, cast
+from typing import cast
 
 from clusterspec.diagnosis import facts
 from clusterspec.diagnosis.scenario import Name
@@ -18,7 +18,6 @@ from clusterspec.findings.finding import Finding as ObjectFinding
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Violation
 
-T = TypeVar("T")
 # The results of `KnownIssue.breadth`: how much a pattern selects.
 _BREADTH_SCENARIO = 0
 _BREADTH_FEATURE = 1
@@ -47,11 +46,11 @@ class Evidence:
     snapshots: Mapping[type, object] = field(default_factory=dict[type, object])
     findings: tuple[Violation, ...] = ()
 
-    def facts(self, kind: type[T]) -> tuple[T, ...]:
+    def facts[T](self, kind: type[T]) -> tuple[T, ...]:
         """Return the observed values of a probe's type, in order."""
         return tuple(facts.find_instances(list(self.observed), kind))
 
-    def named(self, kind: type[T]) -> dict[str, T]:
+    def named[T](self, kind: type[T]) -> dict[str, T]:
         """Return the observed values of a type that a step recorded in a mapping, with keys such as hostnames."""
         tables = (cast("dict[str, facts.JSON]", table) for table in self.observed if isinstance(table, dict))
         return {
@@ -61,7 +60,7 @@ class Evidence:
             for value in facts.find_instances(table[key], kind)
         }
 
-    def snapshot(self, kind: type[T]) -> T | None:
+    def snapshot[T](self, kind: type[T]) -> T | None:
         """Return the snapshot of this type, or None if it was not recorded."""
         return cast("T | None", self.snapshots.get(kind))
 
@@ -97,7 +96,7 @@ def match_violation(aspect: str) -> Callable[[Evidence], bool]:
     )
 
 
-def match_snapshot(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
+def match_snapshot[T](kind: type[T], match: Callable[[T], bool]) -> Callable[[Evidence], bool]:
     """Return a predicate that evaluates a snapshot of this type, and is false if there is none."""
 
     def matches(evidence: Evidence) -> bool:
@@ -107,12 +106,12 @@ def match_snapshot(kind: type[T], match: Callable[[T], bool]) -> Callable[[Evide
     return matches
 
 
-def find_in_snapshot(kind: type[T], find: Callable[[T], Iterable[object]]) -> ObjectFinder:
+def find_in_snapshot[T](kind: type[T], find: Callable[[T], Iterable[object]]) -> ObjectFinder:
     """Return a function that finds the affected objects in a snapshot of this type."""
     return lambda evidence: () if (snapshot := evidence.snapshot(kind)) is None else find(snapshot)
 
 
-def find_in_facts(kind: type[T], is_affected: Callable[[T], object]) -> ObjectFinder:
+def find_in_facts[T](kind: type[T], is_affected: Callable[[T], object]) -> ObjectFinder:
     """Return a function that selects the affected objects from the observed values of this type."""
     return lambda evidence: filter(is_affected, evidence.facts(kind))
 

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from clusterspec.diagnosis.chapters import dns, identity, nodes
-from clusterspec.diagnosis.known_issue import Evidence, T
+from clusterspec.diagnosis.known_issue import Evidence
 from clusterspec.diagnosis.snapshot import value_or
 from clusterspec.text import join_with_and
 
 
-def _use_snapshot(kind: type[T]) -> Callable[[Callable[[T], str]], Callable[[Evidence], str]]:
+def _use_snapshot[T](kind: type[T]) -> Callable[[Callable[[T], str]], Callable[[Evidence], str]]:
     def decorate(describe: Callable[[T], str]) -> Callable[[Evidence], str]:
         return lambda evidence: "" if (snapshot := evidence.snapshot(kind)) is None else describe(snapshot)
 

@@ -18,7 +18,7 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field
 from functools import cache, partial
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from clusterspec.diagnosis import chapters
 from clusterspec.inventory import Strict
@@ -30,7 +30,6 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 
-T = TypeVar("T")
 SNAPSHOT_TIMEOUT_SECONDS = 30.0
 """Time limit for all snapshots together, in seconds."""
 REQUEST_TIMEOUT_SECONDS = 3.0
@@ -75,7 +74,7 @@ UNRECORDED = Unavailable("it was not recorded")
 """The value of a field that an older record does not have."""
 
 
-def value_or(value: T | Unavailable | None, otherwise: T) -> T:
+def value_or[T](value: T | Unavailable | None, otherwise: T) -> T:
     """Return the value of a snapshot's field, or `otherwise` if it was not observed."""
     return otherwise if value is None or isinstance(value, Unavailable) else value
 
@@ -87,7 +86,7 @@ class QueryCache:
         self._lock = threading.Lock()
         self._futures: dict[Hashable, Future[Any]] = {}
 
-    def __call__(self, key: Hashable, ask: Callable[[], T]) -> T:
+    def __call__[T](self, key: Hashable, ask: Callable[[], T]) -> T:
         """Return the result, or raise the exception, of the first call with this key."""
         with self._lock:
             future = self._futures.get(key)
@@ -138,7 +137,7 @@ class Context:
     administration: Callable[[str], Any] | None = None
     once: QueryCache = field(default_factory=QueryCache, repr=False, compare=False)
 
-    def ask(self, question: Callable[[Api], T]) -> T:
+    def ask[T](self, question: Callable[[Api], T]) -> T:
         """Call a function with the API client, and cache its result for this snapshot."""
         return self.once(question, lambda: question(self.api()))
 
@@ -245,7 +244,7 @@ def ran_out_of_time(snapshot: Any) -> bool:
     )
 
 
-def try_observe(probe: Callable[[], T]) -> T | Unavailable:
+def try_observe[T](probe: Callable[[], T]) -> T | Unavailable:
     """Return the observation; an exception becomes `Unavailable`."""
     try:
         return probe()

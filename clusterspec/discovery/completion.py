@@ -105,7 +105,7 @@ def _apply_if_valid(text: str, additions: Iterable[_Addition], file: Path) -> st
         for addition in additions:
             text = addition.insert(text, addition.path, addition.source)
         validate_document(tomllib.loads(text), file, destroyed=True)
-    except (tomllib.TOMLDecodeError, InventoryErrors):
+    except tomllib.TOMLDecodeError, InventoryErrors:
         return ""
     return text
 

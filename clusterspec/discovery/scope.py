@@ -4,17 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from clusterspec._errors import UserError
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning import kubeconfig
 
-T = TypeVar("T")
 
-
-def read_permitted_scope(
+def read_permitted_scope[T](
     take: Callable[[str], T], api: Api, config: Path, namespace: str, *, otherwise: str = ""
 ) -> tuple[T, list[str]]:
     """Read the cluster as far as the user is permitted to, and return the result with notes for the user.

@@ -398,7 +398,7 @@ def _extract_errors(log: str) -> Iterator[str]:
     for line in log.splitlines():
         try:
             entry: JsonObject = dict(load_json(line))
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             continue
         record = get_mapping(entry, "record")
         if record.get("error_severity") in {"FATAL", "PANIC"}:

@@ -56,7 +56,7 @@ class RestoreTest:
         """Replace a failure that the disk watchdog caused with the watchdog's finding."""
         try:
             yield
-        except (Found, CannotObserve, CannotDrill):
+        except Found, CannotObserve, CannotDrill:
             if watchdog_error := watch.find_stop_error(self.site):
                 self.is_refuted = True
                 raise watchdog_error from None

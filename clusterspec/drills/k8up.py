@@ -245,7 +245,7 @@ def _list_exclusions(site: RestoreNamespace, pvc: Ref, container: JsonObject) ->
     try:
         annotations = get_mapping(site.get(pvc) or {}, "metadata", "annotations")
         args = [str(arg) for arg in load_json(annotations[_RESTIC_ARGS_ANNOTATION])]
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         args = []
     for option, (variable, restic_option) in _EXCLUSIONS.items():
         for values in [*_find_option_values(args, option)] or [variables.get(variable, "")]:

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from operator import not_
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from clusterspec.drills import exclusions, rules
 from clusterspec.drills.model import CannotDrill, ContainerRef, DiskWatchdog
@@ -32,7 +32,6 @@ from clusterspec.probes.waiting import (
     never_give_up,
 )
 
-T = TypeVar("T")
 EXIT_PROGRAM_MISSING = 125
 """The exit status of a script that calls a missing program."""
 _CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
@@ -233,7 +232,7 @@ class RestoreNamespace:
 
         return run
 
-    def wait(
+    def wait[T](
         self,
         observe: Callable[[], T],
         until: Callable[[T], bool],

@@ -43,5 +43,5 @@ def measure_disk_usage(
     """Run a `du -k` script in a container and return the size in bytes; None on failure."""
     try:
         return int(site.shell(place)(script, *arguments).stdout.partition("\t")[0]) * _KIB
-    except (CannotObserve, ValueError):
+    except CannotObserve, ValueError:
         return None

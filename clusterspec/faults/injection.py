@@ -12,7 +12,6 @@ from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TypeVar
 
 from clusterspec.compat.keywords import method
 from clusterspec.faults import journal as journals
@@ -33,7 +32,6 @@ REVERT_TIMEOUTS = Timeouts(within=180.0, hold=1.0)
 """How long reverting a fault may take."""
 _CONCURRENT_RETRY, _NO_RETRY = Timeouts(within=30.0, every=1.0), Timeouts(within=0.0)
 """Concurrent injection needs retries: one fault may restart the kubelet or proxy that another fault uses."""
-T = TypeVar("T")
 
 
 class CannotInject(Exception):
@@ -228,7 +226,7 @@ def _prepare_injection(fault: Fault, target: Target) -> SavedState:
     return fault.kind.before(target)
 
 
-def _retry_step(step: Callable[[], T], failure: str, timeouts: Timeouts) -> T:
+def _retry_step[T](step: Callable[[], T], failure: str, timeouts: Timeouts) -> T:
     """Run an idempotent step with retries. Raises CannotInject with ``failure`` as the message prefix."""
     errors: list[Exception] = []
 

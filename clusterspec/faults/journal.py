@@ -98,7 +98,7 @@ def _try_lock_entry(locks: contextlib.ExitStack, file: Path) -> Entry | None:
         try:
             handle = file_stack.enter_context(file.open(encoding="utf-8"))
             fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except (FileNotFoundError, BlockingIOError):
+        except FileNotFoundError, BlockingIOError:
             return None  # just removed, or locked by another process
         if not file.exists():
             return None

@@ -33,7 +33,7 @@ def find_lab(target: Target) -> Lab | None:
         if os.access(identity, os.R_OK) and identity.read_text() == target.identity:
             try:
                 plan = topology.from_inventory(target.inventory)
-            except (ValueError, LeftOut):  # the inventory does not describe the lab's machines
+            except ValueError, LeftOut:  # the inventory does not describe the lab's machines
                 return None
             return Lab(folder.name, target.inventory, plan, Artifacts.read(folder / RECORD))
     return None

@@ -175,7 +175,7 @@ def _resolve_path(
         if is_valid(path):
             return path
         with suppress(FileNotFoundError, NotADirectoryError):
-            path.stat()  # since Python 3.14, is_file and is_dir hide why a path is unusable
+            path.stat()  # is_file and is_dir hide why a path is unusable
         description = f'"{path}", which is not a {expected_kind}'
     except (OSError, RuntimeError, ValueError) as error:  # too long, unknown ~user, or NUL byte
         description = f"a path that cannot be used ({getattr(error, 'strerror', None) or error})"

@@ -8,13 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from clusterspec.inventory.cluster import Node
 from clusterspec.inventory.errors import LeftOut
 from clusterspec.inventory.ordinals import ordinal, parse_ordinal
-
-V = TypeVar("V")
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +35,7 @@ class Paths:
         )
 
 
-class Tables(dict[str, V]):
+class Tables[V](dict[str, V]):
     """The subtables of an inventory section by name, such as `[services.wiki]` under "wiki"."""
 
     def __init__(self, section: str, tables: Any) -> None:

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
-from typing import Any, Self, TypeVar, cast
+from typing import Any, Self, cast
 
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube.fields import is_ours, occupies_node
 
-T = TypeVar("T")
 ALL_NAMESPACES = "*"
 """The namespace wildcard in `Objects.complete`."""
 _DEFAULT_GROUPS: Mapping[str, str] = {
@@ -112,7 +111,7 @@ class Objects:
         """Whether an object is known not to exist."""
         return ref not in self.objects and self.knows(ref.kind, ref.namespace)
 
-    def derived(self, derive: Callable[[Self], T]) -> T:
+    def derived[T](self, derive: Callable[[Self], T]) -> T:
         """Return `derive(self)`, cached. `derive` must be a pure function."""
         if derive not in self._derived:
             self._derived[derive] = derive(self)

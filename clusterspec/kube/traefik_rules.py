@@ -38,7 +38,7 @@ def parse_alternatives(rule: str) -> Iterator[Alternative]:
     """Yield the alternatives of a rule that name a host. An invalid rule yields nothing."""
     try:
         branches = _parse_or(deque(_TOKEN.findall(rule)))
-    except (IndexError, RecursionError):
+    except IndexError, RecursionError:
         return
     for terms in branches:
         hosts = {value for matcher, value in terms if matcher in {"Host", "HostHeader"}}

@@ -118,7 +118,7 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
             else ""
         )
         raise NotDelivered(f"the response is {s3_error.code}{hint}") from None
-    except (MinioException, ParseError):
+    except MinioException, ParseError:
         raise NotDelivered("the server returned an error that is not in S3 format") from None
     except LimitExceeded as error:
         raise NotDelivered(f"the response is not from an S3 server: {error.because}") from None

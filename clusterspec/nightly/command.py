@@ -91,7 +91,7 @@ def export_credentials() -> None:
             os.environ.setdefault(
                 name, str(file) if name.endswith("CONFIG") else userfiles.read_text(file).rstrip("\n")
             )
-        except (OSError, ValueError):
+        except OSError, ValueError:
             # Continue, so that the other channels can report the resulting failures.
             print(f"problem: The credential {name} cannot be read as text.", file=sys.stderr)
 

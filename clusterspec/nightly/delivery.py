@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, wait
 from io import BytesIO
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urljoin, urlsplit
 
 import requests
@@ -19,8 +19,6 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes.pki.authorities import extend_bundle, trusted_ca_file
 from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web._bodies import load_body
-
-T = TypeVar("T")
 
 ATTEMPT_TIMEOUT = 10.0
 """The socket timeout of one attempt, in seconds."""
@@ -73,7 +71,7 @@ def try_channel(channel: str, send: Callable[[], object]) -> Iterator[str]:
         yield f"The {channel} failed: {type(error).__name__}."
 
 
-def run_with_deadline(action: Callable[[], T]) -> T:
+def run_with_deadline[T](action: Callable[[], T]) -> T:
     """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE_SECONDS``.
 
     Socket timeouts do not limit a DNS lookup or a slowly trickling response.
@@ -92,7 +90,7 @@ def run_with_deadline(action: Callable[[], T]) -> T:
     return result.result()
 
 
-def run_with_retries(attempt: Callable[[], T]) -> T:
+def run_with_retries[T](attempt: Callable[[], T]) -> T:
     """Return the result of the first attempt that is not ``Busy``, within ``DEADLINE_SECONDS``.
 
     Raises ``NotDelivered``.
@@ -174,7 +172,7 @@ def request_once(
             )
             with response:
                 body = response.raw.read(_MAX_RESPONSE_BYTES, decode_content=True)
-        except (requests.exceptions.InvalidHeader, UnicodeError):
+        except requests.exceptions.InvalidHeader, UnicodeError:
             raise NotDelivered("its credential has a character that HTTP does not permit") from None
         except (requests.RequestException, urllib3.exceptions.HTTPError) as error:
             raise convert_network_error(error) from None

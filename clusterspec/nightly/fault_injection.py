@@ -78,7 +78,7 @@ def _can_inject(fault: Fault, target: Target) -> bool:
         if fault.kind.available(target) is not None:
             return False
         fault.kind.before(target)
-    except (CannotObserve, LookupError, OSError):
+    except CannotObserve, LookupError, OSError:
         return False
     return True
 

@@ -36,7 +36,7 @@ def publish_reports(out: Path, run_id: str, pages: Path | None) -> Iterator[str]
 def _read_run_id(content: bytes) -> str:
     try:
         return str(json.loads(content)["run_id"])
-    except (LookupError, TypeError, ValueError):
+    except LookupError, TypeError, ValueError:
         return "unknown"
 
 

@@ -143,7 +143,7 @@ def _build_checks(inventory: Inventory) -> Iterator[Check]:
             vantage_points["workstation"],
             timeout=_TIMEOUT_SECONDS / 2,
         )
-    except (UserError, CannotObserve):
+    except UserError, CannotObserve:
         return  # the first check already reports this
     yield from _build_credential_checks(inventory, api)
     for (profile, role), permissions in _group_permissions().items():

@@ -11,7 +11,7 @@ import re
 import secrets
 import shlex
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol
 
 from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
@@ -41,9 +41,6 @@ class _Process(Protocol):
     def stdout(self) -> str: ...
     @property
     def stderr(self) -> str: ...
-
-
-_ProcessT = TypeVar("_ProcessT", bound=_Process)
 
 
 class _Stream(NamedTuple):
@@ -98,7 +95,7 @@ class Frame:
             return (*prefix, shlex.join(command))
         return (*(prefix if has_input else detach_stdin(prefix)), *command)
 
-    def unwrap(self, process: _ProcessT, vantage: str) -> _ProcessT:
+    def unwrap[ProcessT: _Process](self, process: ProcessT, vantage: str) -> ProcessT:
         """Return the command's own status and output, without the messages of kubectl or ssh.
 
         Raises:

@@ -122,5 +122,5 @@ def _read_record(file: Path) -> _Record:
         return _Record(
             int(stored["count"]), float(stored["at"]), int(stored["modified"]), int(stored["early_retries"])
         )
-    except (OSError, ValueError, LookupError, TypeError):
+    except OSError, ValueError, LookupError, TypeError:
         return _Record()

@@ -30,7 +30,7 @@ def read_tasks_per_cpu(loadavg: Path = Path("/proc/loadavg")) -> float:
     """Return the runnable tasks per CPU at this moment, without the caller; 0 if the kernel does not report them."""
     try:
         runnable = int(loadavg.read_text(encoding="ascii").split()[3].partition("/")[0])
-    except (OSError, IndexError, ValueError):
+    except OSError, IndexError, ValueError:
         return 0.0
     # The count covers the whole host, so the CPU affinity of this process does not matter.
     return max(runnable - 1, 0) / (os.cpu_count() or 1)

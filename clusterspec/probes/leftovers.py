@@ -212,7 +212,7 @@ class _LeftoverScanner:
     def _read(self, file: Path) -> bytes:
         try:
             return file.read_bytes()
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             return b""  # the process has exited
         except OSError as error:
             self._record_read_error(error)

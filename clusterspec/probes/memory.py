@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import ctypes
+import errno
 import fcntl
 import functools
 import os
@@ -21,6 +23,9 @@ if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
 
 _OWNER_ONLY_MODE = 0o600
+_MFD_CLOEXEC, _MFD_ALLOW_SEALING = 1, 2
+# A Python that was built for an old C library, such as conda-forge's, lacks `os.memfd_create` on every Linux.
+_memfd_create = getattr(ctypes.CDLL(None, use_errno=True), "memfd_create", None)
 _PIPE_DIRECTORY_PREFIX = "clusterspec-pipes-"
 _pipes: dict[str, _Pipe] = {}
 """The open pipes of this process, by their paths."""
@@ -66,7 +71,7 @@ os.register_at_fork(after_in_child=get_cached_file.cache_clear)
 
 def has_memory_files() -> bool:
     """Whether this system has files in memory, as `create_file` and `descriptor_path` need."""
-    return hasattr(os, "memfd_create") and Path(f"/proc/{os.getpid()}/fd").is_dir()
+    return _memfd_create is not None and Path(f"/proc/{os.getpid()}/fd").is_dir()
 
 
 def create_file(name: str, content: bytes) -> int:
@@ -74,7 +79,11 @@ def create_file(name: str, content: bytes) -> int:
 
     `name` is only a label for messages and need not be unique.
     """
-    descriptor = os.memfd_create(name)
+    if _memfd_create is None:
+        raise OSError(errno.ENOSYS, "this system has no in-memory files")
+    descriptor = _memfd_create(os.fsencode(name), _MFD_CLOEXEC | _MFD_ALLOW_SEALING)
+    if descriptor < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
     os.fchmod(descriptor, _OWNER_ONLY_MODE)
     with open(descriptor, "wb", closefd=False) as stream:
         stream.write(content)
@@ -163,7 +172,7 @@ def _create_pipe_directory(pid: int) -> Path:
             os.kill(_get_owner_pid(leftover), 0)
         except ProcessLookupError:
             shutil.rmtree(leftover, ignore_errors=True)
-        except (PermissionError, ValueError):  # another user or program created the directory
+        except PermissionError, ValueError:  # another user or program created the directory
             continue
     directory = Path(tempfile.mkdtemp(prefix=f"{_PIPE_DIRECTORY_PREFIX}{pid}-"))
     atexit.register(shutil.rmtree, directory, ignore_errors=True)

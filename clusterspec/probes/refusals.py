@@ -251,7 +251,7 @@ def _read_recent_times(ledger: Ledger, file: Path, seconds: float) -> list[float
     """Return the recent Unix times in a file; one that is missing or broken has none."""
     try:
         times = [float(line) for line in file.read_text(encoding="utf-8").split()]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
     return [timestamp for timestamp in times if 0 <= ledger.now() - timestamp < seconds]
 

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-K = TypeVar("K")
-V = TypeVar("V")
 
-
-def map_concurrently(look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
+def map_concurrently[K, V](look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:
     """Call a function for each input in a thread pool, and return a dict of the results in input order.
 
     If any calls fail, the exception for the earliest input is raised.

@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 import time
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol
 
 from clusterspec.probes import deadlines, refusals
 from clusterspec.probes.describe import describe
@@ -22,7 +22,6 @@ from clusterspec.probes.outcomes import CannotObserve
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-T = TypeVar("T")
 
 PROGRESS_DELAY_SECONDS = 2.0
 """Seconds before a wait reports progress."""
@@ -191,7 +190,7 @@ class NeverObserved(CannotObserve):
         return str(self.story)
 
 
-def eventually(
+def eventually[T](
     observe: Callable[[], T],
     until: Callable[[T], bool],
     *,
@@ -223,7 +222,7 @@ def eventually(
     return _Wait(expected, timeouts, clock, progress).run(observe, until, abort_if, abort_unseen)
 
 
-def holds(
+def holds[T](
     observe: Callable[[], T],
     until: Callable[[T], bool],
     *,
@@ -261,7 +260,7 @@ class _Wait:
         self.reported = 0  # the length of the history at the last report
         self.reported_at = 0.0
 
-    def run(
+    def run[T](
         self,
         observe: Callable[[], T],
         until: Callable[[T], bool],

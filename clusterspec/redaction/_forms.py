@@ -130,7 +130,9 @@ class SecretForm:
             if index < covered:
                 continue
             candidate = reading.key[index : index + len(self.key)]
-            length = sum(takewhile(bool, map(str.__eq__, candidate, self.key)))  # of the common prefix
+            length = sum(
+                takewhile(bool, map(str.__eq__, candidate, self.key, strict=False))
+            )  # of the common prefix
             if length and (index in literal or self._is_distinctive_prefix(length)):
                 start, end = self._extend(reading, index, length)
                 cut = _UP_TO_ELLIPSIS.match(reading.text, end)

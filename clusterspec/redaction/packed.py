@@ -103,7 +103,7 @@ def _redact_member(
 def _is_json(decoded: str) -> bool:
     try:
         json.loads(decoded)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return False
     return True
 

@@ -45,7 +45,6 @@ _ENCODED_SPANS = re.compile(
 """Matches base64 and URL-encoded spans, which may hide a secret in an encoding that was not precomputed."""
 _URL_PASSWORD = re.compile(r"://[^\s/:@]*+:([^\s/@]++)@")
 _BASE64_RUN = re.compile(r"(?:[A-Za-z0-9+/_-]|%2[BF]){8,}(?:=|%3D){0,2}")
-# No possessive group: in Python 3.11.2, it would also match a trailing dot.
 _NAME = re.compile(r"\w++(?:[.-]\w++)*")
 _WORD_CHARACTER = re.compile(r"\w")
 _LINES = re.compile(r"[^\n]+")

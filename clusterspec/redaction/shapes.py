@@ -236,6 +236,6 @@ def _redact_private_pem(match: re.Match[str]) -> str:
     complete_groups = match[0][: len(match[0]) // 4 * 4]
     try:
         is_private = b"PRIVATE KEY" in base64.b64decode(complete_groups)
-    except (binascii.Error, ValueError):
+    except binascii.Error, ValueError:
         is_private = True
     return "[redacted: private key]" if is_private else match[0]

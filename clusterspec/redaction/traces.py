@@ -64,7 +64,7 @@ def _redact_member(member: zipfile.ZipInfo, content: bytes, redactor: Redactor) 
 def _redact_line(line: str, redactor: Redactor) -> str:
     try:
         record = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return ""
     # Drop action logs, which contain typed text. Submitted forms are separate .dat files, which `_redact_member`
     # drops.

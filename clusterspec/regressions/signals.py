@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
-from typing import Literal, TypeVar
+from typing import Literal
 
 from clusterspec import text
 from clusterspec.findings.finding import Finding
@@ -28,7 +28,6 @@ SignalState = Literal["works", "broken", "suspect", "unknown"]
 repeated if an object that provides the signal had changed."""
 POLL_SECONDS = 3
 _WARNING_PERIOD = timedelta(days=7)
-_Result = TypeVar("_Result")
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,7 +125,9 @@ def _report_regression(previous: Signal, signal: Signal, scope: ChangeScope) -> 
     )
 
 
-def poll_until(observe: Callable[[], _Result], is_final: Callable[[_Result], bool], seconds: int) -> _Result:
+def poll_until[Result](
+    observe: Callable[[], Result], is_final: Callable[[Result], bool], seconds: int
+) -> Result:
     """Return the first final result, or the last one. A slow machine makes as many attempts as a fast one."""
     result = observe()
     for _ in range(seconds // POLL_SECONDS):

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.deliveries import ClusterSources
@@ -18,8 +18,6 @@ from clusterspec.repository.reading.kustomize import Render
 from clusterspec.repository.reading.markdown import MarkdownFile
 from clusterspec.repository.reading.shell import Script
 from clusterspec.repository.values import Document, FileLocation, RenderedObject, UnreadFile
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -77,7 +75,7 @@ class Repository:
 
     _once: dict[str, Any] = field(default_factory=dict[str, Any], compare=False, repr=False)
 
-    def once(self, name: str, make: Callable[[], T]) -> T:
+    def once[T](self, name: str, make: Callable[[], T]) -> T:
         """Compute a value once per repository and cache it under ``name``, so that rules can share it."""
         if name not in self._once:
             self._once[name] = make()

@@ -4,21 +4,20 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NO_PROGRESS, Progress, Timeouts, eventually
 from clusterspec.resources.objects import Denied
 from clusterspec.resources.run import RunIdentity
 
-T = TypeVar("T")
 REMOVED = Timeouts(within=90.0, every=1.0)
 """The default cleanup timeouts: retry every second for up to 90 seconds."""
 SINGLE_ATTEMPT = Timeouts(within=0.0)
 """Timeouts that allow a single attempt."""
 
 
-class ResourceFactory(ABC, Generic[T]):
+class ResourceFactory[T](ABC):
     """Creates temporary resources of one kind, and removes them afterwards."""
 
     @abstractmethod
@@ -40,7 +39,7 @@ class ResourceFactory(ABC, Generic[T]):
         """
 
 
-class NamedResourceFactory(ResourceFactory[T]):
+class NamedResourceFactory[T](ResourceFactory[T]):
     """Base class for resources that are identified by name. Subclasses implement creation, listing and deletion.
 
     `made` lists the names of the resources that this factory has created and not yet removed.

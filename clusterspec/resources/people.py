@@ -5,7 +5,6 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
@@ -18,7 +17,6 @@ from clusterspec.resources.accounts import EMAIL_DOMAIN, Accounts
 from clusterspec.resources.base import REMOVED, NamedResourceFactory
 from clusterspec.resources.run import PREFIX, RunIdentity
 
-T = TypeVar("T")
 CREDENTIAL = "identity-admin"
 _TRIES = 3
 """Maximum attempts after a connection reset. Only setup requests are retried this way, never observations."""
@@ -127,13 +125,13 @@ class TemporaryUsers(NamedResourceFactory[Person]):
         """Delete a user from the identity provider."""
         self._call_with_retries(f"{name} removed", lambda: self._provider.remove_person(name))
 
-    def _call_provider(self, description: str, request: Callable[[], T]) -> T:
+    def _call_provider[T](self, description: str, request: Callable[[], T]) -> T:
         self._is_responding = False
         response = self._call_with_retries(description, request)
         self._is_responding = True
         return response
 
-    def _call_with_retries(self, description: str, request: Callable[[], T], tries: int = _TRIES) -> T:
+    def _call_with_retries[T](self, description: str, request: Callable[[], T], tries: int = _TRIES) -> T:
         try:
             return request()
         except OSError as error:

@@ -310,5 +310,5 @@ def _get_cache_file(config: pytest.Config) -> Path:
 def _read_cache_file(file: Path) -> Mapping[str, float]:
     try:
         return {str(name): float(seconds) for name, seconds in json.loads(file.read_bytes()).items()}
-    except (OSError, ValueError, TypeError, AttributeError):
+    except OSError, ValueError, TypeError, AttributeError:
         return {}

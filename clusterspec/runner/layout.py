@@ -243,7 +243,7 @@ class Feature(pytest.Module):
     def _titles(self) -> Iterator[str]:
         try:
             yield from get_feature(str(self.path.parent), self.path.name).scenarios
-        except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError):
+        except exceptions.GherkinParseError, KeyError, UnicodeDecodeError:
             return  # `runner.specification` reports the parse error with its file and line
 
 

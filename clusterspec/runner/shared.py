@@ -187,7 +187,7 @@ class SharedRunState:
                 fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
         except FileNotFoundError:
             return False
-        except (BlockingIOError, PermissionError):  # another user's run must not be cleaned up
+        except BlockingIOError, PermissionError:  # another user's run must not be cleaned up
             return True
         return False
 

@@ -37,7 +37,7 @@ def _is_user_code(file: Path, root: Path) -> bool:
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Generator[None, None, None]:
+def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Generator[None]:
     """Hide from pytest's summary the errors that clusterspec's summary covers, unless -v, --tb or -r is given."""
     if config.get_verbosity() <= 0 and config.getoption("tbstyle") == "auto":
         get_all_reports = terminalreporter.getreports

@@ -7,11 +7,10 @@ import zlib
 from collections.abc import Callable, Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from clusterspec.state import atomic
 
-T = TypeVar("T")
 Document = dict[str, Any]
 Migration = Callable[[Document], Document]
 VERSION_KEY = "schema"
@@ -72,7 +71,7 @@ class Format:
         """Add the version key to the content."""
         return {VERSION_KEY: self.version, **content}
 
-    def read(self, file: Path, decode: Callable[[Document], T]) -> T:
+    def read[T](self, file: Path, decode: Callable[[Document], T]) -> T:
         """Load, migrate and decode a file. Raises Unreadable, also if ``decode`` rejects the structure."""
         try:
             return decode(self.current(cast("Document", self.load(file)), file))
@@ -83,7 +82,7 @@ class Format:
         except _DECODING_ERRORS:
             raise Unreadable(f"it is not a valid {self.name}", file) from None
 
-    def recall(self, file: Path, decode: Callable[[Document], T]) -> T | None:
+    def recall[T](self, file: Path, decode: Callable[[Document], T]) -> T | None:
         """Like `read`, but return None if the file is missing or corrupt. Raises Newer."""
         try:
             return self.read(file, decode)

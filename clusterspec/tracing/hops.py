@@ -10,7 +10,6 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from pathlib import Path
-from typing import TypeVar
 from urllib.parse import urlsplit
 
 from clusterspec.diagnosis import request_rules as rules
@@ -28,7 +27,6 @@ from clusterspec.probes.web import http, pages
 from clusterspec.probes.web._bodies import MAX_BODY_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 
-T = TypeVar("T")
 ATTEMPT_TIMEOUT_SECONDS = 4.0
 """Time limit of each attempt."""
 _DOCUMENTATION_ADDRESS = "192.0.2.1"
@@ -298,7 +296,7 @@ def request_as_proxy(node: Vantage, address: str, port: int, url: str) -> Respon
     )
 
 
-def _try_observe(observe: Callable[[], T]) -> T | None:
+def _try_observe[T](observe: Callable[[], T]) -> T | None:
     try:
         return observe()
     except CannotObserve:

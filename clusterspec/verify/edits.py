@@ -122,5 +122,5 @@ def _normalize_value(value: object) -> str:
     try:
         parsed_value = yaml.safe_load(value) if isinstance(value, str) else value
         return yaml.safe_dump(parsed_value if isinstance(parsed_value, dict) else value, sort_keys=True)
-    except (yaml.YAMLError, ValueError, TypeError, RecursionError):
+    except yaml.YAMLError, ValueError, TypeError, RecursionError:
         return repr(value)

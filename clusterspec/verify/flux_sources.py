@@ -137,7 +137,7 @@ class SourceProgress:
         if relation == "follows":
             reason = f"{root} is at {current_commit}, and has not fetched the commit yet"
             return _check_stopped(root, source) or ("behind", reason)
-        return next(filter(None, map(self._check_link, chain.links, chain.links[1:])), None)
+        return next(filter(None, map(self._check_link, chain.links, chain.links[1:], strict=False)), None)
 
     def _check_link(self, origin: Ref, ref: Ref) -> Lag | None:
         source, upstream = Derived(self._snapshot.get(ref)), flux.Source(self._snapshot.get(origin))

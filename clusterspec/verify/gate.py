@@ -56,7 +56,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
     baseline_id = memory.read(config.memory).gate
     try:
         baseline_run = store.load(store.run_folder(config.out, baseline_id))
-    except (ValueError, store.UnreadableRun):
+    except ValueError, store.UnreadableRun:
         return Outcome.UNKNOWN, "there is no run from before the upgrade: begin with --gate=before"
     current_run, error = _run_profile(config)
     if current_run is None:

@@ -13,7 +13,7 @@ from clusterspec.probes.web.pages import Page
 def list_asset_paths(page: Page) -> list[str]:
     """Return the paths, including queries, of a page's same-host scripts and style sheets."""
     reader = _AssetLinkParser(page.url)
-    # Python 3.11's HTML parser raises an error at an unknown "<![...]>" section, so break that syntax up.
+    # Unlike a browser, the parser would skip all that follows an unclosed "<![CDATA[".
     reader.feed(page.response.text.replace("<![", "<! ["))
     return list(dict.fromkeys(reader.paths))
 

@@ -114,7 +114,7 @@ def read_context(files: Sequence[Path], name: str | None = None) -> Kubeconfig |
     """
     try:
         return kubeconfig.find([file for file in files if file.is_file()], name)
-    except (UserError, OSError):
+    except UserError, OSError:
         return None
 
 

@@ -209,5 +209,5 @@ def _remove_abandoned_directories() -> None:
             os.kill(int(directory.name.removeprefix(_PREFIX).partition("-")[0]), 0)
         except ProcessLookupError:
             shutil.rmtree(directory, ignore_errors=True)
-        except (PermissionError, ValueError, OverflowError):  # another user's, or not ours
+        except PermissionError, ValueError, OverflowError:  # another user's, or not ours
             continue

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import jinja2
 
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from clusterspec.provisioning.lab.artifacts.build import Artifacts
     from clusterspec.provisioning.lab.topology import Host, Topology
 
-T = TypeVar("T")
 LABS_DIR = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
 MANIFESTS = Path(__file__).parent / "manifests"
@@ -341,7 +340,7 @@ def _cached_api(kubeconfig: Path, vantage: NamespaceVantage, _modified_ns: int) 
     return Api(kubeconfig, vantage, timeout=request_timeout.SHORT_SECONDS)
 
 
-def require_section(section: T | None, name: str) -> T:
+def require_section[T](section: T | None, name: str) -> T:
     """Return an inventory section. Raises ValueError if it is missing, which `load` rules out for a lab."""
     if section is None:
         msg = f"this inventory does not describe a lab: [{name}] is missing"

@@ -73,7 +73,7 @@ def find_backends(rebuild: Rebuild, environment: Mapping[str, str]) -> list[Back
                 backends.append(backend)
             elif rebuild.states is not None:
                 raise Refusal(f"{name} is not a Terraform root with a state", "correct rebuild.states")
-        except (OSError, ValueError, AttributeError):
+        except OSError, ValueError, AttributeError:
             # Omit the original error, which may quote a secret.
             raise Refusal(
                 f"the backend of {name} cannot be read",

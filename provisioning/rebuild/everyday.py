@@ -78,7 +78,7 @@ def load(file: Path) -> JsonObject:
         raise UserError(f"{file} is above the limit of {_MAX_PLAN_BYTES >> 20} MiB", "plan fewer resources")
     try:
         plan = mapping_or_empty(load_json(userfiles.decode_text(content)))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise UserError(f"{file} is not one JSON document", _SHOW_JSON_ADVICE) from None
     # The JSON of a state has a format_version too, and would pass as a plan without changes.
     if "format_version" not in plan or plan.keys().isdisjoint(("planned_values", "resource_changes")):

@@ -112,7 +112,7 @@ def _validate_change(change: object, rules: DeletionRules) -> tuple[list[str], D
         resource = cast("Mapping[str, Any]", change)
         address, kind, mode = str(resource["address"]), str(resource["type"]), resource["mode"]
         actions, before = resource["change"]["actions"], resource["change"]["before"]
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         return ["a change has no address, type, mode, actions or earlier value"], None
     if actions in NO_CHANGE_ACTIONS:
         return [], None

@@ -142,7 +142,7 @@ class AddressMap:
 def _resolve_host(host: str) -> list[str]:
     try:
         return namespaces.resolve_host(None, host, _DNS_TIMEOUT_SECONDS, ())
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return []
 
 

@@ -212,9 +212,7 @@ def seal_plan(plan: Path) -> Generator[SealedPlan]:
 
 
 def _create_sealed_memfd(data: bytes) -> int:
-    descriptor = os.memfd_create("plan", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING)
-    with open(descriptor, "wb", closefd=False) as file:
-        file.write(data)
+    descriptor = memory.create_file("plan", data)
     fcntl.fcntl(descriptor, _ADD_SEALS, _ALL_SEALS)
     return descriptor
 

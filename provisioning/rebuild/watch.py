@@ -190,7 +190,7 @@ def is_group_running(group: int) -> bool:
         # macOS rejects signals to a group that contains only zombies.
         try:
             os.killpg(group, 0)
-        except (ProcessLookupError, PermissionError):
+        except ProcessLookupError, PermissionError:
             return False
         return True
     for path in _PROC.glob("[0-9]*/stat"):

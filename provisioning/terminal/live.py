@@ -61,7 +61,7 @@ class StatusArea:
         """Read the terminal size from our own stream. rich would use the standard streams, which pytest captures."""
         try:
             width, height = os.get_terminal_size(self._console.file.fileno())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return
         if width and height:
             self._console.size = width, height

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from pytest_bdd import scenarios, then, when
 
@@ -39,7 +38,6 @@ from clusterspec.websites.sign_in import LOGIN_ADDRESS_INTERNAL, LOGIN_UNAVAILAB
 
 scenarios("identity/any_provider.feature")
 
-T = TypeVar("T")
 NO_LOGIN = "no published host leads to a login; add a URL that does to sign_in.websites"
 USUAL_ADMINISTRATOR = "admin"
 
@@ -52,14 +50,14 @@ class LoginReplies:
     replies: Sequence[tuple[Website, Reply]]
 
 
-def _probe_websites(probe: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
+def _probe_websites[T](probe: Callable[[Website], T], websites: Sequence[Website]) -> list[tuple[Website, T]]:
     outcomes = map_concurrently(
         lambda number: probe(websites[number]), range(len(websites)), most=MAX_CONCURRENT_VISITS
     )
     return list(zip(websites, outcomes.values(), strict=True))
 
 
-def _catch_unobservable(probe: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
+def _catch_unobservable[T](probe: Callable[[Website], T]) -> Callable[[Website], T | CannotObserve]:
     """Wrap a probe to return CannotObserve, so that one unobservable website does not hide another's failure."""
 
     def run_probe(website: Website) -> T | CannotObserve:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 import pytest
 from pytest_bdd import scenarios, then, when
@@ -41,8 +41,6 @@ if TYPE_CHECKING:
 
 scenarios("nodes/talos.feature")
 
-T = TypeVar("T")
-
 
 @dataclass(frozen=True, slots=True)
 class TalosNodes:
@@ -53,7 +51,7 @@ class TalosNodes:
     talosconfig: Path | None
     record: Recorder
 
-    def check_nodes(
+    def check_nodes[T](
         self,
         what: str,
         probe: Callable[[Vantage, str, Path | None], T],

@@ -6,7 +6,6 @@ import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
-from typing import TypeVar
 
 import pytest
 import yaml
@@ -27,7 +26,6 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.record import require_any
 from clusterspec.steps.wiring import Scratch
 
-R = TypeVar("R", bound=Reconciled)
 READERS_BY_KIND: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
     "source": flux.list_sources,
     "Kustomization": flux.list_kustomizations,
@@ -251,7 +249,7 @@ def own_flux(flux: Flux, git_remote: Remote, scratch: Scratch) -> Iterator[Scrat
             scratch.delete("GitRepository", name)
 
 
-def filter_by_name(resources: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
+def filter_by_name[R: Reconciled](resources: Iterable[R], namespace: str, name: str) -> tuple[R, ...]:
     """Return the Flux objects with this namespace and name."""
     return tuple(
         resource for resource in resources if (resource.namespace, resource.name) == (namespace, name)

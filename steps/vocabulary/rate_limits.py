@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.wiring import Wait
 
-T = TypeVar("T")
 _MAX_RETRIES, _MAX_WAIT_SECONDS = 5, 900.0
 """The maximum number of retries, and the longest wait before each retry in seconds.
 
@@ -19,7 +17,7 @@ _MARGIN_SECONDS = 10.0
 """A margin, in seconds, in case a login is faster than the previous one."""
 
 
-def retry_rate_limited(
+def retry_rate_limited[T](
     attempt: T,
     again: Callable[[], T],
     eventually: Wait,

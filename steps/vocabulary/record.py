@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
 from contextvars import ContextVar
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import pytest
 
@@ -16,13 +16,12 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.steps.vocabulary.rules import NONE_EXISTS
 from clusterspec.steps.wiring import AddObservation, StopAsUnsupported
 
-T = TypeVar("T")
 WORKSTATION = "the operator's workstation"
 FINDINGS_FILTER = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
 """The running scenario's filter. It returns the findings that fail the scenario, and records the others."""
 
 
-def require_any(kind: str, objects: T, missing: Ref | None = None) -> T:
+def require_any[T](kind: str, objects: T, missing: Ref | None = None) -> T:
     """Return the objects, and fail if there are none, because any condition would then hold trivially.
 
     `missing` is the object to report, if a specific one is expected.
@@ -49,7 +48,7 @@ def nothing_found(findings: Collection[Finding]) -> bool:
 class RequireSome(Protocol):
     """Like `require_any`, but for objects that are mandatory only on the reference platform."""
 
-    def __call__(self, kind: str, found: T) -> T:
+    def __call__[T](self, kind: str, found: T) -> T:
         """Return the objects in `found`, or stop the scenario if there are none.
 
         The scenario then fails on the reference platform (`inventory.conventions`), and is unsupported elsewhere.
@@ -61,7 +60,7 @@ class RequireSome(Protocol):
 def some(inventory: Planned, unsupported: StopAsUnsupported) -> RequireSome:
     """Return a guard that keeps a scenario from passing with nothing to check: `some("Ingress", ingresses)`."""
 
-    def require_some(kind: str, found: T) -> T:
+    def require_some[T](kind: str, found: T) -> T:
         if not found and not inventory.conventions:
             unsupported(f"there is no {kind}")
         return require_any(kind, found)
@@ -72,7 +71,7 @@ def some(inventory: Planned, unsupported: StopAsUnsupported) -> RequireSome:
 class Recorder(Protocol):
     """Records an observation and returns it."""
 
-    def __call__(self, what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+    def __call__[T](self, what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
         """Add `value` to the report under the label `what`, and return the value."""
         ...
 
@@ -81,7 +80,7 @@ class Recorder(Protocol):
 def record(observed: AddObservation) -> Recorder:
     """Record an observation and return it, so that a step asserts on what is recorded."""
 
-    def record_value(what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
+    def record_value[T](what: str, value: T, vantage: str | Vantage = WORKSTATION) -> T:
         observed(what, value, vantage)
         return value
 

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.secret_stores.vault_reader import VaultReader
 from clusterspec.probes.settings.recorded import Settings
-
-T = TypeVar("T")
 
 
 class AdminApis(Protocol):
@@ -43,6 +41,6 @@ class AdminApis(Protocol):
 class ScenarioStateStore(Protocol):
     """Stores a dictionary for each scenario between test runs."""
 
-    def __call__(self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]:
+    def __call__[T](self, kind: type[T], update: Callable[[dict[str, T]], dict[str, T]]) -> dict[str, T]:
         """Pass the stored dictionary to `update`, then save and return the result. `kind` is the type of its values."""
         ...

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from pytest_bdd import given, then
 
@@ -21,7 +21,6 @@ from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED, VAULT_SERVERS
 from clusterspec.steps.vocabulary.subjects import blaming_last_poll
 from clusterspec.steps.wiring import Wait
 
-T = TypeVar("T")
 VAULT = Ref("Vault", "", "")
 VaultStates = Mapping[str, "Member | NetworkFailure"]
 """The state that each server reports, by its name."""
@@ -122,7 +121,7 @@ class Cluster:
         return f"{', '.join(members)}; voters: {peers}"
 
 
-def retry_on_timeout(send_request: Callable[[], T]) -> T:
+def retry_on_timeout[T](send_request: Callable[[], T]) -> T:
     """Send a request and retry it once if it times out. This is for requests that are not already being polled.
 
     The timeout includes starting the program that connects to the node, which is slow on a busy workstation.

@@ -17,8 +17,8 @@ from hatchling.builders.wheel import WheelBuilder
 from tests.architecture.code import ROOT
 
 UV = Path(sys.executable).with_name("uv")
-# The Python of the tests may lie in root's home.
-PYTHON = next((each for each in ["/usr/bin/python3.11"] if Path(each).exists()), sys.executable)
+PYTHON = str(Path(sys.executable).resolve())
+"""Other users must be able to run it, so the tests of installation fail with a Python in root's home."""
 
 
 def run(*command, **more):

@@ -143,7 +143,7 @@ def _is_ready(server, process):
     assert process.poll() is None, (server.folder / "apiserver.log").read_text()[-2000:]
     try:
         return bool(server.request("GET", "/api/v1/namespaces/default") and _is_healthy(server))
-    except (OSError, AssertionError):
+    except OSError, AssertionError:
         return False
 
 

@@ -28,7 +28,7 @@ def affects_builds(change: Change) -> bool:
 def _changes_code(change: Change) -> bool:
     try:
         return ast.dump(ast.parse(change.old or "")) != ast.dump(ast.parse(change.new or ""))
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return True
 
 

@@ -136,7 +136,7 @@ class Placing:
             return
         try:
             old, new = (definitions(path, text or "") for text in (change.old, change.new))
-        except (SyntaxError, ValueError):
+        except SyntaxError, ValueError:
             yield _all("it is not valid Python")
             return
         changed = [name for name in {**old, **new} if _code(old, name) != _code(new, name)]

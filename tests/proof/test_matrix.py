@@ -81,7 +81,7 @@ def healthy() -> Iterator[None]:
             target = lab.target()
             left = revert_leftovers(target, get_journal_dir(target))
             lab.be_healthy()
-        except (AssertionError, CannotInject, CannotObserve):
+        except AssertionError, CannotInject, CannotObserve:
             lab.repair()
             raise
     assert not left, "the run has left these faults in the lab"

@@ -19,7 +19,7 @@ def test_a_rebuild_keeps_the_persistent_layer_and_creates_a_new_cluster(
     owner: Owner, system: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     if system == "macOS":
-        monkeypatch.delattr("os.memfd_create")
+        monkeypatch.setattr("clusterspec.probes.memory._memfd_create", None)
         monkeypatch.setattr("clusterspec.provisioning.rebuild.watch._PROC", owner.outside / "no-proc")
     before, kept, head = owner.identity, owner.state(0).read_bytes(), commit(owner)
     owner.rebuild(owner.planned().digest)

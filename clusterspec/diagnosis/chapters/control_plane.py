@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TypeVar
 
 from clusterspec.diagnosis.snapshot import REQUEST_TIMEOUT_SECONDS, Collector, Context, Unavailable
 from clusterspec.kube.ports import API_PORT
@@ -22,7 +21,6 @@ from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
 
 LEADER_ELECTED_COMPONENTS = ("kube-scheduler", "kube-controller-manager")
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +61,7 @@ def _probe_api_health(context: Context, address: str) -> ApiHealth:
     )  # fmt: skip
 
 
-def _probe_control_planes(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
+def _probe_control_planes[T](context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently with the address of each control-plane node."""
     addresses = {node.name: str(node.address) for node in context.inventory.controlplanes}
     return map_concurrently(lambda name: probe(addresses[name]), addresses)

@@ -6,7 +6,7 @@ from base64 import b64decode
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import quote, urlsplit
 
 from clusterspec.applications.catalogue import APPLICATIONS
@@ -37,7 +37,6 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.restarts import Waiting
 
-T = TypeVar("T")
 DISABLED = "DISABLED"
 """Keycloak's requirement value for an authentication step that is skipped."""
 ID_TOKEN, USERINFO = "id.token.claim", "userinfo.token.claim"
@@ -365,7 +364,7 @@ def list_waiting_pods(context: Context) -> tuple[Waiting, ...]:
     return tuple(pod for pod in pods if not pod.namespace.startswith(_SCRATCH_PREFIX))
 
 
-def _probe_concurrently(probe: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
+def _probe_concurrently[T](probe: Callable[[str], T], names: Iterable[str]) -> dict[str, T | Unavailable]:
     """Call a probe concurrently for each name. One failure does not hide the other results."""
     return map_concurrently(lambda name: try_observe(lambda: probe(name)), names)
 

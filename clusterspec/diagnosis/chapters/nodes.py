@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from ipaddress import IPv4Network
-from typing import TypeVar
 
 from clusterspec.diagnosis.snapshot import (
     NODE_TIMEOUT_SECONDS,
@@ -36,7 +35,6 @@ from clusterspec.probes.web.http import Response
 
 READY = "True"
 UNKNOWN = "Unknown"
-T = TypeVar("T")
 KubeletProbeResult = Response | Connected | NetworkFailure
 
 
@@ -130,7 +128,7 @@ def get_pod_cidr(cluster_node: Node) -> IPv4Network | None:
     return None
 
 
-def probe_each_node(context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
+def probe_each_node[T](context: Context, probe: Callable[[str], T]) -> Mapping[str, T]:
     """Call a probe concurrently for every inventory node. Nodes that do not respond are omitted."""
 
     def try_probe(name: str) -> tuple[T, ...]:

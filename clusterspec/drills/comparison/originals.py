@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from clusterspec.drills.comparison import starts
 from clusterspec.drills.comparison.starts import BackupStart
@@ -17,7 +17,6 @@ from clusterspec.health.fields import is_alive, is_ready
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 
-T = TypeVar("T")
 _NO_SHELL = "executable file not found"
 
 
@@ -50,7 +49,7 @@ class ProductionContainer:
         return f"the pod {self.namespace}/{self.pod}"
 
 
-def compare_with_production(
+def compare_with_production[T](
     drill: RestoreTest, compare: Callable[[ProductionContainer], T], container: str = ""
 ) -> T:
     """Find the production container for the last restored backup, and call `compare` with it.

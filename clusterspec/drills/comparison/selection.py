@@ -139,7 +139,7 @@ def _to_pvc_patterns(access: StorageAccess, pattern: str) -> Iterator[str]:
     # An absolute pattern must match the whole mount path; a relative one may start at any of its segments.
     prefixes = [mount_segments] if is_absolute else [mount_segments[n:] for n in range(len(mount_segments))]
     for prefix in prefixes:
-        if all(map(fnmatchcase, prefix, pattern_segments)):
+        if all(map(fnmatchcase, prefix, pattern_segments, strict=False)):
             segments_in_pvc = pattern_segments[len(prefix) :] or [_ANYTHING]
             yield str(PurePosixPath("/", access.sub_path, *segments_in_pvc))
     if is_absolute and not access.call:

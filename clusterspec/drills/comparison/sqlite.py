@@ -140,7 +140,7 @@ def _fetch(tree: FileTree, path: str) -> _FetchedDatabase:
             packed_file, packed_wal, journal, times = process.stdout.split(":\n")
             file = _decompress(packed_file)
             wal = _decompress(packed_wal) if packed_wal else None
-        except (ValueError, zlib.error):
+        except ValueError, zlib.error:
             continue
         # Readers also create empty WALs. A WAL that disappeared meanwhile was checkpointed into the file.
         file_count = 2 if wal else 1

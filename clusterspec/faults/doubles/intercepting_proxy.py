@@ -22,7 +22,7 @@ async def _read_message(reader: asyncio.StreamReader) -> bytes:
     try:
         length = await reader.readexactly(_LENGTH_PREFIX_BYTES)
         return length + await reader.readexactly(int.from_bytes(length, "big"))
-    except (asyncio.IncompleteReadError, ConnectionError):
+    except asyncio.IncompleteReadError, ConnectionError:
         return b""
 
 
@@ -51,7 +51,7 @@ async def _handle_connection(
         if first_message and await _read_message(upstream_reader):
             # The event is never set, so the connection stalls until the timeout.
             await asyncio.wait_for(asyncio.Event().wait(), linger)
-    except (TimeoutError, ConnectionError):
+    except TimeoutError, ConnectionError:
         pass
     finally:
         forward_task.cancel()

@@ -83,7 +83,7 @@ class Path:
         if self.match == "pattern":
             try:
                 return path.startswith("/") and re.match(self.value, path) is not None
-            except (re.error, FutureWarning):  # Go accepts patterns that Python rejects
+            except re.error, FutureWarning:  # Go accepts patterns that Python rejects
                 return False
         if self.match == "exact":
             return path == self.value

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date
 from functools import cache
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from clusterspec.findings import catalogue
 from clusterspec.findings.finding import Finding
@@ -14,7 +14,6 @@ from clusterspec.findings.rule import Rule
 
 ACCEPTED_LABEL = "an accepted finding"
 """The observation name under which a run records an accepted finding."""
-F = TypeVar("F", bound=Finding)
 
 
 class Acceptance(Protocol):
@@ -42,7 +41,7 @@ class Acceptance(Protocol):
 
 
 @dataclass(frozen=True)
-class Sorted(Generic[F]):
+class Sorted[F: Finding]:
     """Findings grouped by their effect on the verdict.
 
     Attributes:
@@ -103,7 +102,9 @@ def describe_acceptance(entry: Acceptance) -> str:
     return f"accepted until {entry.expires}: {entry.reason}"
 
 
-def apply_acceptances(findings: Iterable[F], acceptances: Iterable[Acceptance], today: date) -> Sorted[F]:
+def apply_acceptances[F: Finding](
+    findings: Iterable[F], acceptances: Iterable[Acceptance], today: date
+) -> Sorted[F]:
     """Separate accepted findings from open ones. An expired acceptance is noted in the open finding."""
     acceptances = tuple(acceptances)
     still_open: list[F] = []

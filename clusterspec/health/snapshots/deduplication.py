@@ -31,7 +31,7 @@ def _owner_of_pod(item: Any) -> object:
             item["metadata"]["namespace"],
             item["metadata"]["ownerReferences"][0]["name"],
         )
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         return None
 
 

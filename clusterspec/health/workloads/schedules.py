@@ -85,7 +85,7 @@ def find_missed_start(
             due = _list_starts_missed_in_all_zones(
                 expression, since, starts, deadline, last_was_due=last_was_due
             )
-    except (CronSimError, KeyError, OSError, OverflowError, ValueError):
+    except CronSimError, KeyError, OSError, OverflowError, ValueError:
         return None
     return due[0] if due else None
 
@@ -112,7 +112,7 @@ def longest_gap_seconds(snapshot: Snapshot, schedule: str) -> float:
         starts = _starts_after(
             prefixed[2] if prefixed else schedule.strip(), snapshot.taken, UTC, _STARTS_COMPARED
         )
-    except (CronSimError, KeyError, OverflowError, ValueError):
+    except CronSimError, KeyError, OverflowError, ValueError:
         return 0
     return max(((later - earlier).total_seconds() for earlier, later in pairwise(starts)), default=0)
 

@@ -93,7 +93,7 @@ def _parse_certificate_lifetime(value: bytes) -> Iterator[tuple[str, datetime, d
 def _is_ca(certificate: x509.Certificate) -> bool:
     try:
         return certificate.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
-    except (x509.ExtensionNotFound, ValueError):
+    except x509.ExtensionNotFound, ValueError:
         return certificate.issuer == certificate.subject
 
 

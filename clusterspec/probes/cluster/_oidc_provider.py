@@ -82,7 +82,7 @@ def _is_current(config: Kubeconfig) -> bool:
         _, payload, _ = _get_token(config).split(".")
         claims = parse_json_object(urlsafe_b64decode(f"{payload}==")) or {}
         return float(claims["exp"]) > time.time() + _EXPIRY_MARGIN_SECONDS
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return False
 
 

@@ -156,7 +156,7 @@ def can_write(
         return WriteRefused(reply.status, format_api_error(reply))
     try:
         echoed = load_json(reply.data)["metadata"]["annotations"][_ANNOTATION]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         echoed = None
     if echoed != nonce:
         return WriteRefused(reply.status, "the response does not contain the written value")

@@ -116,7 +116,7 @@ def inline_data_path(entry: JsonObject, name: str) -> str:
     """Return the path of an in-memory file with an entry's `NAME-data`, or "". Raises NoCredential."""
     try:
         return write_memory_file(b64decode(data)) if (data := entry.get(f"{name}-data")) else ""
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise NoCredential(f"{name}-data is not base64") from None
 
 

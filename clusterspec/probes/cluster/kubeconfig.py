@@ -167,7 +167,7 @@ def load_from_process(path: Path) -> Kubeconfig:
             for extension in get_list(document, "extensions")
             if extension["name"] == _ORIGIN_EXTENSION
         )
-    except (OSError, ValueError, StopIteration):
+    except OSError, ValueError, StopIteration:
         raise Unusable(f"{path} is not a copy of a kubeconfig", "start the run again") from None
     config = MergedKubeconfigs((path,), [document]).select_context(None)
     return replace(config, files=tuple(map(Path, origin["extension"]["files"])))

@@ -44,7 +44,7 @@ def parse_section(file: Path, document: JsonObject, section: str) -> dict[str, J
             if name in entries_by_name:
                 raise build_invalid_file_error(file, f'it has two {section} with the name "{name}"')
             entries_by_name[name] = _resolve_paths(dict(entry.get(key) or {}), file.parent)
-    except (AttributeError, KeyError, TypeError, ValueError):
+    except AttributeError, KeyError, TypeError, ValueError:
         raise format_error from None
     return entries_by_name
 

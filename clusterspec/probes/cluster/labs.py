@@ -156,7 +156,7 @@ def _is_on_lab_machine(lab: str) -> bool:
 def _is_in_lab_pod(lab: str) -> bool:
     try:
         return _find_issuing_lab(_POD_AUTHORITY.read_bytes()) == lab
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

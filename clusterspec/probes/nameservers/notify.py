@@ -144,7 +144,7 @@ def _is_notify(wire: bytes) -> bool:
     """Return whether the bytes start a NOTIFY. The opcode is not enough: they may continue a longer message."""
     try:
         message = dns.message.from_wire(wire, question_only=True)
-    except (dns.exception.DNSException, ValueError):
+    except dns.exception.DNSException, ValueError:
         return False
     is_request = not message.flags & dns.flags.QR
     return is_request and message.opcode() == dns.opcode.NOTIFY and len(message.question) == 1

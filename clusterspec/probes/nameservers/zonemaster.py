@@ -61,7 +61,7 @@ def check_delegation(vantage: Vantage, domain: str, *, root: str | None = None) 
     process = vantage.run(("sh", "-c", _build_script(domain, root)), timeout=TIMEOUT_SECONDS)
     try:
         entries = _parse_entries(process.stdout)
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         raise CannotObserve(what, vantage.name, str(process)) from None
     if not entries:
         raise CannotObserve(what, vantage.name, "Zonemaster had no result")

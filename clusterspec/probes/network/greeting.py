@@ -56,6 +56,6 @@ def parse(status: int, body: bytes) -> Greeting | Malformed:
     try:
         document = load_json(body)
         greeting = Greeting(document["namespace"], document["pod"], document["node"])
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return Malformed(f"HTTP {status}, not a test pod's response: {body[:200]!r}")
     return greeting if status == _OK else Malformed(f"HTTP {status} from test pod {greeting}")

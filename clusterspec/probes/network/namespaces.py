@@ -7,7 +7,6 @@ socket and exits. The calling thread never switches namespaces, so Ctrl-C cannot
 
 from __future__ import annotations
 
-import ctypes
 import ipaddress
 import os
 import socket
@@ -17,7 +16,7 @@ import threading
 import time
 from concurrent.futures import Future
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotResolve
@@ -27,8 +26,6 @@ if TYPE_CHECKING:
 
     import dns.rdatatype
 
-T = TypeVar("T")
-_CLONE_NEWNET = 0x40000000
 _DNS_PORT = 53
 _MAKE_SOCKET = """
 import os, socket, sys
@@ -38,7 +35,6 @@ with open(sys.argv[1], "w") as members:
 made = socket.socket(family, kind)
 socket.send_fds(socket.socket(fileno=channel), [b"."], [made.fileno()])
 """
-_libc = ctypes.CDLL(None, use_errno=True)
 
 
 def find_init_pid(namespace: Path) -> int | None:
@@ -109,7 +105,7 @@ def dial(
     raise CannotResolve(host, "it has no address")
 
 
-def call_in_namespace(namespace: Path | None, work: Callable[[], T], timeout: float | None) -> T:
+def call_in_namespace[T](namespace: Path | None, work: Callable[[], T], timeout: float | None) -> T:
     """Call a function in a new thread inside the namespace.
 
     Raises:
@@ -138,8 +134,9 @@ def _enter(namespace: Path) -> None:
     except OSError as error:
         raise CannotEnter(str(error)) from error
     try:
-        if _libc.setns(descriptor, _CLONE_NEWNET) != 0:
-            raise CannotEnter(f"{os.strerror(ctypes.get_errno())}: {namespace}")
+        os.setns(descriptor, os.CLONE_NEWNET)
+    except OSError as error:
+        raise CannotEnter(f"{error.strerror}: {namespace}") from error
     finally:
         os.close(descriptor)
 
@@ -231,7 +228,7 @@ def _resolve_with_servers(
                     namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup
                 )
             ]
-        except (dns.exception.Timeout, TimeoutError):
+        except dns.exception.Timeout, TimeoutError:
             deadlines.record_expiry(timeout)
             last_error = f"name server {server} did not answer"
         except (OSError, dns.exception.DNSException) as error:

@@ -214,7 +214,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
         if exit_descriptor not in ready:
             poller.unregister(relay_socket)
             poller.poll(_LINGER_MS)  # nc usually exits when its input is closed
-    except (ConnectionError, TimeoutError):
+    except ConnectionError, TimeoutError:
         pass  # the returned socket was closed or abandoned before all was read
     finally:
         os.close(exit_descriptor)
@@ -223,7 +223,7 @@ def _relay_output(process: subprocess.Popen[bytes], relay_socket: socket.socket)
 
 def _open_exit_descriptor(process: subprocess.Popen[bytes]) -> int:
     """Return a descriptor that becomes readable when the program exits."""
-    with contextlib.suppress(AttributeError, OSError):  # only Linux has it, and not in every sandbox
+    with contextlib.suppress(AttributeError, OSError):  # not in every Python, system or sandbox
         return os.pidfd_open(process.pid)
     exit_descriptor, write_descriptor = os.pipe()
 

@@ -61,7 +61,7 @@ def _load_time_zone(location: str | None) -> tzinfo:
     """`Local` is the zone of Alertmanager's container, which is UTC unless somebody has set it."""
     try:
         return UTC if location in {None, "Local"} else ZoneInfo(str(location))
-    except (ZoneInfoNotFoundError, ValueError):
+    except ZoneInfoNotFoundError, ValueError:
         raise CannotObserve(f"the time in {location}", "this machine", "the time zone is unknown") from None
 
 

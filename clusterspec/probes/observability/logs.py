@@ -207,7 +207,7 @@ class VictoriaLogs:
         try:
             rows = _parse_rows(reply.text)
             lines = [Line(_parse_nanoseconds(row.pop("_time")), row.pop("_msg", ""), row) for row in rows]
-        except (ValueError, KeyError):
+        except ValueError, KeyError:
             raise self.server.unusable(path, reply) from None
         if reply.status != 200:  # noqa: PLR2004
             raise self.server.unusable(path, reply)
@@ -231,7 +231,7 @@ class VictoriaLogs:
         try:
             rows = _parse_rows(reply.text)
             return {tuple(row.get(label, "") for label in labels): float(row["lines"]) for row in rows}
-        except (ValueError, KeyError):
+        except ValueError, KeyError:
             raise self.server.unusable(path, reply) from None
 
     def retention(self) -> float | None:

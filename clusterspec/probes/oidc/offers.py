@@ -97,7 +97,7 @@ def path_of(url: str) -> str:
 def parse_outline(html: str, url: str) -> Outline:
     """Parse the HTML of the page at `url`. Broken HTML is parsed as far as possible."""
     reader = _OutlineParser(url)
-    # The parser of Python 3.11 raises an error at a marked section that it does not know.
+    # Unlike a browser, the parser would skip all that follows an unclosed "<![CDATA[".
     reader.feed(html[:_MAX_CHARACTERS].replace("<![", "<! ["))
     reader.close()
     return reader.outline

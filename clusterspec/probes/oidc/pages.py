@@ -66,7 +66,7 @@ class _Reader(HTMLParser):
 def parse_elements(html: str) -> tuple[Element, ...]:
     """Return the elements of a page in their order; broken HTML is read as far as possible."""
     reader = _Reader()
-    # The parser of Python 3.11 raises an error at a marked section that it does not know.
+    # Unlike a browser, the parser would skip all that follows an unclosed "<![CDATA[".
     reader.feed(html.replace("<![", "<! ["))
     reader.close()
     return tuple(

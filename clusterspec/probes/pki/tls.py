@@ -8,7 +8,7 @@ import threading
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING
 
 from cryptography import x509
 
@@ -88,7 +88,7 @@ def handshake(
                 vantage.dial(host, port, timeout=timeout) as plain,
                 context.wrap_socket(plain, server_hostname=server_name) as secure,
             ):
-                return _get_chain(secure), secure.version() or ""
+                return secure.get_unverified_chain(), secure.version() or ""
         except (OSError, EOFError) as error:
             failure = classify(error, after=timeout)
             if failure is None:
@@ -127,16 +127,6 @@ def _create_context(file: Path, _content: bytes, *, named: bool) -> ssl.SSLConte
 
 _ca_load_lock = threading.Lock()
 """Loading the system's CAs takes about 0.1 s, so other threads wait for the first one."""
-
-
-def _get_chain(secure: ssl.SSLSocket) -> list[bytes]:
-    """Return the sent certificates, in DER."""
-    if hasattr(secure, "get_unverified_chain"):  # public since Python 3.13
-        return list(cast("Any", secure).get_unverified_chain())
-    inner = cast("Any", secure)._sslobj  # noqa: SLF001 - the only way before 3.13
-    return [
-        ssl.PEM_cert_to_DER_cert(certificate.public_bytes()) for certificate in inner.get_unverified_chain()
-    ]
 
 
 def _build_handshake(chain: list[bytes], version: str, why_not: str) -> Handshake:

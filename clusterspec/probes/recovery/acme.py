@@ -80,7 +80,7 @@ def _parse_key(pem: bytes) -> RSAKey | ECKey | None:
     for kind in (RSAKey, ECKey):
         try:
             key = kind.import_key(pem)
-        except (JoseError, TypeError, ValueError):
+        except JoseError, TypeError, ValueError:
             continue
         return key if key.is_private else None
     return None

@@ -260,7 +260,7 @@ class _Issuer:
             try:
                 value = (self._read_secret_value(solver["tsigSecretSecretRef"]) or b"").decode()
                 update.use_tsig(dns.tsig.Key(key_name, value, algorithm))
-            except (ValueError, dns.exception.DNSException):
+            except ValueError, dns.exception.DNSException:
                 return f"the TSIG key {key_name} is not in base64"
         host = server.hostname or ""
         answer = names.exchange(

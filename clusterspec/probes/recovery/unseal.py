@@ -176,7 +176,7 @@ def _combine_shares(shares: Sequence[bytes]) -> bytes:
         for share in shares
     ]
     columns = zip(*(share[:_KEY_BYTES] for share in shares), strict=True)
-    return bytes(reduce(int.__xor__, map(_gf_multiply, column, weights)) for column in columns)
+    return bytes(reduce(int.__xor__, map(_gf_multiply, column, weights, strict=False)) for column in columns)
 
 
 def _gf_multiply(left: int, right: int) -> int:

@@ -172,7 +172,7 @@ def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:
             continue
         try:
             value = base64.b64decode(str(encoded)).decode()
-        except (binascii.Error, UnicodeDecodeError):
+        except binascii.Error, UnicodeDecodeError:
             continue  # binary values do not occur in texts
         origin = f"{key} of Secret {metadata.get('namespace')}/{metadata.get('name')}"
         candidates = find_captures(SECRET_IN_URL, value)

@@ -179,7 +179,7 @@ def _decrypt_to_digest(private: RSAPrivateKey, sealed: str, scope: str) -> str:
         end = 2 + int.from_bytes(data[:2], "big")
         session = private.decrypt(data[2:end], _padding(scope))
         return short_sha256(AESGCM(session).decrypt(_NONCE, data[end:], None))
-    except (ValueError, InvalidTag):
+    except ValueError, InvalidTag:
         return ""
 
 

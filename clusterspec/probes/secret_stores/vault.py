@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import quote
 
 import hvac
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
 
     from clusterspec.probes.vantage import Vantage
 
-T = TypeVar("T")
 PORT = 8200
 _INVALID_REDIRECT_URI = "https://nowhere.invalid/"
 _hvac: Any = hvac
@@ -141,7 +140,7 @@ class KvSecret:
         return f"version {self.version} with {', '.join(sorted(self.digests)) or 'nothing'}"
 
 
-def try_call(client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
+def try_call[T](client: VaultClient, call: Callable[[Any], T]) -> T | NetworkFailure:
     """Make one call of hvac's client; return its result or the failure.
 
     Raises:

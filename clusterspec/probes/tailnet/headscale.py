@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from http import HTTPStatus
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
 from clusterspec.jsonobjects import JsonObject, require_object_list
@@ -21,7 +21,6 @@ from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, logins
 
-T = TypeVar("T")
 _PROXY_ERROR_STATUSES = {HTTPStatus.BAD_GATEWAY, HTTPStatus.SERVICE_UNAVAILABLE, HTTPStatus.GATEWAY_TIMEOUT}
 
 
@@ -122,7 +121,7 @@ class Headscale:
         if failure := self._request(path, lambda _: None, method, body):
             raise OSError(f"{method} {path} at {self.url}: {failure}")
 
-    def _request(
+    def _request[T](
         self, path: str, read: Callable[[JsonObject], T], method: str = "GET", body: JsonObject | None = None
     ) -> T | NetworkFailure:
         url = f"{self.url.rstrip('/')}/api/v1/{path}"
@@ -144,7 +143,7 @@ class Headscale:
             raise CannotObserve(url, self.vantage.name, reason)
         try:
             return read(response.json())
-        except (ValueError, KeyError, TypeError, AttributeError):
+        except ValueError, KeyError, TypeError, AttributeError:
             raise CannotObserve(
                 url, self.vantage.name, "the response is not from Headscale 0.26 or newer"
             ) from None

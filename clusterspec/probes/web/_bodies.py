@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 import requests
 import urllib3
@@ -67,9 +67,6 @@ class Response(Protocol):
     def json(self) -> Any: ...
 
 
-ResponseT = TypeVar("ResponseT", bound=Response)
-
-
 def read_available(response: Response) -> bytes:
     """Return the body, or the part that was read. It can show that a text is present, but never that it is absent."""
     return response.truncation.start if response.truncation else response.body
@@ -80,7 +77,7 @@ def read_excerpt(response: Response, size: int = 65_536) -> str:
     return read_available(response)[:size].decode(errors="replace")
 
 
-def fail_if_stalled(reply: ResponseT | NetworkFailure) -> ResponseT | NetworkFailure:
+def fail_if_stalled[ResponseT: Response](reply: ResponseT | NetworkFailure) -> ResponseT | NetworkFailure:
     """Return a timeout for a body that did not arrive in time, for probes that test the network path."""
     if not isinstance(reply, NetworkFailure) and reply.truncation and reply.truncation.timeout:
         return TimedOut(reply.truncation.timeout, reply.status)

@@ -193,7 +193,7 @@ class Layout(HTMLParser):
 def parse_layout(body: bytes) -> Layout:
     """Parse the first megabyte of a page; broken HTML is read as far as possible."""
     layout = Layout()
-    # The parser of Python 3.11 raises an error at a marked section that it does not know.
+    # Unlike a browser, the parser would skip all that follows an unclosed "<![CDATA[".
     layout.feed(body[:_MAX_BYTES].decode(errors="replace").replace("<![", "<! ["))
     layout.close()
     return layout

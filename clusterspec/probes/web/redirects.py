@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 from urllib.parse import urljoin, urlsplit
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
@@ -22,12 +22,11 @@ class _HttpResponse(Protocol):
     def headers(self) -> Mapping[str, str]: ...
 
 
-A = TypeVar("A", bound=_HttpResponse)
 INVALID_REDIRECT = Malformed("it redirects to an invalid URL")
 
 
 @dataclass(frozen=True, slots=True)
-class Hop(Generic[A]):
+class Hop[A: _HttpResponse]:
     """A response and the redirects that led to it. URLs may hold codes and tokens, and are not shown.
 
     Attributes:
@@ -51,7 +50,7 @@ def resolve_location(url: str, answer: _HttpResponse) -> str:
     return urljoin(url, answer.headers["location"]) if is_redirect else ""
 
 
-def last_hop(
+def last_hop[A: _HttpResponse](
     url: str,
     ask: Callable[[str], A | NetworkFailure],
     may_follow: Callable[[Hop[A]], bool],
@@ -86,7 +85,7 @@ def last_hop(
         url = next_url
 
 
-def follow(
+def follow[A: _HttpResponse](
     url: str,
     ask: Callable[[str], A | NetworkFailure],
     may_follow: Callable[[Hop[A]], bool],

@@ -73,7 +73,7 @@ class Session:
         self.secure.settimeout(0.01)
         try:
             return Idle(self.secure.recv(1) == b"")
-        except (TimeoutError, ssl.SSLWantReadError):
+        except TimeoutError, ssl.SSLWantReadError:
             return Idle()
         except OSError:
             return Idle(closed=True)
@@ -97,9 +97,7 @@ class Session:
 
 
 @contextmanager
-def open_session(
-    vantage: Vantage, host: str, roots: Path | None
-) -> Generator[Session | NetworkFailure, None, None]:
+def open_session(vantage: Vantage, host: str, roots: Path | None) -> Generator[Session | NetworkFailure]:
     """Open a TLS connection to a website. Raises CannotObserve if `vantage` is unusable."""
     context = trusting(roots)
     with ExitStack() as stack:

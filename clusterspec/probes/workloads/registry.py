@@ -68,5 +68,5 @@ def _parse_repositories(
                 for repository in require_object_list(reply.json())
             )
         return frozenset(map(str, reply.json()["repositories"] or ()))
-    except (ValueError, TypeError, KeyError, AttributeError):
+    except ValueError, TypeError, KeyError, AttributeError:
         return Malformed(str(reply))

@@ -142,7 +142,7 @@ def _parse_quantity(quantity: object) -> Decimal | None:
 
     try:
         return parse_quantity(str(quantity))
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         return None
 
 

@@ -118,7 +118,7 @@ class GeneratorExpander:
         for name in (name for name in self._files.names if _matches_patterns(name, patterns)):
             try:
                 documents, parse_error = yamls.parse_documents(name, self._files.text(name).expandtabs(2))
-            except (OSError, UnicodeDecodeError, limits.LimitExceeded):
+            except OSError, UnicodeDecodeError, limits.LimitExceeded:
                 documents, parse_error = (), True
             body: Any = _UNKNOWN if parse_error else documents[0].body if documents else {}
             for content in iter_mappings(body if isinstance(body, list) else [body]):
@@ -159,5 +159,5 @@ def _is_selected(selector: dict[str, Any], parameters: Parameters) -> bool:
     }
     try:
         return selector_matches(selector, labels)
-    except (KeyError, TypeError, AttributeError, ValueError):
+    except KeyError, TypeError, AttributeError, ValueError:
         return True  # A selector of the wrong shape hides no Application from the rules.

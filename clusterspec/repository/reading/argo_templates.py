@@ -103,7 +103,7 @@ def _render_action(action: re.Match[str], parameters: Parameters) -> str:
             value = _get_flat_parameter(action[1], parameters)
         else:
             value = _evaluate_pipeline(iter(_TOKEN.findall(action[1])), parameters)
-    except (_Unknown, TypeError, AttributeError, IndexError):
+    except _Unknown, TypeError, AttributeError, IndexError:
         return action[0]
     if value is None or isinstance(value, dict | list):
         return action[0]

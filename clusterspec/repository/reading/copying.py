@@ -88,7 +88,7 @@ def _relative(name: str, folder: str) -> str:
 
 
 def _begins_with(segments: Sequence[str], patterns: Sequence[str]) -> bool:
-    return len(segments) >= len(patterns) and all(map(_matches_segment, segments, patterns))
+    return len(segments) >= len(patterns) and all(map(_matches_segment, segments, patterns, strict=False))
 
 
 def _matches_segment(segment: str, pattern: str) -> bool:

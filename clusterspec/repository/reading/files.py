@@ -108,7 +108,7 @@ class CheckoutFiles:
         """Return a file's text with undecodable bytes replaced, or None if it cannot be read."""
         try:
             return self.data(name).decode("utf-8", "replace").replace("\0", "")
-        except (OSError, limits.LimitExceeded):
+        except OSError, limits.LimitExceeded:
             return None
 
     def begin(self, name: str, size: int = 4096) -> str:
@@ -148,7 +148,7 @@ def discover(root: Path, known: Iterable[str] = ()) -> CheckoutFiles:
         path = root / name
         try:
             mode = path.lstat().st_mode
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             continue  # Deleted, and not yet committed.
         except OSError as error:
             refused[name] = UnreadFile(FileLocation(name), "yaml", f"it cannot be opened: {error.strerror}")

@@ -40,5 +40,5 @@ def is_settled(root: Path, file: str) -> bool:
             later_commits == str(_COMMITS_TO_SETTLE)
             or git_output("rev-parse", "--is-shallow-repository") == "true"
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False

@@ -15,12 +15,11 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO, TypeVar
+from typing import IO
 
 from clusterspec.repository.reading import limits
 from clusterspec.repository.values import FileLocation
 
-T = TypeVar("T")
 _INVALID_PROXY = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
 INSTALL_HINT = "must be on the PATH"
@@ -73,7 +72,7 @@ class ProgramRunner:
         self._commands: dict[str, tuple[str, ...] | Missing] = {}
         self._closed = False
 
-    def submit(self, work: Callable[[], T]) -> Future[T]:
+    def submit[T](self, work: Callable[[], T]) -> Future[T]:
         """Schedule a function that calls ``run`` on the thread pool."""
         return self._pool.submit(work)
 

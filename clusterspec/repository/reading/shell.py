@@ -116,7 +116,7 @@ def _check_bash_syntax(text: str) -> str:
             timeout=limits.PARSE_SECONDS,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return "the parser does not understand it"
     message = process.stderr.decode("utf-8", "replace").partition("\n")[0].removeprefix("bash: ")
     return (message[:200] or "Bash refuses it") if process.returncode else ""

@@ -190,7 +190,7 @@ def _convert_scalar(tag: str, text: str) -> Any:
         return _SCALAR_LOADER.yaml_constructors[tag](
             _SCALAR_LOADER, yaml.ScalarNode(tag, text[:_MAX_NUMBER_LENGTH])
         )
-    except (LookupError, ValueError):
+    except LookupError, ValueError:
         return text
 
 

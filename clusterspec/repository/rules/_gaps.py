@@ -249,7 +249,7 @@ def _is_wellformed(manifest: dict[str, Any]) -> bool:
         references = _build_snapshot([manifest]).derived(ReferenceIndex).to
         ports = get_list(manifest, "spec", "ports") if manifest["kind"] == "Service" else []
         has_numbers = all(port["port"] for port in ports)
-    except (KeyError, TypeError, AttributeError, ValueError):
+    except KeyError, TypeError, AttributeError, ValueError:
         return False
     texts = (text for target in references for text in (target.kind, target.namespace, target.name))
     keys = (reference.key for uses in references.values() for _, reference in uses)

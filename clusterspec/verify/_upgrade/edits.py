@@ -5,7 +5,6 @@ A fingerprint hides most values, and lacks an edit that the API server has rejec
 
 from __future__ import annotations
 
-import os
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -120,7 +119,7 @@ def _describe_field(path: str, before: str | None, after: str | None, *, is_secr
     if is_secret or old == new:
         return FieldChange(path, "added" if before is None else "removed" if after is None else "changed")
     if max(len(old), len(new)) > _VALUE_LENGTH:
-        start = max(len(os.path.commonprefix([old, new])) - _CONTEXT_LENGTH, 0)  # noqa: RUF071
+        start = max(len(text.find_common_prefix(old, new)) - _CONTEXT_LENGTH, 0)
         old, new = (
             text.truncate_end(f"{'…' * bool(start)}{value[start:]}", _VALUE_LENGTH) for value in (old, new)
         )

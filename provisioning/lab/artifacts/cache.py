@@ -194,7 +194,7 @@ def is_intact(folder: Path) -> bool:
     """Return whether a folder at the top of a cache entry matches the entry's manifest."""
     try:
         files = json.loads(folder.with_name(MANIFEST).read_bytes())["files"]
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return False
     prefix = f"{folder.name}/"
     expected = {

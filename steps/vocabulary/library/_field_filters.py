@@ -49,5 +49,5 @@ def selects_other_spelling(
     parsed: Any = cast("Any", jmespath.compile(expression)).parsed
     try:
         return bool(_DecodingInterpreter().visit(parsed, read_document()))
-    except (JMESPathTypeError, TypeError):  # Only a newly selected element can have another type.
+    except JMESPathTypeError, TypeError:  # Only a newly selected element can have another type.
         return True

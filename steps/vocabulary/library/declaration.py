@@ -7,13 +7,12 @@ import inspect
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal, TypeAlias, TypeVar
+from typing import Literal, TypeAlias
 
 from pytest_bdd import parsers, step
 
 from clusterspec.findings.ref import Ref
 
-Function = TypeVar("Function", bound=Callable[..., object])
 Arguments: TypeAlias = Mapping[str, str]
 """A step's named groups, its "docstring", and its "datatable" as tab-separated lines. An omitted one is empty."""
 Area: TypeAlias = Literal[
@@ -78,7 +77,7 @@ def unescape_quotes(text: str) -> str:
     return re.sub(r"\\.", lambda match: '"' if match[0] == '\\"' else match[0], text)
 
 
-def library_step(
+def library_step[Function: Callable[..., object]](
     pattern: str,
     *,
     area: Area,

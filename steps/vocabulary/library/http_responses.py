@@ -79,7 +79,7 @@ class _Part:
                 raise ValueError("a body that is not JSON") from None
             try:
                 return search_field(self.selector, document)
-            except (JMESPathTypeError, TypeError):
+            except JMESPathTypeError, TypeError:
                 raise ValueError("JSON of another structure") from None
         if self.kind == "text matching":
             require_complete(response)

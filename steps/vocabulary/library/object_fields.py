@@ -106,7 +106,7 @@ def check_field(
             return Evaluation(is_met=False, description=f"{ref} does not exist")
         try:
             value = search_field(expression, manifest)
-        except (JMESPathTypeError, TypeError):  # The error would quote the value.
+        except JMESPathTypeError, TypeError:  # The error would quote the value.
             return Evaluation(
                 is_met=False, description="a field in the expression is missing or has an unexpected type"
             )
@@ -137,7 +137,7 @@ def _selects_secret(expression: str, manifest: JsonObject, value: object) -> boo
     try:
         # Redacting the whole object also hides values by their context. If that changes the result, it is a secret.
         return search_field(expression, redact_document(manifest, str)) != redact_document(value, str)
-    except (JMESPathTypeError, TypeError):
+    except JMESPathTypeError, TypeError:
         return True
 
 

@@ -7,7 +7,6 @@ answers of the commands to FOLDER, as init.json and run.json.
 """
 
 import contextlib
-import ctypes
 import fcntl
 import importlib
 import os
@@ -23,8 +22,6 @@ from tests.apiserver.shapes.cluster import Cluster
 
 _SET_FLAGS, _SET_ADDRESS, _SET_MASK, _UP = 0x8914, 0x8916, 0x891C, 1
 """Of linux/sockios.h and linux/if.h; `ip` need not be installed."""
-_NEW_USERS, _NEW_NETWORK = 0x10000000, 0x40000000
-"""Of linux/sched.h; `os.unshare` needs Python 3.12."""
 _TIMEOUTS = (
     '\n[timeouts]\nstays_ready = { within = "5s", hold = "1s" }\nworkload = { within = "5s", hold = "0s" }\n'
 )
@@ -34,8 +31,10 @@ _TIMEOUTS = (
 def _leave_the_network():
     """Do as ``unshare --map-root-user --net``, which would have to start another interpreter."""
     maps = {"setgroups": "deny", "uid_map": f"0 {os.geteuid()} 1", "gid_map": f"0 {os.getegid()} 1"}
-    if ctypes.CDLL(None, use_errno=True).unshare(_NEW_USERS | _NEW_NETWORK):
-        sys.exit(f"error: no user namespace can be made: {os.strerror(ctypes.get_errno())}")
+    try:
+        os.unshare(os.CLONE_NEWUSER | os.CLONE_NEWNET)
+    except OSError as error:
+        sys.exit(f"error: no user namespace can be made: {error.strerror}")
     for name, text in maps.items():
         Path("/proc/self", name).write_text(text)
 

@@ -250,7 +250,7 @@ def test_api_is_reachable_through_an_exec_relay(home, staging):
 
 def test_without_memfd_a_killed_process_leaves_no_secret_and_the_next_cleans_up(home):
     script = (
-        "import os, sys; del os.memfd_create; from clusterspec.probes import memory; "
+        "import os, sys; from clusterspec.probes import memory; memory._memfd_create = None; "
         "print(memory.File('it', b'hush').path.read_text(), flush=True); eval(sys.argv[1])"
     )
     (home / "temporary").mkdir()

@@ -17,7 +17,8 @@ from clusterspec.provisioning.existing import ExistingProvider
 
 if os.environ["SYSTEM"] == "macOS":
     import ctypes, types
-    del os.memfd_create
+    from clusterspec.probes import memory
+    memory._memfd_create = None
     ctypes.CDLL = lambda *_, **__: types.SimpleNamespace()
 
 def pytest_addhooks(pluginmanager):

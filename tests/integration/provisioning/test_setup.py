@@ -40,7 +40,8 @@ case $* in
 *conda.install*) echo "conda kubectl" >>"$TOP/calls" ;;
 *--tools*) echo "conda all" >>"$TOP/calls" ;;
 *"import ensurepip") exit "${ENSUREPIP_STATUS:-0}" ;;
-*print*) echo python3.13-venv ;;
+*"< (3, 15)"*) [ -z "${IS_OLD:-}" ] ;;
+*print*) echo python3.15-venv ;;
 "-m venv"*) mkdir -p "$3/bin"; cp "$0" "$TOP/bin/uv" "$3/bin"; cp "$0" "$3/bin/pip" ;;
 *uv.lock) cp "$TOP/venv/uv.lock" "$TOP/uv-lock" ;;
 *--system) echo Debian >>"$TOP/calls" ;;
@@ -102,6 +103,30 @@ def test_the_environment_needs_neither_root_nor_debian_and_is_made_once(machine:
     assert len(machine.calls("uv")) == 1
 
 
+@pytest.fixture
+def old_venv(machine: Machine) -> Path:
+    venv = machine.top / "venv"
+    for name in ("bin/python", "bin/pip", "lib/python3.11/module.py", "pyvenv.cfg", "notes.txt", ".ready"):
+        (venv / name).parent.mkdir(parents=True, exist_ok=True)
+        (venv / name).write_text("#!/bin/sh\nexit 1\n")
+        (venv / name).chmod(0o755)
+    return venv
+
+
+def test_an_environment_of_an_older_python_is_replaced(machine: Machine, old_venv: Path) -> None:
+    done = machine.setup("python")
+    assert done.returncode == 0, done.stderr
+    assert (old_venv / ".ready").read_text() == LOCK
+    assert not (old_venv / "lib/python3.11").exists()
+    assert (old_venv / "notes.txt").exists()
+
+
+def test_an_older_python_is_refused_and_the_environment_is_kept(machine: Machine, old_venv: Path) -> None:
+    done = machine.setup("python", IS_OLD="yes")
+    assert (done.returncode, done.stderr.splitlines()[0]) == (1, "error: python is older than 3.15")
+    assert (old_venv / "lib/python3.11/module.py").exists()
+
+
 def test_setup_falls_back_to_pip_and_does_not_mark_a_failure_as_ready(machine: Machine) -> None:
     assert machine.setup("python", UV_STATUS="2", PIP_STATUS="1").returncode == 1
     assert not (machine.top / "venv/.ready").exists()
@@ -121,7 +146,7 @@ def test_setup_falls_back_to_pip_and_does_not_mark_a_failure_as_ready(machine: M
         ((), {}, ["perl", "Debian"]),
         ((), {"UNFIT": "no", "UNSHARE_STATUS": "1"}, ["chromium"]),
         ((), {"UNFIT": "no", "USER_ID": "1000"}, []),
-        (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.13-venv"]),
+        (("python",), {"ENSUREPIP_STATUS": "1"}, ["python3.15-venv"]),
     ],
 )
 def test_each_setup_level_installs_its_missing_packages(

@@ -10,7 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from string import Template
-from typing import TypeVar
 
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.waiting import Timeouts, eventually
@@ -19,7 +18,6 @@ from tests.products.conftest import certificate
 from tests.products.sso import artifacts
 from tests.unit.probes.servers import Authority
 
-T = TypeVar("T")
 HOSTS = tuple(f"{name}.example.test" for name in ("auth", "git", "wiki", "files", "registry"))
 _STARTUP = Timeouts(within=900.0, every=0.5)
 # PID 1 exits when its input closes, so the kernel stops every server even if pytest is killed.
@@ -39,7 +37,7 @@ class Sandbox:
         authority = Authority.made(folder, "ca")
         self.ca_file, self._certificate = authority.file, certificate(authority, *HOSTS)
 
-    def call(self, function: Callable[[], T]) -> T:
+    def call[T](self, function: Callable[[], T]) -> T:
         """Call a function in a thread that lives in the network namespace."""
         return self._executor.submit(function).result()
 

@@ -150,7 +150,7 @@ def judged(step: Step, makers: Mapping[tuple[str, str], Step]) -> str:
     """What a Then says of nothing: "true", "false", or why it cannot be asked."""
     try:
         ask(step, makers)
-    except (AssertionError, CannotObserve, Unsupported):
+    except AssertionError, CannotObserve, Unsupported:
         return "false"
     except Exception as error:  # noqa: BLE001 - most need an object that exists
         return f"{type(error).__name__}: {error}"

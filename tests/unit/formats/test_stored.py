@@ -52,7 +52,7 @@ def within(part, whole):
     if isinstance(part, dict):
         return all(key in whole and within(each, whole[key]) for key, each in part.items())
     if isinstance(part, list):
-        return len(part) == len(whole) and all(map(within, part, whole))
+        return len(part) == len(whole) and all(map(within, part, whole, strict=False))
     return part == whole
 
 

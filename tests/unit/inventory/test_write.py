@@ -4,7 +4,6 @@ import dataclasses
 import tempfile
 from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
-from typing import TypeVar
 
 import pytest
 from hypothesis import given, settings
@@ -49,7 +48,6 @@ from clusterspec.inventory.write import flatten_inventory
 
 HERE = Path(__file__).parent
 INVENTORIES = HERE.parents[2] / "inventories"
-T = TypeVar("T")
 IDENTITY = "0c5a2f5e-6a2f-4a8e-9a4e-3c2f6d1b7e90"
 
 labels = st.from_regex(r"[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?", fullmatch=True)
@@ -61,7 +59,7 @@ files_folder = HERE / "good" / "files"
 files = st.just(files_folder / "kubeconfig")
 
 
-def named(values: st.SearchStrategy[T], size: int = 4) -> st.SearchStrategy[dict[str, T]]:
+def named[T](values: st.SearchStrategy[T], size: int = 4) -> st.SearchStrategy[dict[str, T]]:
     return st.dictionaries(labels, values, max_size=size)
 
 

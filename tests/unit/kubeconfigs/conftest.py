@@ -22,8 +22,8 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def system(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
     """Once as it is, and once without the calls that only Linux has."""
     if request.param == "macOS":
-        monkeypatch.delattr(os, "memfd_create")
-        monkeypatch.delattr(os, "pidfd_open")
+        monkeypatch.setattr("clusterspec.probes.memory._memfd_create", None)
+        monkeypatch.delattr(os, "pidfd_open", raising=False)
     return request.param
 
 

@@ -108,7 +108,7 @@ class Authority:
     def server(self, *names: str, days: int = 5, identified: bool = True) -> ssl.SSLContext:
         """A server's TLS context, with a certificate for these names that ends in so many days.
 
-        identified: it names its issuer's key, without which Python 3.13 refuses it by default.
+        identified: it names its issuer's key, without which Python refuses it by default.
         """
         key = ec.generate_private_key(ec.SECP256R1())
         subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, names[0])])

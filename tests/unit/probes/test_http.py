@@ -100,7 +100,7 @@ def test_https_verification_accepts_only_the_given_ca_unless_disabled(
             with context.wrap_socket(connection, server_side=True) as secure:
                 secure.recv(999)
                 secure.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")
-        except (ssl.SSLError, OSError):
+        except ssl.SSLError, OSError:
             pass  # the client rejected the certificate
 
     url = f"https://127.0.0.1:{talking(talk)}/"

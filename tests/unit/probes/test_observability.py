@@ -191,7 +191,7 @@ def test_time_until_full_is_projected_for_loki_without_retention(listening, monk
     )
     messages = [finding.message for finding in retention.check_space(usage, WEEK)]
     assert len(messages) == len(found)
-    assert all(map(str.startswith, messages, found))
+    assert all(map(str.startswith, messages, found, strict=False))
 
 
 def test_a_data_source_without_a_health_check_is_healthy_if_it_responds(listening):

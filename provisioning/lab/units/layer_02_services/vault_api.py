@@ -83,7 +83,7 @@ class Vault:
 def _error_text(reply: http.Response) -> str:
     try:
         return "; ".join(map(str, reply.json()["errors"]))
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         return "no error message"
 
 
