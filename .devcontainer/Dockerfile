@@ -1,10 +1,10 @@
 # The lab's host, for `make quickstart` without root and for the devcontainer. The container must be privileged.
-FROM debian:12-slim
+FROM python:3.15-slim-bookworm
 
 COPY setup.sh debian-packages.txt /opt/clusterspec/
 # The checkout belongs to another user than root, so Git would refuse to read it.
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends kmod make python3 \
+    && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends kmod make \
     && /opt/clusterspec/setup.sh python3 - host \
     && git config --system safe.directory '*' \
     && ln -s /volume/labs /var/lib/clusterspec \

@@ -42,6 +42,11 @@ settings.load_profile("unhurried")
 providers.is_local_module_file = lambda _path: False
 
 
+def pytest_configure(config):
+    """Hypothesis misses references from objects that `gc.freeze` has frozen, and would warn of its own generator."""
+    config.addinivalue_line("filterwarnings", "ignore:It looks like `register_random` was passed")
+
+
 def pytest_xdist_auto_num_workers():
     """Two more than there are processors: a third of the tests' time is waiting."""
     if "PYTEST_XDIST_AUTO_NUM_WORKERS" not in os.environ:

@@ -16,6 +16,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
       - name: Make the environment
         run: ./setup.sh python3 .venv python
       - name: Build the source distribution, and the wheel from it
@@ -41,10 +43,12 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
       - name: Free disk space # GitHub guarantees only 14 GB
         run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /opt/hostedtoolcache/CodeQL
       - name: Build the lab's programs
-        run: sudo make artifacts
+        run: sudo make artifacts PYTHON="$(command -v python)"
       - name: Save them, with their hash
         run: |
           mkdir dist
@@ -66,13 +70,15 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
+      - uses: actions/setup-python@v6
+        with: {python-version: "3.15"}
       - name: Free disk space # GitHub guarantees only 14 GB
         run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /opt/hostedtoolcache/CodeQL
       - name: Install the build tools and the arm64 emulator
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends qemu-user-static skopeo
-          sudo make setup-image
+          sudo make setup-image PYTHON="$(command -v python)"
       - name: Build the image
         run: |
           sudo .venv/bin/clusterspec lab image --architecture=amd64 --architecture=arm64 | tee "$RUNNER_TEMP/build.log"

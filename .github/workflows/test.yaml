@@ -13,16 +13,12 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.11", "3.14"]
     steps:
       - uses: actions/checkout@v5
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
         with:
-          python-version: ${{ matrix.python }}
+          python-version: "3.15"
       - run: make test PYTHON=python
   lint:
     runs-on: ubuntu-24.04
@@ -32,7 +28,7 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version: "3.15"
       - name: Check style, types and the layers of packages
         run: make lint PYTHON=python
       - name: Check that released names and steps still work # `make test` covers the stored files
@@ -46,7 +42,10 @@ jobs:
         with: {persist-credentials: false}
       - name: Free disk space # GitHub guarantees only 14 GB
         run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /opt/hostedtoolcache/CodeQL
-      - run: sudo make quickstart
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - run: sudo make quickstart PYTHON="$(command -v python)"
       - name: Make root's report readable for the upload
         if: ${{ !cancelled() }}
         run: if [ -d reports/out ]; then sudo chown -R "$USER" reports/out; fi

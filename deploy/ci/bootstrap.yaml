@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {persist-credentials: false, submodules: true, fetch-depth: 0}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.12"}
+        with: {python-version: "3.15"}
       - name: Install clusterspec
         env:
           CLUSTERSPEC: ${{ vars.CLUSTERSPEC }}

@@ -5,7 +5,7 @@ name: architecture decisions
 on: [push, pull_request]
 jobs:
   decisions:
-    runs-on: docker # the label of your runner; its image needs git, Node.js and Python 3.11 with venv
+    runs-on: docker # the label of your runner; its image needs git, Node.js and Python 3.15 with venv
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v4

@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v5
         with: {fetch-depth: 0} # --against needs the commit at which a pull request left its base
       - uses: actions/setup-python@v6
-        with: {python-version: "3.12"}
+        with: {python-version: "3.15"}
       - name: Install clusterspec
         id: install
         env:

@@ -1,6 +1,6 @@
 # Builds the lab and runs the whole specification on it, on GitHub, Forgejo or Gitea: copy it to .github/workflows,
 # .forgejo/workflows or .gitea/workflows of a fork of this repository.
-# The runner is a machine with Linux and 8 GiB of memory that runs its jobs as root, without a container. It keeps
+# The runner has Linux, Python 3.15 and 8 GiB of memory, and runs its jobs as root, without a container. It keeps
 # the compiled components in ~/.cache/clusterspec, so that only its first run takes a quarter of an hour longer.
 name: lab
 on:

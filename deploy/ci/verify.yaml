@@ -12,7 +12,7 @@ permissions:
   statuses: write
 jobs:
   verify:
-    runs-on: self-hosted # a runner that reaches the API server, with git, Node.js and Python 3.11 with venv
+    runs-on: self-hosted # a runner that reaches the API server, with git, Node.js and Python 3.15 with venv
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5

@@ -1,6 +1,6 @@
 """The layers of the clusterspec container image.
 
-From least to most frequently changed, they are Debian packages, Python packages and this Git checkout.
+From least to most frequently changed, they are Debian packages, Python with its packages, and this Git checkout.
 """
 
 from __future__ import annotations
@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.inventory.problem import UserError
+from clusterspec.provisioning.image import _interpreter
 from clusterspec.provisioning.image.architectures import MACHINES, NATIVE
 from clusterspec.provisioning.lab.artifacts import conda, pins, processes, pythons, system, tools
 from clusterspec.provisioning.lab.artifacts.pins import PythonTree
@@ -23,7 +24,7 @@ CHECKOUT = Path("opt/clusterspec")
 RESULTS = "/var/lib/clusterspec-nightly"
 USER = 10001
 _ACCOUNT = f"clusterspec:x:{USER}:"
-_SUITE = "bookworm"  # the Debian release whose Python byte-compiles the packages
+_SUITE = "bookworm"
 _KUBECTL_SUITE = "trixie"  # bookworm has kubectl 1.20; this newer one also runs with bookworm's C library
 # In namespaces of its own, so that nothing stays mounted if it is killed.
 _MMDEBSTRAP = (
@@ -45,10 +46,8 @@ _PACKAGES = (
     "libatomic1",  # needed by Playwright's bundled Node.js
     "libnss-wrapper",
     "libnss3-tools",
-    "libpython3.11-stdlib",
     "openssh-client",
     "openssl",
-    "python3.11-minimal",
     "testssl.sh",
     "zonemaster-cli",
 )
@@ -157,7 +156,7 @@ def _select_kubectl(architecture: str) -> Layer:
 
 
 def make_packages_layer(lock: str, architecture: str = NATIVE) -> Layer:
-    """Return the layer with kubectl and the runtime Python packages. `lock` is the text of requirements.lock."""
+    """Return the layer with kubectl, Python and the runtime packages. `lock` is the text of requirements.lock."""
     needed = remove_from_lock(lock, _EXCLUDED_PYTHON_PACKAGES)
     kubectl = _select_kubectl(architecture)
 
@@ -165,18 +164,25 @@ def make_packages_layer(lock: str, architecture: str = NATIVE) -> Layer:
         file = root.with_name("requirements.lock")
         file.write_text(needed)
         tree = PythonTree("clusterspec", "", "", file, ())
-        installed = pythons.install(tree, root, log, task, MACHINES[architecture])
+        _interpreter.install(root, log, task, architecture)
+        installed = pythons.install(
+            tree,
+            root,
+            log,
+            task,
+            MACHINES[architecture],
+            version=_interpreter.VERSION,
+            folder=_interpreter.PACKAGES,
+        )
         file.unlink()
-        programs = root / "usr/local/bin"
-        programs.mkdir()
         # The installed scripts have shebangs that point to the build machine's Python.
         shutil.rmtree(installed / "bin")
         kubectl.fill(root, log, task)
-        (programs / "python").symlink_to("/usr/bin/python3.11")
-        (programs / "chromium").symlink_to("/usr/bin/chromium-headless-shell")
-        pythons.compile_all(root, log, task, tools.system())
+        (root / "usr/local/bin/chromium").symlink_to("/usr/bin/chromium-headless-shell")
+        pythons.compile_all(root, log, task, python=_interpreter.obtain_native(log, task))
 
-    return Layer("packages", {"lock": needed.encode(), **kubectl.inputs}, fill)
+    interpreter = repr(_interpreter.list_packages(architecture)).encode()
+    return Layer("packages", {"lock": needed.encode(), "python": interpreter, **kubectl.inputs}, fill)
 
 
 def remove_from_lock(lock: str, left_out: Collection[str]) -> str:
@@ -223,6 +229,6 @@ def make_checkout_layer(image: definitions.Image, folder: Path) -> Layer:
             (root / CHECKOUT / link).parent.mkdir(parents=True, exist_ok=True)
             (root / CHECKOUT / link).symlink_to(target)
         (root / CHECKOUT / "reports/out").symlink_to(RESULTS)
-        pythons.compile_all(root, log, task, tools.system())
+        pythons.compile_all(root, log, task, python=_interpreter.obtain_native(log, task))
 
     return Layer("checkout", {"definition": repr((image, links)).encode(), **contents}, fill)

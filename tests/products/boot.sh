@@ -32,7 +32,10 @@ for generators in /usr/lib/systemd/*-generators; do
     mount --bind "$memory/empty" "$generators"
 done
 
-mount --bind "$memory/opt" /opt
+python=$(realpath "$programs/python")
+prefix=${python%/bin/*}
+case $prefix in /opt/*) mkdir -p "$memory$prefix" && mount --bind "$prefix" "$memory$prefix" ;; esac
+mount --rbind "$memory/opt" /opt
 mkdir /opt/clusterspec /opt/packages
 mount --bind "$packages" /opt/packages
 # With the compiled modules, which the confined service cannot write; pytest's own have the paths of the checkout.
@@ -41,7 +44,7 @@ mount --bind "$packages" /opt/packages
     git -C "$checkout" ls-files -z --others --ignored --exclude-standard '*.cpython-3??.pyc' ':!.venv' ':!*-pytest-*'
 } | tar -C "$checkout" --null --files-from=- -c | tar -C /opt/clusterspec -x --no-same-owner
 cd /opt/clusterspec
-/usr/bin/python3 -m venv --without-pip .venv
+"$python" -m venv --without-pip .venv
 echo /opt/packages >"$(echo .venv/lib/python3.*/site-packages)/packages.pth"
 [ ! -e "$programs/kubectl" ] || cp "$programs/kubectl" .venv/bin/
 

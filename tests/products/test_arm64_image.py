@@ -47,7 +47,7 @@ def test_every_program_and_library_is_for_arm64(pods: Pods) -> None:
                 header = stream.read(20)
             if header.startswith(ELF_MAGIC):
                 machines[str(file.relative_to(root))] = int.from_bytes(header[18:], "little")
-    assert {"usr/bin/python3.11", "usr/local/bin/kubectl"} <= machines.keys()
+    assert {"opt/python/bin/python3.15", "usr/local/bin/kubectl"} <= machines.keys()
     assert [name for name, machine in machines.items() if machine != ELF_AARCH64] == []
 
 

@@ -16,14 +16,13 @@ from clusterspec import paths
 from clusterspec.provisioning.image import layers
 from clusterspec.provisioning.lab import preconditions
 from clusterspec.provisioning.lab.artifacts import build, cache, debian, pins
-from clusterspec.provisioning.lab.artifacts import system as systems
 from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 from clusterspec.provisioning.lab.images import definitions, layout, seed
 from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.products.container import workstation
 from tests.products.guest import qemu
 
-STAGES = "env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -m tests.products.guest.smallest"
+STAGES = "env -C /mnt/checkout /mnt/python/bin/python -m tests.products.guest.smallest"
 SERVICE = (
     "systemd-run --quiet --service-type=oneshot -p StandardOutput=file:/said -p StandardError=file:/dev/ttyS0"
 )
@@ -129,11 +128,18 @@ def guest(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
         packages = layers.make_packages_layer((paths.ROOT / "requirements.lock").read_text())
         packages.fill(python, top / "python.log", Task(silent, "packages", 1, 1))
         # The guest cannot keep what it compiles, and compiles slowly.
-        compiler = ["python3.11", "-m", "compileall", "-qq", "clusterspec", "provisioning"]
-        subprocess.run(systems.command(system, compiler), cwd=paths.ROOT, check=False)
+        compiler = [
+            python / "opt/python/bin/python",
+            "-m",
+            "compileall",
+            "-qq",
+            "clusterspec",
+            "provisioning",
+        ]
+        subprocess.run(compiler, cwd=paths.ROOT, check=False)
         folders = {
             "checkout": paths.ROOT,
-            "packages": python / "usr/local/lib/python3.11/dist-packages",
+            "python": python / "opt/python",
             "artifacts": shared,
         }
         with qemu.booted(kernel, top, root, folders) as running:
@@ -150,7 +156,7 @@ def observed(output: str) -> dict[str, Any]:
 
 
 def mark_cache_verified(guest: qemu.Guest, folder: str) -> None:
-    guest.run(f"env -C /mnt/checkout PYTHONPATH=/mnt/packages python3.11 -c '{MARK_CACHE_VERIFIED}' {folder}")
+    guest.run(f"env -C /mnt/checkout /mnt/python/bin/python -c '{MARK_CACHE_VERIFIED}' {folder}")
 
 
 def check_verdicts(guest: qemu.Guest, run_dir: Path) -> None:
@@ -199,8 +205,8 @@ def test_the_minimal_lab_bootstraps_and_transfers_its_zone(guest: qemu.Guest) ->
 
     guest.run(
         "systemd-run --quiet --scope --slice=user-0 env -C /mnt/checkout HOME=/root CLUSTERSPEC_CACHE=/cache "
-        "PYTHONPATH=/mnt/packages PATH=$PATH:$(echo /cache/*/artifacts/kubernetes-*) "
-        "python3.11 -m pytest -p no:cacheprovider --variant=minimal --run-dir=/out "
+        "PATH=$PATH:$(echo /cache/*/artifacts/kubernetes-*) "
+        "/mnt/python/bin/python -m pytest -p no:cacheprovider --variant=minimal --run-dir=/out "
         f"{SCENARIOS} 2>&1 | cat >/dev/ttyS0"
     )
 

@@ -60,12 +60,24 @@ def build(tree: PythonTree, into: Path, log: Path, task: Task, system: Path = sy
     compile_all(into, log, task, system)
 
 
-def install(tree: PythonTree, into: Path, log: Path, task: Task, machine: str = "x86_64") -> Path:
-    """Install the wheels for ``machine`` below ``into``; return their folder. Raises UserError if pip fails."""
-    packages = into / _PACKAGES
+def install(
+    tree: PythonTree,
+    into: Path,
+    log: Path,
+    task: Task,
+    machine: str = "x86_64",
+    *,
+    version: str = "3.11",
+    folder: Path | str = _PACKAGES,
+) -> Path:
+    """Install the wheels for ``machine`` below ``into``; return their folder. Raises UserError if pip fails.
+
+    ``version`` and ``folder`` describe the interpreter, which by default is Debian's.
+    """
+    packages = into / folder
     pip = (sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile")
     strict = ("--no-deps", "--only-binary=:all:", "--require-hashes")
-    interpreter = ("--implementation=cp", "--python-version=3.11")
+    interpreter = ("--implementation=cp", f"--python-version={version}")
     platforms = (f"--platform={platform}_{machine}" for platform in _PLATFORMS)
     argv = (*pip, *strict, *interpreter, *platforms, "--target", str(packages), "-r", str(tree.lock))
     processes.run(argv, log=log, tick=lambda: task.report_state(State.BUILDING, "installing"))
@@ -75,14 +87,16 @@ def install(tree: PythonTree, into: Path, log: Path, task: Task, machine: str = 
     return packages
 
 
-def compile_all(root: Path, log: Path, task: Task, system: Path = systems.HOST) -> None:
-    """Compile every module below ``root``, the root of an image.
+def compile_all(
+    root: Path, log: Path, task: Task, system: Path = systems.HOST, *, python: Path | None = None
+) -> None:
+    """Compile every module below ``root``, the root of an image, with ``python`` or else Debian's interpreter.
 
     Files in an image have no timestamps, so compiled files must not be checked against them.
     """
     compiler = ("-m", "compileall", "-q", "--invalidation-mode", "unchecked-hash", "-s", str(root), "-p", "/")
     processes.run(
-        systems.command(system, (str(_PYTHON), *compiler, str(root))),
+        systems.command(system, (str(python or _PYTHON), *compiler, str(root))),
         log=log,
         tick=lambda: task.report_state(State.BUILDING, "compiling"),
     )

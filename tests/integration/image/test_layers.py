@@ -138,7 +138,7 @@ def test_the_image_has_the_tracked_files_without_tests(checkout: Path, tmp_path:
         "opt/clusterspec/reports/kettle.css",
         "opt/clusterspec/reports/out",
         "opt/clusterspec/steps/kettle.py",
-        "opt/clusterspec/steps/__pycache__/kettle.cpython-311.pyc",
+        "opt/clusterspec/steps/__pycache__/kettle.cpython-315.pyc",
         "opt/clusterspec/clusterspec/steps",
     }
     assert {"etc/gitconfig", "usr/local/bin/ssh"} <= files.keys()

@@ -1,7 +1,7 @@
-"""A substitute for the official Debian image, for an engine that has no network.
+"""A substitute for the official Python image, for an engine that has no network.
 
-It is Debian's minimal system with a local apt repository and the locked wheels. So the Dockerfile and `setup.sh` really
-install their packages.
+It is Debian's minimal system with conda-forge's Python, a local apt repository and the locked wheels. So the Dockerfile
+and `setup.sh` really install their packages.
 """
 
 from __future__ import annotations
@@ -11,13 +11,13 @@ import subprocess
 import sys
 from pathlib import Path
 
-from packaging.markers import Marker
-
 from clusterspec import paths
+from clusterspec.provisioning.image import _interpreter
 from clusterspec.provisioning.lab.artifacts import cache, mirrors, processes
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
+from clusterspec.provisioning.lab.artifacts.progress import Task, silent
 
-_PACKAGES = "ca-certificates git kmod libatomic1 make mount perl python3 python3-venv util-linux"
+_PACKAGES = "ca-certificates git kmod libatomic1 make mount perl util-linux"
 _CREATE_REPOSITORY = f"""
 apt-get install --download-only --no-install-recommends --yes {_PACKAGES}
 mkdir /packages
@@ -50,17 +50,6 @@ def read_name() -> str:
     return name
 
 
-def _apply_markers(lock: str) -> str:
-    """Return the lock for the image's Python. pip would evaluate the markers for the Python that runs it."""
-    entries = []
-    for entry in re.findall(r"(?m)^\w.*", lock.replace("\\\n", "")):
-        requirement, separator, hashes = entry.partition("--hash")
-        name, _, marker = requirement.partition(";")
-        if not marker or Marker(marker).evaluate({"python_version": "3.11", "python_full_version": "3.11.2"}):
-            entries.append(f"{name} {separator}{hashes}\n")
-    return "".join(entries)
-
-
 def build_archive() -> Path:
     """Return the image's file system as a tar archive, from the lab's cache or built now."""
     layout, lock = CacheLayout(cache.default_root()), paths.ROOT / "requirements.lock"
@@ -68,12 +57,17 @@ def build_archive() -> Path:
     def build(folder: Path) -> None:
         log, scratch = layout.log("container-base"), folder / "scratch"
         scratch.mkdir()
-        download = [sys.executable, "-m", "pip", "download", "--quiet", "--python-version=3.11", "--no-deps"]
-        requirements = scratch / "requirements.txt"
-        requirements.write_text(_apply_markers(lock.read_text()))
-        subprocess.run(
-            [*download, f"--requirement={requirements}", f"--dest={scratch / 'wheels'}"], check=True
-        )
+        download = [
+            sys.executable,
+            "-m",
+            "pip",
+            "download",
+            "--quiet",
+            f"--python-version={_interpreter.VERSION}",
+            "--no-deps",
+        ]
+        _interpreter.install(scratch / "python", log, Task(silent, "python", 1, 1))
+        subprocess.run([*download, f"--requirement={lock}", f"--dest={scratch / 'wheels'}"], check=True)
         source = mirrors.prepare(scratch, log, lambda: None)
         (scratch / "repository.sh").write_text(_CREATE_REPOSITORY)
         argv = [
@@ -81,10 +75,17 @@ def build_archive() -> Path:
             *("--mode=root", "--variant=minbase", "--dpkgopt=force-unsafe-io"),
             f'--customize-hook=chroot "$1" sh -ec "$(cat {scratch}/repository.sh)"',
             f'--customize-hook=mv {scratch}/wheels "$1"',
+            f'--customize-hook=cp -a {scratch}/python/. "$1"',
             *(mirrors.SUITE, str(folder / "root.tar"), *source.mirrors),
         ]
         processes.run(argv, log=log, called="mmdebstrap")
         cache.remove(scratch)
 
-    key = cache.key({"repository": _CREATE_REPOSITORY.encode(), "lock": lock.read_bytes()})
+    key = cache.key(
+        {
+            "repository": _CREATE_REPOSITORY.encode(),
+            "lock": lock.read_bytes(),
+            "python": repr(_interpreter.list_packages()).encode(),
+        }
+    )
     return layout.store.obtain("container-base", key, build) / "root.tar"

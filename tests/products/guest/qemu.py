@@ -107,7 +107,7 @@ def _ram_disk(debian: Path, folder: Path) -> bytes:
 def _disk(debian: Path, root: Path, image: Path) -> None:
     for name in ("dev", "etc/systemd/system", "proc", "root", "run", "sys", "tmp", "usr", "var/lib"):
         (root / name).mkdir(parents=True, exist_ok=True)
-    for name in ("usr", "checkout", "packages", "artifacts"):
+    for name in ("usr", "checkout", "python", "artifacts"):
         (root / "mnt" / name).mkdir(parents=True)
     for name in ("bin", "lib", "lib64", "sbin"):
         (root / name).symlink_to(f"usr/{name}")
