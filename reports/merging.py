@@ -79,9 +79,9 @@ def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selectio
     )
 
 
-def _concat_unique(groups: Iterable[tuple[codec.T, ...]]) -> tuple[codec.T, ...]:
+def _concat_unique[T](groups: Iterable[tuple[T, ...]]) -> tuple[T, ...]:
     """The items of all groups in their order, each once."""
-    unique: list[codec.T] = []
+    unique: list[T] = []
     for group in groups:
         unique += [element for element in group if element not in unique]
     return tuple(unique)

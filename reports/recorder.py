@@ -291,7 +291,7 @@ class Recorder:
     def _stamp(self) -> str:
         return text.format_timestamp(self._now())
 
-    def _redact(self, part: codec.T) -> codec.T:
+    def _redact[T](self, part: T) -> T:
         return codec.map_text(part, self._redact_text, facts=self._redact_fact, spare=_UNREDACTED_FIELDS)
 
     def _redact_text(self, value: str) -> str:

@@ -41,7 +41,7 @@ def read_verdicts(folder: Path) -> dict[str, str]:
 def test_every_program_and_library_is_for_arm64(pods: Pods) -> None:
     """A static amd64 program would run on this host, so running the programs is not enough."""
     root, machines = pods.bundle / "rootfs", dict[str, int]()
-    for file in (root / "usr").rglob("*"):
+    for file in (*(root / "usr").rglob("*"), *(root / "opt/python").rglob("*")):
         if not file.is_symlink() and file.is_file():
             with file.open("rb") as stream:
                 header = stream.read(20)
