@@ -7,7 +7,7 @@ import tomllib
 from pathlib import Path
 
 from clusterspec.provisioning.image.architectures import NATIVE
-from clusterspec.provisioning.lab.artifacts import cache, processes
+from clusterspec.provisioning.lab.artifacts import cache, processes, pythons, system
 from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
 from clusterspec.provisioning.lab.artifacts.progress import State, Task
 
@@ -61,3 +61,8 @@ def obtain_native(log: Path, task: Task) -> Path:
     key = cache.key({"packages": repr(list_packages()).encode()})
     store = CacheLayout(cache.default_root()).store
     return store.obtain("image-python", key, lambda root: install(root, log, task)) / _PROGRAM
+
+
+def compile_all(root: Path, log: Path, task: Task) -> None:
+    """Compile every module below the root of an image, whichever Python runs the build."""
+    pythons.compile_all(root, log, task, system.HOST, python=obtain_native(log, task))

@@ -179,7 +179,7 @@ def make_packages_layer(lock: str, architecture: str = NATIVE) -> Layer:
         shutil.rmtree(installed / "bin")
         kubectl.fill(root, log, task)
         (root / "usr/local/bin/chromium").symlink_to("/usr/bin/chromium-headless-shell")
-        pythons.compile_all(root, log, task, python=_interpreter.obtain_native(log, task))
+        _interpreter.compile_all(root, log, task)
 
     interpreter = repr(_interpreter.list_packages(architecture)).encode()
     return Layer("packages", {"lock": needed.encode(), "python": interpreter, **kubectl.inputs}, fill)
@@ -229,6 +229,6 @@ def make_checkout_layer(image: definitions.Image, folder: Path) -> Layer:
             (root / CHECKOUT / link).parent.mkdir(parents=True, exist_ok=True)
             (root / CHECKOUT / link).symlink_to(target)
         (root / CHECKOUT / "reports/out").symlink_to(RESULTS)
-        pythons.compile_all(root, log, task, python=_interpreter.obtain_native(log, task))
+        _interpreter.compile_all(root, log, task)
 
     return Layer("checkout", {"definition": repr((image, links)).encode(), **contents}, fill)
