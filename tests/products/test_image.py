@@ -123,11 +123,9 @@ def test_entry_point_starts_python_in_the_checkout_as_the_image_user(pods: Pods)
 
 
 def test_a_pod_has_a_read_only_root_and_sees_no_host_files(pods: Pods) -> None:
-    seen = (
-        "import os, pathlib; print(os.getuid(), pathlib.Path('/etc/hostname').exists(), *os.listdir('/opt'))"
-    )
+    seen = "import os, pathlib; print(os.getuid(), pathlib.Path('/etc/hostname').exists(), *sorted(os.listdir('/opt')))"
     done = pods.run("-c", seen)
-    assert done.stdout == f"{ANY_USER} False clusterspec\n", done.stderr
+    assert done.stdout == f"{ANY_USER} False clusterspec python\n", done.stderr
     assert "Read-only file system" in pods.run("-c", "open('/opt/clusterspec/new', 'w')").stderr
 
 
