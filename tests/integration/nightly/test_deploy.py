@@ -63,8 +63,13 @@ def analyze(*arguments: object) -> str:
     done = subprocess.run(
         ["systemd-analyze", *map(str, arguments)], capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout + done.stderr
+    output = done.stdout + done.stderr
+    # The program may run in the lab's Debian system, whose /usr hides a Python in this machine's /usr.
+    for line, program in re.findall(r"(?m)^(\S+: Command (.+) is not executable: No such file.*\n)", output):
+        assert os.access(program, os.X_OK), line
+        output = output.replace(line, "")
+    assert done.returncode == 0 or (done.stderr and not output), output
+    return output
 
 
 def test_systemd_accepts_the_units(units: Path) -> None:
