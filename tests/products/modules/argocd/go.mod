@@ -1,5 +1,5 @@
 module clusterspec.lab/products/argocd
-go 1.26.8
+go 1.27
 require github.com/argoproj/argo-cd/v3 v3.1.16
 require code.gitea.io/sdk/gitea v0.21.0 // indirect
 require dario.cat/mergo v1.0.2 // indirect

@@ -1,6 +1,6 @@
 module clusterspec.lab/products/gitea
 
-go 1.25
+go 1.27
 
 // rfc5280 said: "The serial number is an integer assigned by the CA to each certificate."
 // But some CAs use negative serial number, just relax the check. related:

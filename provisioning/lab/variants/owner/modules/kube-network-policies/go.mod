@@ -1,6 +1,6 @@
 module clusterspec.lab/artifacts/kube-network-policies
 
-go 1.26.0
+go 1.27
 
 require sigs.k8s.io/kube-network-policies v0.8.0
 
