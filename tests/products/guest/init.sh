@@ -7,7 +7,7 @@ for module in /modules/*; do
     insmod "$module"
 done
 mount -t ext4 /dev/vda /disk
-for share in usr checkout packages artifacts; do
+for share in usr checkout python artifacts; do
     mount -t 9p -o ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000 "$share" "/disk/mnt/$share"
 done
 mount -t overlay -o ro,lowerdir=/disk/added/usr:/disk/mnt/usr usr /disk/usr
