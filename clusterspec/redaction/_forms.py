@@ -17,9 +17,9 @@ import re
 from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cached_property
-from itertools import takewhile
 
 from clusterspec.redaction._readings import Reading, make_key
+from clusterspec.text import find_common_prefix
 
 Span = tuple[int, int]
 
@@ -130,9 +130,7 @@ class SecretForm:
             if index < covered:
                 continue
             candidate = reading.key[index : index + len(self.key)]
-            length = sum(
-                takewhile(bool, map(str.__eq__, candidate, self.key, strict=False))
-            )  # of the common prefix
+            length = len(find_common_prefix(candidate, self.key))
             if length and (index in literal or self._is_distinctive_prefix(length)):
                 start, end = self._extend(reading, index, length)
                 cut = _UP_TO_ELLIPSIS.match(reading.text, end)
