@@ -51,6 +51,7 @@ AUTHORIZE = "/id/authorize?client_id=app&response_type=code"
         ((f"{AUTHORIZE}&prompt=none", "/home"), CONTENT, "none"),
         ((AUTHORIZE, "/callback?code=1", "/home"), CONTENT, "none"),
         ((), "</form><![x]><input type>", "none"),
+        ((), f"<![CDATA[ never closed >{LOGIN}", "login"),
     ],
 )
 def test_a_page_with_status_200_is_classified_by_its_login_markup_and_redirects(redirects, body, kind):
