@@ -3,17 +3,18 @@
 ``clusterspec verify`` uses the result for its verdict.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.findings.ref import Ref
 from clusterspec.kube import argocd
+from clusterspec.reports.digest import DigestEntry
 from clusterspec.reports.model import NotJudged
 from clusterspec.verify.change import Change
 from clusterspec.verify.consumers import Delivery
 from clusterspec.verify.flux_releases import is_running
 from clusterspec.verify.watch import ClusterObservation
+
+__all__ = ["Outcome", "classify_deliveries"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +60,19 @@ def classify_deliveries(observation: ClusterObservation) -> Outcome:
         applied=tuple(delivery.object for delivery in applied if delivery.may_be_concerned),
         unapplied=tuple(_describe_unapplied(delivery, missing_history) for delivery in affected),
         gaps=tuple(gaps),
+    )
+
+
+def is_outdated(observation: ClusterObservation, entry: DigestEntry) -> bool:
+    """Whether a problem is the earlier failure of a consumer that has yet to try the change, which may fix it."""
+    is_awaited = bool(observation.pending) and any(
+        str(delivery.object) == entry.cause.object
+        and delivery.stage in {"behind", "under way"}
+        and delivery.may_be_concerned
+        for delivery in observation.deliveries
+    )
+    return is_awaited and not any(
+        observation.comparison.is_introduced(scenario, entry.cause) for scenario in entry.scenarios
     )
 
 

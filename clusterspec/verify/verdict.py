@@ -7,8 +7,6 @@ that the cluster has settled: all syncs and rollouts have finished.
 `decide` calls it, and adds the responsible commits, the pending syncs and the coverage.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, fields, replace
 from functools import partial
@@ -199,7 +197,11 @@ def decide(evidence: Evidence) -> Verification:
     verification = replace(
         verification, warnings=tuple(map(attribution.attribute_warning, verification.warnings))
     )
-    new_problems = tuple(map(attribution.attribute, verification.problems))
+    new_problems = tuple(
+        attribution.attribute(entry)
+        for entry in verification.problems
+        if not applied.is_outdated(observation, entry)
+    )
     outcome = applied.classify_deliveries(observation)
     pending = (
         *(f"{name}: {reason}" for name, reason in observation.pending.items()),

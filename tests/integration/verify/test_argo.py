@@ -7,7 +7,8 @@ from clusterspec.reports.digest import build_digest
 from clusterspec.reports.run_evaluation import evaluate_run
 from tests.controllers import argocd_stories
 from tests.controllers.recording import Recording
-from tests.unit.verify import story
+from tests.integration.verify.workstation import Workstation
+from tests.unit.verify.story import Repository, named
 
 
 class Recorded:
@@ -16,8 +17,8 @@ class Recorded:
     url = ""
 
     def __init__(self, name, folder):
-        self._recording, self._seen = Recording(f"argocd/{name}"), []
-        self._folder = self._recording.checkout(folder)
+        self._recording = Recording(f"argocd/{name}")
+        self._workstation = Workstation(self._recording.checkout(folder))
 
     def _has_happened(self, *_, **__):
         return ""
@@ -25,15 +26,12 @@ class Recorded:
     push = foreign = add = refresh = generate = sync = run_hook = await_healing = _has_happened
 
     def check(self, name):
-        self._seen.append(self._recording[name])
-        run = story.recorded(self._seen[-1].snapshot())
+        run = self._workstation.check(self._recording[name]).run
         return brief.build_document(build_digest(run, evaluate_run(run)))
 
     def verify(self, name, *, waits=False):
         now = self._recording[name]
-        before = next(moment for moment in reversed(self._seen) if moment.commit != now.commit)
-        self._seen.append(now)
-        found, seconds = story.verified(before, {0: now}, self._folder, revision=now.commit, timeout=45)
+        found, seconds = self._workstation.verify_commit(now, now.commit, timeout=45)
         assert (seconds >= 45) == waits, found.pending
         return found.document()
 
@@ -41,3 +39,37 @@ class Recorded:
 @pytest.mark.parametrize("name", argocd_stories.STORIES)
 def test_recorded_argo_cd_sequence_gets_the_expected_verdicts(name, tmp_path):
     argocd_stories.STORIES[name](Recorded(name, tmp_path), name)
+
+
+@pytest.fixture
+def tools(tmp_path):
+    """The recording of a chart that loses a value, and a workstation that has checked the cluster before."""
+    recording = Recording("argocd/tools")
+    workstation = Workstation(recording.checkout(tmp_path))
+    workstation.check(recording["its consumers have synced"])
+    return recording, workstation
+
+
+def test_open_problem_stays_red_while_argo_cd_lacks_an_unrelated_commit(tools, tmp_path):
+    recording, workstation = tools
+    broken, repository = recording["a value is missing"], Repository(tmp_path)
+    workstation.verify_commit(broken, broken.commit, timeout=45)
+    repository.git("reset", "--quiet", "--hard", broken.commit)
+    unrelated = repository.commit({"plain/settings.yaml": argocd_stories.settings("plain", "blue")})
+
+    found, _ = workstation.verify_commit(broken, unrelated, timeout=45)
+
+    assert found.pending
+    assert (found.colour, found.headline) == ("red", "1 problem still open")
+    assert named(found.problems) == ["Application argocd/chart: ComparisonError"]
+
+
+def test_new_problem_is_red_while_argo_cd_lacks_the_last_of_two_commits(tools):
+    recording, workstation = tools
+    lagging = recording["the mend is unseen"]
+
+    found, _ = workstation.verify_commit(lagging, lagging.commit, timeout=45)
+
+    assert found.pending
+    assert (found.colour, found.headline) == ("red", "1 new problem")
+    assert named(found.problems) == ["Application argocd/chart: ComparisonError"]

@@ -16,9 +16,11 @@ from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 from clusterspec.verify import _relevance, cron_runs, verdict
 from clusterspec.verify.baseline import Baseline
 from clusterspec.verify.carry_over import CarryOver
-from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, BaselineRun
+from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
 from clusterspec.verify.revision import GitHistory, TargetCommit
-from clusterspec.verify.watch import ClusterObservation
+from clusterspec.verify.watch import ClusterObservation, ClusterReader, SettleWatcher
+from tests.controllers.recording import Moment
+from tests.unit.probes.test_waiting import FakeClock
 from tests.unit.verify.story import recorded
 
 LISTED_KINDS = ("Pod", "Deployment", "Service", "Ingress", "PersistentVolumeClaim", "PersistentVolume")
@@ -26,7 +28,7 @@ KUBE_SYSTEM = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "ku
 
 
 def observe(site):
-    items, now = [*site.items, KUBE_SYSTEM], datetime.now(UTC)
+    items, now = [*site.items, KUBE_SYSTEM], site.taken if isinstance(site, Moment) else datetime.now(UTC)
     complete = dict.fromkeys(LISTED_KINDS, (ALL_NAMESPACES,))
     return (
         health.snapshot_from_objects(copy.deepcopy(items), (), now, complete),
@@ -92,6 +94,20 @@ class Workstation:
             options.get("logs"),
         )
         return carry_over.complete(found, Redactor())
+
+    def verify_commit(self, site, commit, timeout):
+        """Wait for a recorded moment to settle, as `--revision` does. Return the verdict and the seconds waited."""
+        clock, target = FakeClock(0.0), TargetCommit(commit, self.history)
+        cluster = ClusterReader(lambda: health.Snapshot(site.items, site.taken, {}), lambda: observe(site))
+        baseline = Baseline(self.out, "home", target)
+        observation = SettleWatcher(cluster, target, baseline.compare, clock=clock).settle(timeout)
+        comparison = observation.comparison
+        facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN, VERIFIED: commit}
+        run = self._save(observation.snapshot, comparison.now, (), facts)
+        digests = [build_digest(run, evaluate_run(run))]
+        found = verdict.decide(verdict.Evidence(observation, digests, run.scenarios, self.history, target))
+        carry_over = CarryOver(observation, self.out, "home", self.history, first_run=run.id)
+        return carry_over.complete(found, Redactor()), clock.time
 
     def _save(self, snapshot, fingerprint, results, facts, like=None):
         run = replace(like, scenarios=()) if like else recorded(snapshot)
