@@ -90,9 +90,7 @@ def former_names(tree: ast.Module) -> Iterator[tuple[int, str]]:
 def _is_former(name: str) -> bool:
     module, _, last = name.rpartition(".")
     defined = _defined(module)
-    # A package with lazy exports also imports them for type checkers.
-    is_dynamic = "__getattr__" in defined and "_export_lazily" not in defined
-    return last not in defined and not is_dynamic and _source(name) is None
+    return last not in defined and "__getattr__" not in defined and _source(name) is None
 
 
 @cache
